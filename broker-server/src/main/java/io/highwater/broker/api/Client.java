@@ -7,7 +7,6 @@ import io.vertx.core.Future;
 import java.net.InetSocketAddress;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
  * The client of a connection: what is the same for all its requests.
@@ -30,8 +29,7 @@ public record Client(
         UnaryOperator<Node> advertisedAddress) {
 
     /** This client, after it has logged in. */
-    public Client as(KafkaPrincipal principal) {
-        Caller known = new Caller(principal, caller.clientAddress(), caller.listenerName(), caller.securityProtocol());
+    public Client as(Caller known) {
         return new Client(connectionId, known, privileged, address, authorizer, closed, advertisedAddress);
     }
 

@@ -1,5 +1,7 @@
 package io.highwater.broker.net;
 
+import static io.highwater.controlplane.access.PluginFailure.reason;
+
 import io.highwater.broker.api.Client;
 import io.highwater.broker.metrics.LoginMetrics;
 import io.highwater.broker.metrics.LoginMetrics.Event;
@@ -7,6 +9,8 @@ import io.highwater.broker.security.ListenerSecurity;
 import io.highwater.broker.security.RefusedClientLog;
 import io.highwater.broker.security.SaslExchange;
 import io.highwater.broker.security.SaslLogins;
+import io.highwater.controlplane.access.Caller;
+import io.highwater.controlplane.access.PrincipalPlugin;
 import io.highwater.wire.frame.FrameDecoder;
 import io.highwater.wire.frame.FrameException;
 import io.netty.buffer.ByteBuf;
@@ -25,16 +29,21 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.security.auth.AuthenticationContext;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.KafkaPrincipalBuilder;
+import org.apache.kafka.common.security.auth.KafkaPrincipalSerde;
+import org.apache.kafka.common.security.auth.PlaintextAuthenticationContext;
+import org.apache.kafka.common.security.auth.SslAuthenticationContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +69,9 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
     /** Used by one login thread at a time, and by the event loop in between. */
     private volatile @Nullable SaslExchange exchange;
 
+    /** In place of the exchange, on listeners without SASL. */
+    private volatile @Nullable KafkaPrincipalBuilder builder;
+
     /** The first frame of a repeated login, while earlier requests are being answered. */
     private @Nullable ByteBuf waiting;
 
@@ -75,8 +87,8 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
     private long lastRepeatNanos;
     private long sessionEndNanos;
 
-    /** What a login thread has found out in one step. The principal is null until the login is complete. */
-    private record Step(ByteBuf answer, @Nullable KafkaPrincipal principal) {}
+    /** What a login thread has found out in one step. The caller is null until the login is complete. */
+    private record Step(ByteBuf answer, @Nullable Caller caller) {}
 
     LoginHandler(ListenerSecurity security, Connection connection, NetworkContext network, RefusedClientLog failures) {
         this.security = security;
@@ -91,6 +103,7 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
         connection.mustLogIn();
+        ctx.channel().closeFuture().addListener(closed -> closePlugins());
         timeout = ctx.executor()
                 .schedule(
                         () -> fail("it has not logged in within " + timeoutMs + " ms", false),
@@ -125,7 +138,23 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
         }
         connection.hold(true);
         InetAddress address = connection.client().address().getAddress();
-        onLoginThread(() -> new Step(Unpooled.EMPTY_BUFFER, security.principal(session, address)), this::onStep);
+        AuthenticationContext login = session == null
+                ? new PlaintextAuthenticationContext(address, listener())
+                : new SslAuthenticationContext(session, address, listener());
+        onLoginThread(() -> identify(login), 0);
+    }
+
+    /** On a login thread. */
+    private Step identify(AuthenticationContext login) {
+        KafkaPrincipalBuilder own = security.newPrincipalBuilder();
+        builder = own;
+        return new Step(Unpooled.EMPTY_BUFFER, caller(own.build(login), own));
+    }
+
+    /** On a login thread. */
+    private Caller caller(KafkaPrincipal principal, KafkaPrincipalSerde serde) {
+        Objects.requireNonNull(principal, "principal.builder.class has returned no principal");
+        return connection.client().caller().as(principal, PrincipalPlugin.of(serde, principal));
     }
 
     // ---- SASL
@@ -173,15 +202,7 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         connection.hold(true);
-        onLoginThread(
-                () -> {
-                    try {
-                        return step(token, isFirstOfRepeated);
-                    } finally {
-                        connection.onFrameReleased(sizeBytes);
-                    }
-                },
-                this::onStep);
+        onLoginThread(() -> step(token, isFirstOfRepeated), sizeBytes);
     }
 
     /** On a login thread. */
@@ -192,7 +213,9 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
             exchange = current;
         }
         byte[] answer = isFirstOfRepeated ? current.receiveAgain(token) : current.receive(token);
-        return new Step(Unpooled.wrappedBuffer(answer), current.isComplete() ? current.principal() : null);
+        return new Step(
+                Unpooled.wrappedBuffer(answer),
+                current.isComplete() ? caller(current.principal(), current.principalSerde()) : null);
     }
 
     private SaslExchange newExchange() throws UnknownHostException {
@@ -209,31 +232,35 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
 
     // ---- results
 
-    private void onLoginThread(Callable<Step> task, Consumer<Step> then) {
+    /** @param frameBytes of the frame that the task handles, whose memory is released afterwards */
+    private void onLoginThread(Callable<Step> task, int frameBytes) {
         isBusy = true;
         try {
             security.logins().execute(() -> {
                 Runnable result;
                 try {
                     Step step = task.call();
-                    result = () -> then.accept(step);
+                    result = () -> onStep(step);
                 } catch (AuthenticationException e) {
                     result = () -> fail(reason(e), true);
-                } catch (Exception e) {
+                } catch (Exception | Error e) {
                     result = () -> fail(reason(e), false);
                 }
+                connection.onFrameReleased(frameBytes);
                 Runnable onLoop = result;
                 context().executor().execute(() -> {
                     isBusy = false;
                     if (context().channel().isActive()) {
                         onLoop.run();
                     } else {
-                        closeExchange();
+                        closePlugins();
                     }
                 });
             });
         } catch (RejectedExecutionException e) {
-            fail("the listener is closing", false);
+            isBusy = false;
+            connection.onFrameReleased(frameBytes);
+            fail(reason(e), false);
         }
     }
 
@@ -244,20 +271,19 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
         if (step.answer.isReadable()) {
             ChannelFuture unused = context().writeAndFlush(step.answer);
         }
-        if (step.principal != null) {
-            onLoggedIn(step.principal);
+        if (step.caller != null) {
+            onLoggedIn(step.caller);
         }
         connection.hold(false);
     }
 
-    private void onLoggedIn(KafkaPrincipal principal) {
+    private void onLoggedIn(Caller caller) {
         stopTimeout();
         SaslExchange login = exchange;
         metrics.count(listener(), isRepeated ? Event.SUCCESSFUL_REAUTHENTICATION : Event.SUCCESSFUL_AUTHENTICATION);
         connection.decoder().accept(FrameDecoder.MIN_FRAME_BYTES, maxRequestBytes, "socket.request.max.bytes");
-        if (!isLoggedIn) {
-            connection.loggedIn(connection.client().as(principal));
-        }
+        // A repeated login has the same name, but a plugin may put the token and its rights into the principal.
+        connection.loggedIn(connection.client().as(caller));
         isLoggedIn = true;
         isRepeated = false;
         Long end = login == null ? null : login.sessionEndNanos();
@@ -267,7 +293,6 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
         if (end == null) {
             // The session is endless, so there is nothing more to do.
             context().pipeline().remove(this);
-            closeExchange();
         } else {
             sessionEndNanos = end;
         }
@@ -314,10 +339,6 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
         return root;
     }
 
-    private static String reason(Throwable cause) {
-        return cause.getMessage() == null ? cause.toString() : cause.getMessage();
-    }
-
     /** @param late whether to wait before the client gets its answer, if there is one, and before the connection ends */
     private void fail(String reason, boolean late) {
         ChannelHandlerContext ctx = context();
@@ -350,7 +371,6 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         stopTimeout();
-        closeExchange();
         if (waiting != null) {
             waiting.release();
             waiting = null;
@@ -364,11 +384,13 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void closeExchange() {
-        SaslExchange login = exchange;
-        if (login != null && !isBusy) {
+    /** The connection has ended. A step that still runs comes here again. */
+    private void closePlugins() {
+        Object plugin = exchange != null ? exchange : builder;
+        if (!isBusy && plugin instanceof AutoCloseable open) {
             exchange = null;
-            login.close();
+            builder = null;
+            security.closeLater(open);
         }
     }
 

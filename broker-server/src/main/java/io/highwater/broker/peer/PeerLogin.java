@@ -18,8 +18,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -155,7 +155,7 @@ final class PeerLogin extends ChannelDuplexHandler {
         // A step that still runs comes here when it has ended.
         if (login != null && !isBusy) {
             exchange = null;
-            Utils.closeQuietly(login, "the login at " + broker);
+            var unused = context.executeBlocking(Executors.callable(login::close), false);
         }
     }
 

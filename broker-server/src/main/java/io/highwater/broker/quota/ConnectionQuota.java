@@ -5,6 +5,7 @@ import io.highwater.broker.quota.ClientRates.Share;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.ClientRequest;
 import io.highwater.controlplane.quota.QuotaKind;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.acl.AclOperation;
@@ -52,8 +53,11 @@ public final class ConnectionQuota {
     private @Nullable Share fetch;
     private @Nullable Share time;
 
-    /** Whether another broker uses this connection. */
-    private boolean ofBroker;
+    /** The principal of the login that has proved to be another broker. A thread of the authorizer may set it. */
+    private volatile @Nullable KafkaPrincipal broker;
+
+    /** The last question to the authorizer about that. */
+    private @Nullable CompletableFuture<Void> brokerCheck;
 
     private boolean held;
     private long heldUntilNanos;
@@ -91,7 +95,7 @@ public final class ConnectionQuota {
     /** How long the next request is not read. If the quota has changed, the wait for the old one ends. */
     private long leftNanos(long nowNanos) {
         long leftNanos = held ? Math.max(0, heldUntilNanos - nowNanos) : 0;
-        if (leftNanos == 0 || !isActive(rates.active())) {
+        if (leftNanos == 0 || !isActive(rates.active()) || isOfBroker()) {
             held = false;
             return 0;
         }
@@ -115,8 +119,11 @@ public final class ConnectionQuota {
         if (!isActive(now) || !requestClientId.equals(clientId) || !principal.equals(user)) {
             findQuotas(now, principal, requestClientId);
         }
-        if (isOfBroker(request, body)) {
-            ofBroker = true;
+        user = principal;
+        if (!isOfBroker() && (request.api().clusterAction || isFollower(body))) {
+            checkBroker(request);
+        }
+        if (isOfBroker()) {
             held = false;
         } else if (produce != null && body instanceof ProduceRequestData) {
             hold(produce.take(sizeBytes, nowNanos), nowNanos);
@@ -128,7 +135,6 @@ public final class ConnectionQuota {
 
     private void findQuotas(Active now, KafkaPrincipal principal, String requestClientId) {
         active = now;
-        user = principal;
         clientId = requestClientId;
         String name = principal.getName();
         produce = now.share(QuotaKind.PRODUCE, name, clientId);
@@ -136,11 +142,23 @@ public final class ConnectionQuota {
         time = now.share(QuotaKind.REQUEST, name, clientId);
     }
 
-    /** A client that only pretends to be a broker has its quota. */
-    private boolean isOfBroker(ClientRequest request, ApiMessage body) {
-        return ofBroker
-                || ((request.api().clusterAction || isFollower(body))
-                        && request.wouldAllow(Access.toCluster(AclOperation.CLUSTER_ACTION)));
+    /** A client that only pretends to be a broker has its quota. So has a broker, until a plugin has answered. */
+    private void checkBroker(ClientRequest request) {
+        if (brokerCheck == null || brokerCheck.isDone()) {
+            brokerCheck = CompletableFuture.completedFuture(request)
+                    .thenAcceptAsync(
+                            asking -> {
+                                if (asking.wouldAllow(Access.toCluster(AclOperation.CLUSTER_ACTION))) {
+                                    broker = asking.caller().principal();
+                                }
+                            },
+                            request.authorizerThreads());
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a repeated login has an equal principal, perhaps with other rights
+    private boolean isOfBroker() {
+        return broker == user;
     }
 
     private static boolean isFollower(ApiMessage body) {
@@ -149,7 +167,7 @@ public final class ConnectionQuota {
 
     /** A request has used the event loop for this long. */
     public void onHandled(long nanos, long nowNanos) {
-        if (active != null && time != null && !ofBroker) {
+        if (active != null && time != null && !isOfBroker()) {
             long waitNanos = time.take(nanos * PERCENT / NANOS_PER_SECOND, nowNanos);
             hold(Math.min(waitNanos, MAX_WAIT_FOR_TIME_NANOS), nowNanos);
         }
@@ -161,7 +179,7 @@ public final class ConnectionQuota {
      * @return that time in nanoseconds, or -1 if no client has a quota
      */
     public long onAnswer(@Nullable ApiMessage answer, long nowNanos) {
-        if (active == null || ofBroker) {
+        if (active == null || isOfBroker()) {
             return -1;
         }
         if (answer == null) {

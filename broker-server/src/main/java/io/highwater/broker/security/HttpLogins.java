@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.CallbackHandler;
@@ -32,7 +33,6 @@ import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
-import org.apache.kafka.common.network.ChannelBuilders;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -45,8 +45,8 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.auth.SslAuthenticationContext;
 import org.apache.kafka.common.security.authenticator.CredentialCache;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClientProvider;
-import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCache;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,7 +68,7 @@ public final class HttpLogins implements AutoCloseable {
     private static final String BASIC = "Basic ";
 
     private final String listener;
-    private final KafkaPrincipalBuilder principals;
+    private final Supplier<KafkaPrincipalBuilder> principals;
     private final List<SaslLogins> listeners = new ArrayList<>();
     private final List<Mechanism> mechanisms = new ArrayList<>();
     private final byte[] salt = new byte[32];
@@ -93,8 +93,7 @@ public final class HttpLogins implements AutoCloseable {
         this.listener = listener;
         new SecureRandom().nextBytes(salt);
         Map<String, Object> configs = ListenerConfigs.of(config, listener);
-        principals = ChannelBuilders.createPrincipalBuilder(configs, null, SslPrincipalMapper.fromRules((String)
-                configs.get(BrokerSecurityConfigs.SSL_PRINCIPAL_MAPPING_RULES_CONFIG)));
+        principals = ListenerSecurity.principalBuilders(configs);
         Set<String> scram = new HashSet<>();
         for (ListenerEndpoint each : config.listeners()) {
             if (each.protocol() != SecurityProtocol.SASL_PLAINTEXT && each.protocol() != SecurityProtocol.SASL_SSL) {
@@ -160,10 +159,15 @@ public final class HttpLogins implements AutoCloseable {
             }
             return user;
         }
-        return principals.build(
-                session == null
-                        ? new PlaintextAuthenticationContext(address, listener)
-                        : new SslAuthenticationContext(session, address, listener));
+        KafkaPrincipalBuilder builder = principals.get();
+        try {
+            return builder.build(
+                    session == null
+                            ? new PlaintextAuthenticationContext(address, listener)
+                            : new SslAuthenticationContext(session, address, listener));
+        } finally {
+            Utils.maybeCloseQuietly(builder, "a principal builder");
+        }
     }
 
     /** Whether {@link #principal} has to check a password, which takes a processor some milliseconds. */

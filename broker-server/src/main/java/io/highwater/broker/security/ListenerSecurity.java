@@ -2,27 +2,21 @@ package io.highwater.broker.security;
 
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
+import io.highwater.controlplane.access.PluginThreads;
 import io.netty.handler.ssl.SslHandler;
-import java.io.Closeable;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
-import javax.net.ssl.SSLSession;
+import java.util.function.Supplier;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.network.ChannelBuilders;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
-import org.apache.kafka.common.security.auth.AuthenticationContext;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.KafkaPrincipalBuilder;
-import org.apache.kafka.common.security.auth.PlaintextAuthenticationContext;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
-import org.apache.kafka.common.security.auth.SslAuthenticationContext;
 import org.apache.kafka.common.security.authenticator.CredentialCache;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCache;
@@ -35,13 +29,11 @@ import org.jspecify.annotations.Nullable;
  * plugin has to run on {@link #logins}.
  */
 public final class ListenerSecurity implements AutoCloseable {
-    /** Logins that can wait for a plugin at the same time. */
-    private static final int LOGIN_THREADS = 16;
 
     private final String listener;
     private final @Nullable TlsEngines tls;
     private final @Nullable SaslLogins sasl;
-    private final @Nullable KafkaPrincipalBuilder principals;
+    private final @Nullable Supplier<KafkaPrincipalBuilder> principals;
     private final int maxTokenBytes;
     private final long failureDelayMs;
     private final ExecutorService handshakes;
@@ -68,13 +60,12 @@ public final class ListenerSecurity implements AutoCloseable {
         this.listener = listener.name();
         this.tls = tls;
         this.sasl = sasl;
-        this.principals = ChannelBuilders.createPrincipalBuilder(configs, null, SslPrincipalMapper.fromRules((String)
-                configs.get(BrokerSecurityConfigs.SSL_PRINCIPAL_MAPPING_RULES_CONFIG)));
+        this.principals = principalBuilders(configs);
         this.maxTokenBytes = Objects.requireNonNull(
                 (Integer) configs.get(BrokerSecurityConfigs.SASL_SERVER_MAX_RECEIVE_SIZE_CONFIG));
         this.failureDelayMs = failureDelayMs;
         this.handshakes = threads("tls", Runtime.getRuntime().availableProcessors());
-        this.logins = threads("logins", LOGIN_THREADS);
+        this.logins = threads("logins", PluginThreads.MAX_THREADS);
     }
 
     /**
@@ -109,15 +100,18 @@ public final class ListenerSecurity implements AutoCloseable {
         return config.raw().keySet().stream().anyMatch(name -> name.endsWith("principal.builder.class"));
     }
 
+    /** Makes one builder for each connection, as Kafka does: a plugin need not be thread-safe. */
+    static Supplier<KafkaPrincipalBuilder> principalBuilders(Map<String, Object> configs) {
+        SslPrincipalMapper rules = SslPrincipalMapper.fromRules(
+                (String) configs.get(BrokerSecurityConfigs.SSL_PRINCIPAL_MAPPING_RULES_CONFIG));
+        Supplier<KafkaPrincipalBuilder> builders = () -> ChannelBuilders.createPrincipalBuilder(configs, null, rules);
+        // A plugin that cannot be created stops the start.
+        Utils.maybeCloseQuietly(builders.get(), "a principal builder");
+        return builders;
+    }
+
     private ExecutorService threads(String purpose, int count) {
-        ThreadPoolExecutor threads =
-                new ThreadPoolExecutor(count, count, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(task, "highwater-" + purpose + "-" + listener);
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        threads.allowCoreThreadTimeOut(true);
-        return threads;
+        return PluginThreads.pool(purpose + "-" + listener, count);
     }
 
     /** Keeps the certificate of this listener up to date. */
@@ -142,20 +136,9 @@ public final class ListenerSecurity implements AutoCloseable {
         return sasl;
     }
 
-    /**
-     * Who a client is that does not log in with SASL.
-     *
-     * @param session of the encrypted connection; null without encryption
-     * @throws RuntimeException if no rule fits its certificate
-     */
-    public KafkaPrincipal principal(@Nullable SSLSession session, InetAddress client) {
-        if (principals == null) {
-            return KafkaPrincipal.ANONYMOUS;
-        }
-        AuthenticationContext context = session == null
-                ? new PlaintextAuthenticationContext(client, listener)
-                : new SslAuthenticationContext(session, client, listener);
-        return principals.build(context);
+    /** A new builder for a client that does not log in with SASL. The caller closes it, if it can be closed. */
+    public KafkaPrincipalBuilder newPrincipalBuilder() {
+        return Objects.requireNonNull(principals, "the listener is open").get();
     }
 
     /** {@code sasl.server.max.receive.size}. */
@@ -173,6 +156,16 @@ public final class ListenerSecurity implements AutoCloseable {
         return logins;
     }
 
+    /** Closes the plugin of a connection on a login thread. If they take no more tasks, the JVM's common pool does. */
+    public void closeLater(AutoCloseable plugin) {
+        Runnable close = () -> Utils.closeQuietly(plugin, "a login plugin of " + listener);
+        try {
+            logins.execute(close);
+        } catch (RejectedExecutionException e) {
+            ForkJoinPool.commonPool().execute(close);
+        }
+    }
+
     @Override
     public void close() {
         handshakes.shutdownNow();
@@ -182,9 +175,6 @@ public final class ListenerSecurity implements AutoCloseable {
         }
         if (tls != null) {
             tls.close();
-        }
-        if (principals instanceof Closeable closeable) {
-            Utils.closeQuietly(closeable, "the principal builder of " + listener);
         }
     }
 }

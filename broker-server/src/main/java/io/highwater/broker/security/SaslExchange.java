@@ -10,6 +10,7 @@ import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.network.NetworkReceive;
 import org.apache.kafka.common.network.ReauthenticationContext;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.KafkaPrincipalSerde;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -106,6 +107,11 @@ public final class SaslExchange implements AutoCloseable {
     /** Who has logged in. */
     public KafkaPrincipal principal() {
         return authenticator.principal();
+    }
+
+    /** For servers: the builder of the {@link #principal}. */
+    public KafkaPrincipalSerde principalSerde() {
+        return authenticator.principalSerde().orElseThrow();
     }
 
     /** For servers: when the session ends, {@link System#nanoTime()}; null if never. */

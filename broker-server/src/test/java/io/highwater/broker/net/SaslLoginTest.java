@@ -140,8 +140,6 @@ class SaslLoginTest {
         client.send(2, handshake("PLAIN"), 1);
 
         assertThat(client.isClosedByServer()).isTrue();
-        // The count ends with the broker, but buffers would stay.
-        network.memory.release(network.memory.usedBytes());
     }
 
     @Test

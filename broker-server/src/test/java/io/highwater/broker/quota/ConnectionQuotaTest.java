@@ -169,6 +169,15 @@ class ConnectionQuotaTest {
         assertThat(first.onAnswer(fetched(6_000), 0)).isEqualTo(SECOND);
     }
 
+    @Test
+    void aFollowerHasAQuotaAfterALoginWithoutTheRightsOfABroker() {
+        first.onRequest(request("alice", ApiKeys.FETCH, true), follower(), "app", 100, 0);
+
+        first.onRequest(request("alice", ApiKeys.FETCH, false), follower(), "app", 100, 0);
+
+        assertThat(first.onAnswer(fetched(1_000_000), 0)).isPositive();
+    }
+
     private static FetchRequestData follower() {
         return new FetchRequestData()
                 .setMaxBytes(50 << 20)

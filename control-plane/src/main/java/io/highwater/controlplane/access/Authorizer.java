@@ -1,9 +1,10 @@
 package io.highwater.controlplane.access;
 
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Decides what clients may do. Called on any thread, also on event loops, so it must not wait. */
+/** Decides what clients may do. Called on any thread, also on event loops, unless it {@link #mayWait}. */
 public interface Authorizer {
     /** Allows everything. Used if no authorizer is configured. */
     Authorizer ALLOWS_EVERYTHING = new Authorizer() {
@@ -22,6 +23,16 @@ public interface Authorizer {
             return true;
         }
     };
+
+    /** Whether a decision may take long. Then it must only be asked for on {@link #threadsFor}. Hot. */
+    default boolean mayWait() {
+        return false;
+    }
+
+    /** Where to ask about this request: on the current thread, unless this authorizer {@link #mayWait}. */
+    default Executor threadsFor(ClientRequest request) {
+        return Runnable::run;
+    }
 
     /** Whether this client may do everything, so that nothing else has to be checked. Hot: called for each request. */
     boolean allowsEverything(Caller caller);

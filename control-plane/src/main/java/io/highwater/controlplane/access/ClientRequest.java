@@ -1,5 +1,6 @@
 package io.highwater.controlplane.access;
 
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
@@ -27,11 +28,21 @@ public interface ClientRequest {
         return false;
     }
 
+    /** Whether only nodes send such a request, for their own needs. The sender has not been checked. */
+    default boolean isBetweenNodes() {
+        return api().clusterAction && api() != ApiKeys.ENVELOPE && !forwarded();
+    }
+
     /** The client. If a broker has forwarded the request, the client of that broker. */
     Caller caller();
 
     /** Decides what it may do. */
     Authorizer authorizer();
+
+    /** Where a handler continues if it asks the authorizer after it has waited for something else. */
+    default Executor authorizerThreads() {
+        return authorizer().threadsFor(this);
+    }
 
     /** Whether the client may do everything, so that nothing else has to be checked. Hot. */
     default boolean mayDoEverything() {

@@ -97,7 +97,10 @@ final class ControllerApis {
             return CompletableFuture.completedFuture(
                     new EnvelopeResponseData().setErrorCode(Errors.NOT_CONTROLLER.code()));
         }
-        ControllerCall inner = envelopes.unwrap(outer.body(EnvelopeRequestData.class), outer);
+        return envelopes.unwrap(outer.body(EnvelopeRequestData.class), outer).thenCompose(this::answerInEnvelope);
+    }
+
+    private CompletionStage<EnvelopeResponseData> answerInEnvelope(ControllerCall inner) {
         return answer(inner).thenApply(body -> {
             // If another controller has become active meanwhile, the broker must find it, not the client.
             return Envelopes.notController(inner.api(), inner.version(), body)

@@ -1,9 +1,13 @@
 package io.highwater.controlplane.controller;
 
 import io.highwater.controlplane.access.Caller;
+import io.highwater.controlplane.access.PluginThreads;
+import io.highwater.controlplane.access.PrincipalPlugin;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.PrincipalDeserializationException;
@@ -24,9 +28,12 @@ import org.apache.kafka.common.security.auth.KafkaPrincipalSerde;
 
 /** Converts a client's request to an Envelope, in which a broker forwards it, and back; the same for responses. */
 public final class Envelopes {
+    /** For listeners without a {@code principal.builder.class}. */
     private final KafkaPrincipalSerde principals;
 
-    /** @param principals writes and reads the principals of clients, the same on all nodes */
+    private final PluginThreads pluginThreads = new PluginThreads("principals");
+
+    /** @param principals writes and reads the principals of callers without a {@link PrincipalPlugin} */
     public Envelopes(KafkaPrincipalSerde principals) {
         this.principals = principals;
     }
@@ -34,17 +41,34 @@ public final class Envelopes {
     /** Puts a client's request, principal and address into an envelope. */
     public EnvelopeRequestData wrap(RequestHeader header, ApiMessage body, Caller caller) {
         ByteBuffer request = RequestUtils.serialize(header.data(), header.headerVersion(), body, header.apiVersion());
+        PrincipalPlugin plugin = caller.principalPlugin();
         return new EnvelopeRequestData()
                 .setRequestData(request)
-                .setRequestPrincipal(principals.serialize(caller.principal()))
+                .setRequestPrincipal(
+                        plugin == null
+                                ? principals.serialize(caller.principal())
+                                : plugin.serialized().get())
                 .setClientHostAddress(caller.clientAddress().getAddress());
     }
 
     /** The client's request inside. An error here fails the envelope, not the request. */
-    ControllerCall unwrap(EnvelopeRequestData envelope, ControllerCall outer) {
+    CompletionStage<ControllerCall> unwrap(EnvelopeRequestData envelope, ControllerCall outer) {
+        PrincipalPlugin plugin = outer.caller().principalPlugin();
+        return plugin == null
+                ? CompletableFuture.completedFuture(unwrap(envelope, outer, principals))
+                : CompletableFuture.supplyAsync(() -> unwrap(envelope, outer, plugin.serde()), pluginThreads.of(outer));
+    }
+
+    private static ControllerCall unwrap(
+            EnvelopeRequestData envelope, ControllerCall outer, KafkaPrincipalSerde serde) {
         Caller forwarder = outer.caller();
         Caller caller = new Caller(
-                principal(envelope), clientAddress(envelope), forwarder.listenerName(), forwarder.securityProtocol());
+                principal(envelope, serde),
+                clientAddress(envelope),
+                forwarder.listenerName(),
+                forwarder.securityProtocol(),
+                forwarder.connection().forwarded(),
+                null);
         ByteBuffer bytes = envelope.requestData().duplicate();
         RequestHeader header = readable(() -> RequestHeader.parse(bytes));
         if (!header.apiKey().forwardable) {
@@ -68,9 +92,9 @@ public final class Envelopes {
         }
     }
 
-    private KafkaPrincipal principal(EnvelopeRequestData envelope) {
+    private static KafkaPrincipal principal(EnvelopeRequestData envelope, KafkaPrincipalSerde serde) {
         try {
-            return principals.deserialize(envelope.requestPrincipal());
+            return serde.deserialize(envelope.requestPrincipal());
         } catch (RuntimeException unreadable) {
             throw new PrincipalDeserializationException(
                     "cannot read the client's principal in an envelope", unreadable);

@@ -1,0 +1,67 @@
+package io.highwater.controlplane.access;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The threads that call one plugin, which may wait, for example for a policy server. Each listener has a pool for
+ * clients and one for other nodes, so clients that wait delay neither replication nor the quorum. Any thread.
+ *
+ * <p>Threads start when they are needed and end when they are idle. They are never interrupted, because they also
+ * append to logs.
+ */
+public final class PluginThreads {
+    /** Of one pool: twice Kafka's default number of request threads. */
+    public static final int MAX_THREADS = 16;
+
+    /** Tasks in the queue of one pool. More are refused with a {@link RejectedExecutionException}. */
+    public static final int MAX_WAITING = 10_000;
+
+    private static final long IDLE_SECONDS = 10;
+
+    private final String plugin;
+    private final Map<String, Executor> ofClients = new ConcurrentHashMap<>();
+    private final Map<String, Executor> ofNodes = new ConcurrentHashMap<>();
+
+    /** Starts no thread yet. The name of the plugin goes into those of the threads. */
+    public PluginThreads(String plugin) {
+        this.plugin = plugin;
+    }
+
+    /** The pool for a request. */
+    public Executor of(ClientRequest request) {
+        String listener = request.caller().listenerName();
+        return request.isBetweenNodes()
+                ? ofNodes.computeIfAbsent(listener, name -> pool(plugin + "-nodes-" + name, MAX_THREADS))
+                : ofClients.computeIfAbsent(listener, name -> pool(plugin + "-" + name, MAX_THREADS));
+    }
+
+    /** A single pool with these limits. */
+    public static ExecutorService pool(String name, int maxThreads) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                maxThreads,
+                maxThreads,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(MAX_WAITING),
+                task -> {
+                    Thread thread = new Thread(task, "highwater-" + name);
+                    thread.setDaemon(true);
+                    return thread;
+                });
+        pool.setRejectedExecutionHandler((task, full) -> {
+            throw new RejectedExecutionException(
+                    full.isShutdown()
+                            ? "the listener is closing"
+                            : MAX_WAITING + " tasks wait for the threads highwater-" + name);
+        });
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+}
