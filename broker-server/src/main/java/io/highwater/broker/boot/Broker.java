@@ -61,8 +61,8 @@ public final class Broker {
 
     private static final String CLUSTER_ID = "highwater.cluster.id";
 
-    /** Maximum time for opening or closing a socket, and for stopping the event loops. */
-    private static final long SOCKET_WAIT_MS = 10_000;
+    /** Max time for closing a socket, and for stopping the event loops. Then the stop goes on with its next step. */
+    private static final long CLOSE_WAIT_MS = 10_000;
 
     /**
      * Maximum time for moving all leaderships to other brokers. The controller confirms it after a heartbeat of each
@@ -89,8 +89,9 @@ public final class Broker {
         this.origin = origin;
         this.stopRequest = stopRequest;
         this.testHooks = testHooks;
-        this.waits = new Waits(stopRequest);
-        this.steps = new StartSteps(stopRequest);
+        this.waits = new Waits(
+                stopRequest, config.getLong("server.max.startup.time.ms"), Clock.SYSTEM::monotonicMs, LOG::info);
+        this.steps = new StartSteps(stopRequest, waits);
     }
 
     /**
@@ -269,18 +270,25 @@ public final class Broker {
         BrokerLifecycle lifecycle = node.controlPlane().lifecycle();
         long previousEpoch = broker.follow(directories);
         readiness.setNotReady("it is looking for its controller");
-        waits.untilDone(lifecycle.register(previousEpoch));
-        waits.untilDone(lifecycle.caughtUp());
+        waits.starting(
+                () -> "a controller to register this broker within initial.broker.registration.timeout.ms",
+                lifecycle.register(previousEpoch));
+        waits.starting(
+                () -> "the metadata log to be read from offset %d to %d"
+                        .formatted(node.controlPlane().image().offset(), lifecycle.brokerEpoch()),
+                lifecycle.caughtUp());
         readiness.setNotReady("it is opening its logs");
-        waits.untilDone(broker.loaded().toCompletionStage());
+        waits.starting(() -> "the logs to open", broker.loaded().toCompletionStage());
         for (ListenerEndpoint endpoint : config.brokerListeners()) {
-            waits.untilDone(node.controlPlane().securityMetadata().loadedFor(endpoint.name()));
+            waits.starting(
+                    () -> "the users and ACLs of listener " + endpoint.name(),
+                    node.controlPlane().securityMetadata().loadedFor(endpoint.name()));
             open(endpoint, held, node.withTestHooks(broker.clientRouter(), status.interceptor()), node);
         }
         readiness.setNotReady("the controller has not unfenced it yet");
         // This is undone first: while leaderships move to other brokers, the listeners still tell clients about it.
         steps.done("leading partitions", () -> leave(node.controlPlane()), () -> {});
-        waits.untilDone(lifecycle.readyToUnfence());
+        waits.starting(() -> "the controller to unfence this broker", lifecycle.readyToUnfence());
         inside = new NodeInspection(node, broker::partition, broker::partitionsApplied);
         readiness.setNotReadyWhile(lifecycle::fenced, "the controller has fenced it");
     }
@@ -293,8 +301,10 @@ public final class Broker {
         boolean alone = controlPlane.image().brokers().stream()
                 .allMatch(broker -> broker.id() == config.nodeId() || broker.fenced() || broker.inControlledShutdown());
         try {
-            waits.until(
-                    controlPlane.lifecycle().beginControlledShutdown(), alone ? LEAVE_ALONE_WAIT_MS : LEAVE_WAIT_MS);
+            waits.stopping(
+                    () -> "the controlled shutdown",
+                    controlPlane.lifecycle().beginControlledShutdown(),
+                    alone ? LEAVE_ALONE_WAIT_MS : LEAVE_WAIT_MS);
         } catch (IOException e) {
             LOG.warn(
                     "stopping although the controller has not confirmed that all leaderships have moved: {}",
@@ -317,15 +327,16 @@ public final class Broker {
                 .setEventLoopPoolSize(Runtime.getRuntime().availableProcessors())
                 .setFileSystemOptions(
                         new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
-        steps.done("the event loops", () -> waits.until(vertx.close(), SOCKET_WAIT_MS));
+        steps.done("the event loops", () -> awaitClosed("the event loops", vertx.close()));
         return vertx;
     }
 
     private void startHttp(StatusAssembly status, ReservedPorts held) throws IOException {
         if (config.http().port() >= 0) {
             HttpEndpoint http = status.http(readiness::reasonNotReady);
-            waits.until(http.start(config.http().host(), held.release(ReservedPorts.HTTP)), SOCKET_WAIT_MS);
-            steps.done("HTTP", () -> waits.until(http.close(), SOCKET_WAIT_MS));
+            // If the start ends during this wait, the port is closed with the event loops.
+            waits.opening("the HTTP port", http.start(config.http().host(), held.release(ReservedPorts.HTTP)));
+            steps.done("HTTP", () -> awaitClosed("the HTTP port", http.close()));
         }
     }
 
@@ -338,12 +349,14 @@ public final class Broker {
         int port = held.release(endpoint.name());
         Listener listener = new Listener(
                 node.vertx(), NetworkSettings.listener(config, endpoint, port), router, node.network(), security);
+        String name = "listener " + endpoint.name();
         // Before the start, because a start that takes too long may still open the port.
-        steps.done(
-                "listener " + endpoint.name(),
-                () -> waits.until(listener.close(), SOCKET_WAIT_MS),
-                () -> waits.until(listener.abort(), SOCKET_WAIT_MS));
-        waits.until(listener.start(), SOCKET_WAIT_MS);
+        steps.done(name, () -> awaitClosed(name, listener.close()), () -> awaitClosed(name, listener.abort()));
+        waits.opening(name, listener.start());
+    }
+
+    private void awaitClosed(String what, Future<?> closed) throws IOException {
+        waits.stopping(() -> what + " to close", closed.toCompletionStage(), CLOSE_WAIT_MS);
     }
 
     private ListenerSecurity security(ListenerEndpoint endpoint, RequestRouter router, Credentials credentials) {

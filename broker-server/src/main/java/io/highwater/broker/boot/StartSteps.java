@@ -1,9 +1,12 @@
 package io.highwater.broker.boot;
 
+import io.highwater.broker.time.Clock;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -17,13 +20,23 @@ final class StartSteps {
     /** Steps that take this long to undo are named in the log. */
     static final long SLOW_MS = 500;
 
+    /** Max time for undoing all steps. It ends a stop that hangs, in a plug-in for example. */
+    static final long MAX_STOP_MS = 1_800_000;
+
     private final Deque<Step> done = new ArrayDeque<>();
     private final long startNanos = System.nanoTime();
     private final StopRequest stopRequest;
+    private final Waits waits;
+    private volatile String stopping = "the node";
 
     /** @param stopRequest checked after each step */
     StartSteps(StopRequest stopRequest) {
+        this(stopRequest, new Waits(stopRequest, Long.MAX_VALUE, Clock.SYSTEM::monotonicMs, LOG::info));
+    }
+
+    StartSteps(StopRequest stopRequest, Waits waits) {
         this.stopRequest = stopRequest;
+        this.waits = waits;
     }
 
     /** How one step is undone. */
@@ -74,10 +87,31 @@ final class StartSteps {
         if (done.isEmpty()) {
             return;
         }
+        List<Step> steps = List.copyOf(done);
+        done.clear();
+        // On another thread, so that this one can report a step that takes long.
+        CompletableFuture<Void> undone = CompletableFuture.runAsync(() -> undo(steps, level, way), work -> {
+            Thread thread = new Thread(work, "highwater-stop");
+            thread.setDaemon(true);
+            thread.start();
+        });
+        boolean interrupted = Thread.interrupted(); // an interrupted start must be undone too
+        try {
+            waits.stopping(() -> stopping + " to stop", undone, MAX_STOP_MS);
+        } catch (IOException e) {
+            LOG.error("the node has not stopped cleanly: {}", Reason.of(e), e);
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private void undo(List<Step> steps, Level level, Function<Step, Undo> way) {
         long beginNanos = System.nanoTime();
         List<String> slow = new ArrayList<>();
-        while (!done.isEmpty()) {
-            Step step = done.pop();
+        for (Step step : steps) {
+            stopping = step.name;
             long startNanos = System.nanoTime();
             try {
                 way.apply(step).run();
