@@ -68,14 +68,19 @@ public interface ControlPlane extends AutoCloseable {
     /**
      * Fences a broker before its session times out: other brokers lead its partitions, and it leaves the in-sync
      * replicas. Works only if the controller of this node is active, and the broker has not registered again. The
-     * session ends too, so that a new process can register at once. If the broker is alive after all, its next
-     * heartbeat unfences it.
+     * session begins anew, see {@link #endSession}. If the broker is alive after all, its next heartbeat unfences it.
      *
      * @param brokerEpoch of the registration
      * @return completes when the change is in the metadata log; fails if the controller refuses, or if this node has
      *     none
      */
     CompletionStage<Void> fence(int brokerId, long brokerEpoch);
+
+    /**
+     * Ends the session of a registration, so that a new process can register at once. Does nothing unless the
+     * controller of this node is active.
+     */
+    void endSession(int brokerId, long brokerEpoch);
 
     /**
      * Sends a client's request to the active controller, inside an Envelope. If another controller becomes active, it

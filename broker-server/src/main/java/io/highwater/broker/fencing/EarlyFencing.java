@@ -5,6 +5,7 @@ import io.highwater.broker.api.Client;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.fencing.FencingEffect.ConnectTo;
 import io.highwater.broker.fencing.FencingEffect.Dismiss;
+import io.highwater.broker.fencing.FencingEffect.EndSession;
 import io.highwater.broker.fencing.FencingEffect.Fence;
 import io.highwater.broker.peer.ListenerProbe;
 import io.highwater.broker.peer.ListenerProbe.Outcome;
@@ -160,15 +161,24 @@ public final class EarlyFencing implements AutoCloseable, FencingEffect.Performe
         String cause =
                 fence.cause() == SuspicionCause.FROZEN ? since : since + " and " + address + " refuses connections";
         Future.fromCompletionStage(controlPlane.fence(fence.brokerId(), fence.brokerEpoch()), context)
-                .onSuccess(done -> LOG.info(
-                        "Broker {} is fenced: {}; its session would have lasted {} ms more",
-                        fence.brokerId(),
-                        cause,
-                        fence.sessionLeftMs()))
+                .onSuccess(done -> {
+                    LOG.info(
+                            "Broker {} is fenced: {}; its session would have lasted {} ms more",
+                            fence.brokerId(),
+                            cause,
+                            fence.sessionLeftMs());
+                    detector.onFenced(fence);
+                    check();
+                })
                 .onFailure(failure -> {
                     LOG.info("Broker {} is not fenced although {}: {}", fence.brokerId(), cause, failure.toString());
                     detector.onFencingFailed(fence);
                 });
+    }
+
+    @Override
+    public void perform(EndSession endSession) {
+        controlPlane.endSession(endSession.brokerId(), endSession.brokerEpoch());
     }
 
     @Override

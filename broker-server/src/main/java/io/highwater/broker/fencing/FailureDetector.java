@@ -2,6 +2,7 @@ package io.highwater.broker.fencing;
 
 import io.highwater.broker.fencing.FencingEffect.ConnectTo;
 import io.highwater.broker.fencing.FencingEffect.Dismiss;
+import io.highwater.broker.fencing.FencingEffect.EndSession;
 import io.highwater.broker.fencing.FencingEffect.Fence;
 import io.highwater.broker.fencing.WatchedBroker.Suspicion;
 import io.highwater.broker.peer.ListenerProbe.Outcome;
@@ -18,10 +19,14 @@ import java.util.Map;
  *
  * <p>A broker is also suspected when another process with the same log directories wants to register in its place. Then
  * its listener need not have accepted a connection before: after a power failure of the whole cluster, no controller
- * has ever connected to the registered process.
+ * has ever connected to the registered process. But the connection of its heartbeats must be closed, and it must have
+ * missed one, because the other process may have a copy of the directories.
  *
  * <p>A broker that has been silent for much longer than usual is fenced in any case, because the operating system still
  * accepts connections for a frozen process (ADR 14).
+ *
+ * <p>The next heartbeat undoes a wrong fencing, but nothing undoes the registration of another process. So a session
+ * ends early only under the same two conditions (ADR 12).
  *
  * <p>Pure: no clock, no thread, no I/O. For one thread.
  */
@@ -65,12 +70,14 @@ final class FailureDetector {
 
     /** A heartbeat came in, with the broker epoch of the latest metadata. */
     List<FencingEffect> onHeartbeat(int brokerId, long brokerEpoch, String connectionId, long nowMs) {
-        if (brokerId == settings.nodeId()) {
-            return List.of();
-        }
+
         WatchedBroker broker = watched(brokerId, brokerEpoch, nowMs);
         broker.connectionId = connectionId;
-        broker.gaps.add(nowMs - broker.lastHeartbeatMs, nowMs);
+        if (active) {
+            broker.gaps.add(nowMs - broker.lastHeartbeatMs, nowMs);
+        }
+        broker.replacementRequestedMs = WatchedBroker.NONE;
+        broker.sessionEndPending = false;
         broker.lastHeartbeatMs = nowMs;
         broker.silenceCountsFromMs = nowMs;
         broker.connectionEndedMs = WatchedBroker.NONE;
@@ -107,7 +114,10 @@ final class FailureDetector {
      */
     void onReplacementRefused(int brokerId, long brokerEpoch, long nowMs) {
         WatchedBroker broker = watched(brokerId, brokerEpoch, nowMs);
-        if (nowMs >= broker.nextReplacementMs) {
+        if (nowMs >= broker.nextReplacementMs
+                && broker.connectionId == null
+                && broker.mistakes < MAX_MISTAKES
+                && broker.fencedMs == WatchedBroker.NONE) {
             broker.replacementRequestedMs = nowMs;
             broker.nextReplacementMs = nowMs + REPLACEMENT_CHECK_INTERVAL_MS;
         }
@@ -129,6 +139,10 @@ final class FailureDetector {
         for (WatchedBroker broker : brokers.values()) {
             if (broker.suspicion != null && !broker.unfenced && broker.suspicion.cause != SuspicionCause.REPLACED) {
                 effects.add(dismiss(broker, "it is fenced or shutting down"));
+            }
+            if (broker.sessionEndPending && nowMs >= sessionEndMs(broker)) {
+                broker.sessionEndPending = false;
+                effects.add(new EndSession(broker.id, broker.epoch));
             }
             if (active && isFrozen(broker, nowMs)) {
                 effects.add(fence(broker, SuspicionCause.FROZEN, broker.lastHeartbeatMs, nowMs));
@@ -174,6 +188,14 @@ final class FailureDetector {
         };
     }
 
+    /** The controller has fenced it. Call {@link #onCheck} afterwards. */
+    void onFenced(Fence fence) {
+        WatchedBroker broker = brokers.get(fence.brokerId());
+        if (broker != null && broker.epoch == fence.brokerEpoch()) {
+            broker.sessionEndPending = broker.fencedMs != WatchedBroker.NONE;
+        }
+    }
+
     /** The controller did not fence it. */
     void onFencingFailed(Fence fence) {
         WatchedBroker broker = brokers.get(fence.brokerId());
@@ -211,6 +233,7 @@ final class FailureDetector {
     private void updateBrokers(Map<Integer, Long> unfenced, long nowMs) {
         brokers.values()
                 .removeIf(broker -> !unfenced.containsKey(broker.id)
+                        && !broker.sessionEndPending
                         && broker.attemptNumber == WatchedBroker.NONE
                         && nowMs - broker.lastHeartbeatMs > settings.sessionTimeoutMs());
         brokers.values().forEach(broker -> broker.unfenced = false);
@@ -226,6 +249,7 @@ final class FailureDetector {
         broker.suspicion = null;
         broker.connectionEndedMs = WatchedBroker.NONE;
         broker.becameActiveMs = active ? nowMs : WatchedBroker.NONE;
+        broker.sessionEndPending = false;
         broker.replacementRequestedMs = WatchedBroker.NONE;
         broker.fencedMs = WatchedBroker.NONE;
         broker.lastHeartbeatMs = nowMs;
@@ -233,12 +257,16 @@ final class FailureDetector {
     }
 
     private void suspect(WatchedBroker broker, long nowMs) {
+        suspectIfSilent(broker, nowMs); // first, because these causes do not wait for a missed heartbeat
         if (broker.suspicion == null && broker.replacementRequestedMs != WatchedBroker.NONE) {
             // A fenced broker counts too: one that was killed during its start has a session.
             broker.suspicion = new Suspicion(SuspicionCause.REPLACED, broker.replacementRequestedMs, nowMs);
             broker.replacementRequestedMs = WatchedBroker.NONE;
-            return;
         }
+    }
+
+    private void suspectIfSilent(WatchedBroker broker, long nowMs) {
+
         if (broker.suspicion != null
                 || !broker.unfenced
                 || !broker.reachable
@@ -280,11 +308,18 @@ final class FailureDetector {
 
     private List<FencingEffect> refused(WatchedBroker broker, Suspicion suspicion, long nowMs) {
         suspicion.refusals++;
-        if (suspicion.refusals == REFUSALS) {
+        long earliestMs = suspicion.cause == SuspicionCause.REPLACED ? broker.overdueAtMs() : nowMs;
+        if (suspicion.refusals >= REFUSALS && nowMs >= earliestMs) {
             return List.of(fence(broker, suspicion.cause, suspicion.sinceMs, nowMs));
         }
-        suspicion.nextAttemptMs = nowMs + settings.graceMs();
+        suspicion.nextAttemptMs = Math.max(earliestMs, nowMs + settings.graceMs());
         return List.of();
+    }
+
+    /** The controller takes the fencing for a heartbeat, so it would time the session out too late. */
+    private long sessionEndMs(WatchedBroker broker) {
+        long timeoutMs = broker.lastHeartbeatMs + settings.sessionTimeoutMs();
+        return broker.connectionId == null ? Math.min(timeoutMs, broker.overdueAtMs()) : timeoutMs;
     }
 
     private static boolean isFrozen(WatchedBroker broker, long nowMs) {
@@ -298,6 +333,7 @@ final class FailureDetector {
         broker.suspicion = null;
         broker.attemptNumber = WatchedBroker.NONE;
         broker.fencedMs = nowMs;
+        broker.replacementRequestedMs = WatchedBroker.NONE;
         return new Fence(
                 broker.id,
                 broker.epoch,

@@ -11,6 +11,8 @@ interface FencingEffect {
 
         void perform(Fence fence);
 
+        void perform(EndSession endSession);
+
         void perform(Dismiss dismiss);
     }
 
@@ -30,7 +32,8 @@ interface FencingEffect {
     }
 
     /**
-     * Let the controller fence the broker. If that fails, call {@link FailureDetector#onFencingFailed}.
+     * Let the controller fence the broker. Then call {@link FailureDetector#onFenced} or
+     * {@link FailureDetector#onFencingFailed}.
      *
      * @param cause why it was suspected
      * @param causeAgeMs how long it has been suspected
@@ -38,6 +41,14 @@ interface FencingEffect {
      */
     record Fence(int brokerId, long brokerEpoch, SuspicionCause cause, long causeAgeMs, long sessionLeftMs)
             implements FencingEffect {
+        @Override
+        public void performBy(Performer performer) {
+            performer.perform(this);
+        }
+    }
+
+    /** End the session of a fenced broker, so that another process can register in its place. */
+    record EndSession(int brokerId, long brokerEpoch) implements FencingEffect {
         @Override
         public void performBy(Performer performer) {
             performer.perform(this);

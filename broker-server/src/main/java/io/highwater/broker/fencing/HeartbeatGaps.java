@@ -14,12 +14,14 @@ final class HeartbeatGaps {
     /** The longest gap is that of this period and the previous one. */
     static final long PERIOD_MS = 60_000;
 
+    private final long expectedMs;
     private long periodStartMs;
     private long longestMs;
     private long longestInPreviousPeriodMs;
 
     /** @param expectedMs the initial longest gap, {@code broker.heartbeat.interval.ms} */
     HeartbeatGaps(long expectedMs, long nowMs) {
+        this.expectedMs = expectedMs;
         this.periodStartMs = nowMs;
         this.longestInPreviousPeriodMs = expectedMs;
     }
@@ -32,6 +34,11 @@ final class HeartbeatGaps {
             longestMs = 0;
         }
         longestMs = Math.max(longestMs, gapMs);
+    }
+
+    /** A broker that is silent for this time has missed a heartbeat. One long gap does not delay a restart much. */
+    long overdueMs() {
+        return Math.min(2 * Math.max(longestMs, longestInPreviousPeriodMs), Math.max(MIN_SILENCE_MS, 2 * expectedMs));
     }
 
     /** If the broker is silent for longer, it is frozen or disconnected. */

@@ -50,6 +50,9 @@ final class WatchedBroker {
     /** When this class decided to fence it. A heartbeat after that means that the decision was wrong. */
     long fencedMs = NONE;
 
+    /** Whether the controller has fenced it for this class, and its session has still to be ended. */
+    boolean sessionEndPending;
+
     int mistakes;
 
     /** The pending connection attempt, {@link #NONE} if there is none. */
@@ -66,6 +69,11 @@ final class WatchedBroker {
         this.gaps = new HeartbeatGaps(heartbeatIntervalMs, nowMs);
         this.silenceCountsFromMs = nowMs;
         this.nextFirstContactMs = nowMs;
+    }
+
+    /** From when on it has missed a heartbeat. */
+    long overdueAtMs() {
+        return lastHeartbeatMs + gaps.overdueMs();
     }
 
     /** The result of the connection attempts so far. */

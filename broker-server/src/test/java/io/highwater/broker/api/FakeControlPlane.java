@@ -114,6 +114,11 @@ public final class FakeControlPlane implements ControlPlane {
     }
 
     @Override
+    public void endSession(int brokerId, long brokerEpoch) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public CompletionStage<Void> fence(int brokerId, long brokerEpoch) {
         fenced.add(brokerId);
         return CompletableFuture.completedFuture(null);

@@ -23,6 +23,7 @@ class FailureDetectorTest {
     private static final int BROKER = 2;
     private static final long EPOCH = 70;
     private static final long GRACE_MS = 200;
+    private static final long OVERDUE_MS = 4_000;
     private static final FencingSettings SETTINGS = new FencingSettings(SELF, "BROKER", GRACE_MS, 2_000, 9_000);
 
     private final FailureDetector detector = new FailureDetector(SETTINGS);
@@ -282,24 +283,27 @@ class FailureDetectorTest {
         detector.onReplacementRefused(BROKER, EPOCH + 1, nowMs);
 
         assertThat(connectResult(REFUSED)).isEmpty();
-        pass(GRACE_MS);
+        pass(OVERDUE_MS);
 
         assertThat(connectResult(REFUSED))
-                .containsExactly(new Fence(BROKER, EPOCH + 1, SuspicionCause.REPLACED, GRACE_MS, 9_000 - GRACE_MS));
+                .containsExactly(new Fence(BROKER, EPOCH + 1, SuspicionCause.REPLACED, OVERDUE_MS, 9_000 - OVERDUE_MS));
     }
 
     @Test
     void aBrokerThatWasKilledDuringItsStartIsReplacedToo() {
         unfenced.remove(BROKER);
+        detector.onConnectionEnded(BROKER, "connection", nowMs);
         detector.onReplacementRefused(BROKER, EPOCH, nowMs);
 
         assertThat(connectResult(REFUSED)).isEmpty();
-        pass(GRACE_MS);
+        pass(OVERDUE_MS);
         only(Fence.class, connectResult(REFUSED));
     }
 
     @Test
     void aLiveBrokerIsNotReplacedAndCheckedOnlyOnceASecond() {
+        unfenced.remove(BROKER);
+        detector.onConnectionEnded(BROKER, "connection", nowMs);
         for (int second = 0; second < 3; second++) {
             detector.onReplacementRefused(BROKER, EPOCH, nowMs);
             only(Dismiss.class, connectResult(CONNECTED));

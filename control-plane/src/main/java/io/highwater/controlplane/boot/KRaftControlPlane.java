@@ -270,6 +270,14 @@ public final class KRaftControlPlane implements ControlPlane {
         return onController(controller -> controller.fence(brokerId, brokerEpoch));
     }
 
+    @Override
+    public void endSession(int brokerId, long brokerEpoch) {
+        Running parts = parts();
+        if (parts != null && parts.controller != null) {
+            parts.controller.endSession(brokerId, brokerEpoch);
+        }
+    }
+
     private <T> CompletionStage<T> onController(Function<ControllerNode, CompletionStage<T>> question) {
         Running parts = parts();
         return parts != null

@@ -192,13 +192,11 @@ public final class ControllerNode {
             if (refusal != Errors.NONE) {
                 throw refusal.exception();
             }
-            // The controller counts the request as a heartbeat, so the session has started again.
-            endSession(brokerId, brokerEpoch);
         });
     }
 
     /** The process of this registration has ended. Another one can register in its place at once. */
-    private void endSession(int brokerId, long brokerEpoch) {
+    public void endSession(int brokerId, long brokerEpoch) {
         BrokerSessions.end(controller, brokerId, brokerEpoch, sessionTimeoutNs);
     }
 

@@ -16,10 +16,12 @@ public final class BrokerSessions {
      * @param timeoutNs {@code broker.session.timeout.ms}, as the controller has it
      */
     public static void end(QuorumController controller, int brokerId, long brokerEpoch, long timeoutNs) {
-        if (!controller.isActive()) {
-            return; // only the active controller knows sessions; another one throws when it is asked for them
+        BrokerHeartbeatManager brokers;
+        try {
+            brokers = controller.clusterControl().heartbeatManager();
+        } catch (RuntimeException notActive) {
+            return; // only the active controller knows sessions, and it can resign at any moment
         }
-        BrokerHeartbeatManager brokers = controller.clusterControl().heartbeatManager();
         BrokerHeartbeatTracker lastHeartbeats = brokers.tracker();
         BrokerIdAndEpoch registration = new BrokerIdAndEpoch(brokerId, brokerEpoch);
         if (lastHeartbeats.hasValidSession(registration)) {
