@@ -6,7 +6,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -44,15 +43,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     private final LongSupplier producerIds;
     private final MarkerSender markers;
     private final TimelineHashMap<String, TransactionState> transactions;
-
-    /**
-     * By which request the present producer of an id got its epoch, so that the same request is known again. Not in the
-     * log.
-     */
-    private final TimelineHashMap<String, Renewal> renewals;
-
-    /** {@code former} asked for a new epoch and was given {@code renewed}. */
-    private record Renewal(Producer former, Producer renewed) {}
+    private final Renewals renewals;
 
     /**
      * No ids yet.
@@ -72,7 +63,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         this.producerIds = producerIds;
         this.markers = markers;
         this.transactions = new TimelineHashMap<>(context.snapshots(), 0);
-        this.renewals = new TimelineHashMap<>(context.snapshots(), 0);
+        this.renewals = new Renewals(context.snapshots());
     }
 
     // -- InitProducerId
@@ -90,7 +81,8 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
             Producer first = new Producer(producerIds.getAsLong(), (short) 0);
             return append(id, TransactionState.created(first, timeoutMs, now()), ProducerAnswer.of(first));
         }
-        if (caller != null && !hasHad(state, caller)) {
+        boolean again = caller != null && caller.equals(renewals.former(id, state));
+        if (caller != null && !again && !hasHad(state, caller)) {
             return answer(ProducerAnswer.of(Errors.PRODUCER_FENCED));
         }
         if (state.status().isPrepared()) {
@@ -103,34 +95,20 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
                     ? decide(Map.of(id, aborted(state)), ProducerAnswer.of(Errors.CONCURRENT_TRANSACTIONS))
                     : answer(ProducerAnswer.of(Errors.PRODUCER_FENCED));
         }
-        if (!current && !Objects.equals(caller, former(id, state))) {
+        if (!current && !again) {
             return answer(ProducerAnswer.of(Errors.PRODUCER_FENCED));
         }
         Producer next = !current ? present : present.isExhausted() ? newProducer() : present.next();
-        if (current && caller != null) {
-            renewals.put(id, new Renewal(caller, next));
+        TransactionLogValue initialized = state.initialized(next, timeoutMs, now());
+        if (caller != null) {
+            renewals.add(id, caller, initialized);
         }
-        return append(id, state.initialized(next, timeoutMs, now()), ProducerAnswer.of(next));
+        return append(id, initialized, ProducerAnswer.of(next));
     }
 
     private static boolean hasHad(TransactionState state, Producer caller) {
         return caller.id() == state.producer().id()
                 || (caller.id() == state.previousProducerId() && caller.isExhausted());
-    }
-
-    /** The producer that the present one was before its last request, if that request can come again. */
-    private @Nullable Producer former(String id, TransactionState state) {
-        Renewal renewal = renewals.get(id);
-        Producer present = state.producer();
-        if (renewal != null && renewal.renewed.equals(present)) {
-            return renewal.former;
-        }
-        if (!state.status().isComplete() || state.clientVersion() < TransactionState.BUMPS_EPOCH) {
-            return null;
-        }
-        return present.epoch() == 0
-                ? new Producer(state.previousProducerId(), Producer.LAST_EPOCH)
-                : new Producer(present.id(), (short) (present.epoch() - 1));
     }
 
     private Producer newProducer() {
@@ -362,6 +340,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
             renewals.remove(id);
         } else {
             transactions.put(id, new TransactionState((TransactionLogValue) value.message()));
+            renewals.replay(id, (TransactionLogValue) value.message());
         }
     }
 
@@ -395,6 +374,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         short version = clusterVersion.get().transactionLogValueVersion();
         if (version == 0) {
             value.setPreviousProducerId(-1).setNextProducerId(-1).setClientTransactionVersion((short) 0);
+            value.unknownTaggedFields().clear();
         }
         return CoordinatorRecord.record(
                 new TransactionLogKey().setTransactionalId(id), new ApiMessageAndVersion(value, version));
