@@ -108,6 +108,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
 
     private static boolean hasHad(TransactionState state, Producer caller) {
         return caller.id() == state.producer().id()
+                || state.isNext(caller)
                 || (caller.id() == state.previousProducerId() && caller.isExhausted());
     }
 
@@ -122,6 +123,13 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
             String id, Producer producer, Collection<TopicPartition> partitions, short clientVersion) {
         TransactionState state = transactions.get(id);
         Errors error = mayWrite(state, producer);
+        if (error == Errors.INVALID_PRODUCER_ID_MAPPING
+                && clientVersion >= TransactionState.BUMPS_EPOCH
+                && state != null
+                && hasHad(state, producer)) {
+            // Aborted in its last epoch. A new client can recover from this error, but not from a wrong id.
+            return answer(Errors.PRODUCER_FENCED);
+        }
         if (state == null || error != Errors.NONE) {
             return answer(error);
         }
@@ -166,6 +174,9 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         TransactionState state = transactions.get(id);
         if (state == null) {
             return answer(ProducerAnswer.of(Errors.INVALID_PRODUCER_ID_MAPPING));
+        }
+        if (state.isNext(producer)) {
+            return answer(ProducerAnswer.of(Errors.CONCURRENT_TRANSACTIONS));
         }
         return clientVersion >= TransactionState.BUMPS_EPOCH
                 ? endAndBump(id, state, producer, result, clientVersion)

@@ -79,8 +79,16 @@ final class TransactionState {
         return value.clientTransactionVersion();
     }
 
+    /** Whether that producer has the new producer id from EndTxn, which is valid once the markers are written. */
+    boolean isNext(Producer producer) {
+        return value.nextProducerId() != NO_PRODUCER && status().isPrepared() && producer.equals(afterCompletion());
+    }
+
     /** Whether that producer may write in a transaction now; else the error. */
     Errors mayWrite(Producer producer) {
+        if (isNext(producer)) {
+            return Errors.CONCURRENT_TRANSACTIONS;
+        }
         if (producer.id() != producer().id()) {
             return Errors.INVALID_PRODUCER_ID_MAPPING;
         }
