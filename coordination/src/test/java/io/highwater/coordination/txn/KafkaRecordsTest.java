@@ -92,9 +92,8 @@ class KafkaRecordsTest {
         Producer producer = coordinator.init(null).producer();
         next(kafka.prepareIncrementProducerEpoch(TIMEOUT_MS, Optional.empty(), now()));
         while (!producer.isExhausted()) {
-            short epoch = producer.epoch();
-            producer = coordinator.init(producer).producer();
-            next(kafka.prepareIncrementProducerEpoch(TIMEOUT_MS, Optional.of(epoch), now()));
+            producer = coordinator.init(null).producer();
+            next(kafka.prepareIncrementProducerEpoch(TIMEOUT_MS, Optional.empty(), now()));
         }
         coordinator.add(producer, NEW, ORDERS);
         next(kafka.prepareAddPartitions(Set.of(ORDERS), now(), TransactionVersion.TV_2));
@@ -103,6 +102,21 @@ class KafkaRecordsTest {
         next(kafka.prepareComplete(now()));
 
         assertThat(compared).isEqualTo(coordinator.log.end());
+    }
+
+    @Test
+    void kafkaReadsARenewalAsIfItHadWrittenIt() {
+        Producer producer = coordinator.init(null).producer();
+        next(kafka.prepareIncrementProducerEpoch(TIMEOUT_MS, Optional.empty(), now()));
+        byte[] kafkas = TransactionLog.valueToBytes(
+                kafka.prepareIncrementProducerEpoch(TIMEOUT_MS, Optional.of(producer.epoch()), now()),
+                coordinator.clusterVersion);
+
+        coordinator.init(producer);
+
+        SimulatedLog.Entry ours = coordinator.log.entry(1);
+        assertThat(TransactionLog.read(ours.key().duplicate(), ours.value()))
+                .isEqualTo(TransactionLog.read(ours.key().duplicate(), ByteBuffer.wrap(kafkas)));
     }
 
     private long now() {

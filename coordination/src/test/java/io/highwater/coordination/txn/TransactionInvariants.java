@@ -37,12 +37,16 @@ final class TransactionInvariants {
                     .findFirst()
                     .orElse(null));
 
+    static final Invariant CLIENTS_LIVE = new Invariant(
+            "a client with no rival and no timeout never gets a fatal error", simulation -> simulation.fatalError);
+
     static final List<Invariant> ALL = List.of(
             COMMITS_ARE_ATOMIC,
             NO_ABORTED_RECORD_IS_READ,
             NO_COMMITTED_RECORD_IS_LOST,
             RECORDS_ARE_READ_ONCE,
-            OPEN_TRANSACTIONS_ARE_NOT_PASSED);
+            OPEN_TRANSACTIONS_ARE_NOT_PASSED,
+            CLIENTS_LIVE);
 
     private static Invariant ofTransactions(String sentence, Predicate<ClientTransaction> isViolated) {
         return new Invariant(

@@ -41,6 +41,10 @@ enum TransactionMutation {
             TransactionState.class,
             "return status().isPrepared() ? Errors.CONCURRENT_TRANSACTIONS : Errors.NONE;",
             "return Errors.NONE;"),
+    REFUSES_THE_NEW_PRODUCER_ID_UNTIL_THE_MARKERS_ARE_WRITTEN(
+            TransactionState.class, "if (isNext(producer)) {", "if (false) {"),
+    A_NEW_COORDINATOR_FENCES_A_REPEATED_REQUEST(
+            TransactionShard.class, "renewals.replay(id, (TransactionLogValue) value.message());", ""),
     ACCEPTS_MARKERS_OF_FORMER_COORDINATORS(
             "ProducerRules", "marker.coordinatorEpoch() < state.coordinatorEpoch", "false"),
     ACCEPTS_LATE_MARKERS("ProducerRules", "if (old && !(bumping && isRepeat(state, marker))) {", "if (false) {"),

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 final class TransactionSimulation {
     static final int TIMEOUT_MS = 3_000;
 
+    /** The id with one client for the whole run: it has no rival, and its transactions never time out. */
+    static final String UNRIVALLED_ID = "d";
+
     private static final TransactionSettings SETTINGS =
             TransactionSettings.of(Map.of("transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000"));
     private static final int PARTITIONS = 4;
@@ -48,6 +51,10 @@ final class TransactionSimulation {
 
     /** Those of which a client or a consumer has learned something since the last event. */
     final Set<ClientTransaction> changed = new HashSet<>();
+
+    /** The fatal error that the client of {@link #UNRIVALLED_ID} got, if any. */
+    @Nullable
+    String fatalError;
 
     private final SimulatedLog log = new SimulatedLog();
     private final AtomicLong producerIds = new AtomicLong(1);
@@ -71,19 +78,22 @@ final class TransactionSimulation {
 
     /** Runs to the end. */
     void run() {
-        useUpEpochs(IDS.get(0));
+        useUpEpochs(IDS.get(0), 20);
+        useUpEpochs(UNRIVALLED_ID, 6);
         elect();
+        startClient(UNRIVALLED_ID);
         IDS.forEach(this::startClient);
         for (long endMs = time.milliseconds() + FAULTS_MS; time.milliseconds() < endMs; ) {
             time.advance(random.nextInt(100));
             fault(random.nextInt(100));
         }
         isCalm = true;
+        usable.remove(UNRIVALLED_ID);
         log.refusing(false);
         replicate(true);
         partitions.forEach(partition -> partition.replicating(true));
         time.advance(LATEST_MS);
-        usable.clear();
+        IDS.forEach(usable::remove);
         IDS.forEach(this::startClient);
         String problem = "it was not checked";
         for (long endMs = time.milliseconds() + RECOVERY_MS; problem != null && time.milliseconds() < endMs; ) {
@@ -130,7 +140,7 @@ final class TransactionSimulation {
 
     /** Why the ids are not all usable, or what is still open; null if all is well. */
     private @Nullable String problem() {
-        if (!usable.containsAll(IDS)) {
+        if (!usable.containsAll(IDS) || !usable.contains(UNRIVALLED_ID)) {
             return "only " + usable + " could commit a transaction";
         }
         for (SimulatedPartition partition : partitions) {
@@ -161,8 +171,8 @@ final class TransactionSimulation {
     // -- coordinators
 
     /** The id has been used for long: soon its producer needs a new producer id. */
-    private void useUpEpochs(String id) {
-        short epoch = (short) (Producer.LAST_EPOCH - random.nextInt(20));
+    private void useUpEpochs(String id, int maxLeft) {
+        short epoch = (short) (Producer.LAST_EPOCH - random.nextInt(maxLeft));
         Producer producer = new Producer(producerIds.getAndIncrement(), epoch);
         log.append(CoordinatorRecord.record(
                 new TransactionLogKey().setTransactionalId(id),

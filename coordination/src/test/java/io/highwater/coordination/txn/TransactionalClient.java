@@ -21,6 +21,7 @@ final class TransactionalClient {
     private static final int RETRY_MS = 50;
     private static final int REQUEST_TIMEOUT_MS = 300;
     private static final int LATE_MS = 1_000;
+    private static final int LONGER_THAN_A_RUN_MS = 900_000;
 
     private final TransactionSimulation simulation;
     private final VirtualTime time;
@@ -46,6 +47,19 @@ final class TransactionalClient {
 
     private short version() {
         return isNew ? TransactionState.BUMPS_EPOCH : 0;
+    }
+
+    private boolean isUnrivalled() {
+        return id.equals(TransactionSimulation.UNRIVALLED_ID);
+    }
+
+    /** A coordinator that was replaced and does not know it takes a newer epoch for a rival's, as in Kafka. */
+    private SimulatedRuntime coordinator() {
+        return isUnrivalled() ? simulation.coordinator() : simulation.someCoordinator();
+    }
+
+    private int timeoutMs() {
+        return isUnrivalled() ? LONGER_THAN_A_RUN_MS : TransactionSimulation.TIMEOUT_MS;
     }
 
     private void goOnAs(Producer next) {
@@ -77,7 +91,9 @@ final class TransactionalClient {
      */
     private <T> void ask(Supplier<CompletableFuture<T>> request, Consumer<T> then) {
         boolean[] over = new boolean[1];
-        send(isNew && simulation.fails(10) ? LATE_MS : 10, request, answer -> {
+        // A late copy of a client's first request looks like a rival.
+        boolean mayBeLate = isNew && !(isUnrivalled() && producer.equals(Producer.NONE));
+        send(mayBeLate && simulation.fails(10) ? LATE_MS : 10, request, answer -> {
             if (!over[0]) {
                 over[0] = true;
                 then.accept(answer);
@@ -100,18 +116,16 @@ final class TransactionalClient {
 
     /** @param caller what it was before, if it had the id */
     void init(@Nullable Producer caller) {
-        ask(
-                () -> simulation
-                        .someCoordinator()
-                        .write(shard -> shard.initProducer(id, TransactionSimulation.TIMEOUT_MS, caller)),
-                answer -> {
-                    if (answer.error() == Errors.CONCURRENT_TRANSACTIONS) {
-                        time.after(RETRY_MS, () -> init(caller));
-                    } else if (answer.error() == Errors.NONE) {
-                        goOnAs(answer.producer());
-                        begin();
-                    }
-                });
+        ask(() -> coordinator().write(shard -> shard.initProducer(id, timeoutMs(), caller)), answer -> {
+            if (answer.error() == Errors.CONCURRENT_TRANSACTIONS) {
+                time.after(RETRY_MS, () -> init(caller));
+            } else if (answer.error() == Errors.NONE) {
+                goOnAs(answer.producer());
+                begin();
+            } else {
+                onFatalError("InitProducerId", answer.error());
+            }
+        });
     }
 
     private void begin() {
@@ -123,7 +137,7 @@ final class TransactionalClient {
     }
 
     private void write(ClientTransaction transaction, int left) {
-        if (simulation.fails(2)) {
+        if (!isUnrivalled() && simulation.fails(2)) {
             time.after(
                     simulation.random.nextInt(2 * TransactionSimulation.TIMEOUT_MS), () -> simulation.startClient(id));
             return; // the process dies, and comes back later
@@ -176,21 +190,26 @@ final class TransactionalClient {
             case CONCURRENT_TRANSACTIONS, NOT_LEADER_OR_FOLLOWER -> time.after(RETRY_MS, () -> write(write));
             case TRANSACTION_ABORTABLE, INVALID_TXN_STATE, OUT_OF_ORDER_SEQUENCE_NUMBER ->
                 end(write.transaction, TransactionResult.ABORT, true);
-            default -> fenced();
+            default -> fenced("a write", error);
+        }
+    }
+
+    private void onFatalError(String request, Errors error) {
+        if (isUnrivalled()) {
+            simulation.fatalError = request + " of " + producer + " gets " + error;
         }
     }
 
     /** A new client may go on with a new epoch, unless another client has the id. */
-    private void fenced() {
+    private void fenced(String request, Errors error) {
+        onFatalError(request, error);
         if (isNew) {
             init(producer);
         }
     }
 
     private CompletableFuture<Errors> add(Producer writer, SimulatedPartition partition) {
-        return simulation
-                .someCoordinator()
-                .write(shard -> shard.addPartitions(id, writer, List.of(partition.name), version()));
+        return coordinator().write(shard -> shard.addPartitions(id, writer, List.of(partition.name), version()));
     }
 
     /** What the partition's leader does: before the first record of a transaction, it asks the coordinator. */
@@ -218,7 +237,7 @@ final class TransactionalClient {
     private void end(ClientTransaction transaction, TransactionResult result, boolean renews) {
         Producer ending = producer;
         transaction.asksToCommit |= result == TransactionResult.COMMIT;
-        ask(() -> simulation.someCoordinator().write(shard -> shard.end(id, ending, result, version())), answer -> {
+        ask(() -> coordinator().write(shard -> shard.end(id, ending, result, version())), answer -> {
             switch (answer.error()) {
                 case NONE -> {
                     simulation.onEnd(id, transaction, result);
@@ -230,7 +249,7 @@ final class TransactionalClient {
                     }
                 }
                 case CONCURRENT_TRANSACTIONS -> time.after(RETRY_MS, () -> end(transaction, result, renews));
-                default -> fenced();
+                default -> fenced("EndTxn", answer.error());
             }
         });
     }
