@@ -35,13 +35,13 @@ import org.slf4j.LoggerFactory;
  * The connection of one client: reads requests and writes responses. Hot. Used on its channel's event loop;
  * {@link #onResult} and {@link #onFrameReleased} may be called from any thread.
  *
- * <p>It stops reading from the socket while {@link #MAX_IN_FLIGHT} requests have no response, while the client does not
- * read its responses, while there is no memory for the next request ({@link FrameMemory}), or while the client waits
- * because of its quota ({@link ConnectionQuota}). If the client sends invalid data or exceeds the {@link IdleTimeouts},
- * only its own connection is closed, with one log line.
+ * <p>It stops reading from the socket while the next request waits for earlier ones ({@link ResponseOrder}), while the
+ * client does not read its responses, while there is no memory for the next request ({@link FrameMemory}), or while the
+ * client waits because of its quota ({@link ConnectionQuota}). If the client sends invalid data or exceeds the
+ * {@link IdleTimeouts}, only its own connection is closed, with one log line.
  */
 final class Connection extends ChannelInboundHandlerAdapter {
-    /** The maximum number of requests of one connection without a response. */
+    /** The maximum number of Produce requests of one connection without a response. */
     static final int MAX_IN_FLIGHT = 64;
 
     static final Logger LOG = LoggerFactory.getLogger(Connection.class);
@@ -163,7 +163,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private int admit(int frameBytes, int arrivedBytes, int apiKey) {
         if (closed
                 || isHeld
-                || responses.size() >= MAX_IN_FLIGHT
+                || !responses.mayBegin(apiKey)
                 || !context().channel().isWritable()
                 || decoding.isBusy()
                 || recordsInUse.mustWait()
@@ -323,16 +323,22 @@ final class Connection extends ChannelInboundHandlerAdapter {
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (!closed) {
             writer.onWritabilityChanged(ctx.channel());
-            decoder.resume();
+            if (ctx.channel().isWritable() && decoder.isWaiting()) {
+                // Not at once: this may be the middle of a write, and the next response would get between its parts.
+                retryAdmission();
+            }
         }
         ctx.fireChannelWritabilityChanged();
     }
 
     // ---- closing
 
-    /** Whether the client waits for no response, and none of its requests is delayed. */
-    boolean isUnused() {
-        return responses.size() == 0 && !decoder.isWaiting() && !decoding.isBusy();
+    /**
+     * Whether {@code connections.max.idle.ms} applies: if the client waits for nothing, or if a request waits behind
+     * another one. Then the socket is not read, so nothing else would notice that the client is gone.
+     */
+    boolean mayBeIdle() {
+        return responses.size() == 0 ? !decoder.isWaiting() && !decoding.isBusy() : decoder.isWaiting();
     }
 
     void closeIdle(ChannelHandlerContext ctx) {

@@ -13,7 +13,7 @@ final class IdleTimeouts {
     enum Fault {
         /** The client does not read its responses. */
         NOT_READING,
-        /** The client sends no requests and waits for no responses. */
+        /** The client has sent and received nothing. */
         IDLE
     }
 
@@ -44,10 +44,10 @@ final class IdleTimeouts {
     /**
      * Why the connection must be closed, or null.
      *
-     * @param isUnused whether the client waits for no response, and none of its requests is delayed
+     * @param mayBeIdle see {@link Connection#mayBeIdle}
      */
     @Nullable
-    Fault fault(Channel channel, boolean isUnused, long nowNanos) {
+    Fault fault(Channel channel, boolean mayBeIdle, long nowNanos) {
         noteProgressOut(channel, nowNanos);
         long inactiveNanos = inactiveNanos(nowNanos);
         if (maxIdleNanos < 0 || inactiveNanos < maxIdleNanos) {
@@ -56,7 +56,7 @@ final class IdleTimeouts {
         if (!channel.isWritable()) {
             return Fault.NOT_READING;
         }
-        return isUnused ? Fault.IDLE : null;
+        return mayBeIdle ? Fault.IDLE : null;
     }
 
     /** How long the client has been inactive. */

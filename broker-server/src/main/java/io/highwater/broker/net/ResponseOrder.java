@@ -2,14 +2,25 @@ package io.highwater.broker.net;
 
 import io.highwater.wire.frame.LeasedRecords;
 import java.util.ArrayDeque;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of one connection in their order, because responses must be sent in the same order. A response that is
- * ready early waits here and keeps its leases. Used on the event loop of the connection.
+ * The requests of one connection in their order, because responses must be sent in the same order. A request sees the
+ * effects of all earlier ones, so it begins when they are answered. Only Produce behind Produce begins earlier, see
+ * {@link RecordsInUse}; a response that is ready early waits here. Used on the event loop of the connection. Hot.
  */
 final class ResponseOrder {
     private final ArrayDeque<InFlightRequest> requests = new ArrayDeque<>();
+
+    /** Whether a request with this API key may begin now. */
+    boolean mayBegin(int apiKey) {
+        InFlightRequest last = requests.peekLast();
+        return last == null
+                || (apiKey == ApiKeys.PRODUCE.id
+                        && last.api() == ApiKeys.PRODUCE
+                        && requests.size() < Connection.MAX_IN_FLIGHT);
+    }
 
     /** A request has arrived. */
     void add(InFlightRequest inFlight) {

@@ -73,7 +73,7 @@ final class TimeoutChecks {
             return;
         }
         long nowNanos = System.nanoTime();
-        IdleTimeouts.Fault fault = idleTimeouts.fault(ctx.channel(), connection.isUnused(), nowNanos);
+        IdleTimeouts.Fault fault = idleTimeouts.fault(ctx.channel(), connection.mayBeIdle(), nowNanos);
         if (fault == null) {
             start(ctx);
             return;

@@ -10,6 +10,8 @@ import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,9 +25,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends single requests to other brokers: questions about transactions, and their markers. There is one connection to
+ * Sends requests to other brokers: questions about transactions, and their markers. There is one connection to
  * each broker, made when it is first needed. Nothing is sent twice: the caller decides what a failure means. Any
  * thread.
+ *
+ * <p>A broker handles the requests of a connection one at a time. So one is in flight, and those that come meanwhile go
+ * together as the next {@link RequestBatch}. Each caller gets the response to its whole batch.
  */
 public final class PeerRequests implements AutoCloseable {
     /** More than this do not wait for one broker: it is gone or stands still. */
@@ -59,8 +64,8 @@ public final class PeerRequests implements AutoCloseable {
 
     /**
      * Sends a request in the newest version that both brokers know. The future completes on another thread, at the
-     * latest after {@code request.timeout.ms} for the connection and as much for the response, and fails if there is no
-     * response.
+     * latest after {@code request.timeout.ms} for the connection and as much for each batch up to its own, and fails if
+     * there is no response.
      */
     public Future<ApiMessage> send(int brokerId, ApiKeys api, ApiMessage body) {
         if (closed) {
@@ -79,14 +84,8 @@ public final class PeerRequests implements AutoCloseable {
         var unused = client.close();
     }
 
-    private record Waiting(ApiKeys api, ApiMessage body, Promise<ApiMessage> answer) implements PeerConnection.Answer {
-        @Override
-        public void received(ApiMessage response) {
-            answer.complete(response);
-        }
-
-        @Override
-        public void failed(IOException cause) {
+    private record Waiting(ApiKeys api, ApiMessage body, Promise<ApiMessage> answer) {
+        void failed(IOException cause) {
             answer.fail(cause);
         }
     }
@@ -98,41 +97,67 @@ public final class PeerRequests implements AutoCloseable {
                 .build();
         private final int brokerId;
 
-        /** Until there is a connection. */
+        /** Not sent yet. */
         private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
         private @Nullable PeerConnection connection;
         private ApiVersionsResponseData versions = new ApiVersionsResponseData();
+
+        /** Whether it connects or waits for a response. */
+        private boolean isBusy;
 
         Link(int brokerId) {
             this.brokerId = brokerId;
         }
 
         void send(Waiting request) {
-            PeerConnection open = connection;
-            if (open != null && open.isOpen()) {
-                send(open, request);
-                return;
-            }
             if (waiting.size() >= MAX_WAITING) {
                 request.failed(new IOException("more than " + MAX_WAITING + " requests wait for broker " + brokerId));
                 return;
             }
-            connection = null;
             waiting.add(request);
-            if (waiting.size() == 1) {
-                connect();
+            sendNext();
+        }
+
+        private void sendNext() {
+            while (!isBusy && !waiting.isEmpty()) {
+                PeerConnection open = connection;
+                if (open != null && open.isOpen()) {
+                    sendBatch(open, waiting.remove());
+                } else {
+                    isBusy = true;
+                    connect();
+                }
             }
         }
 
-        private void send(PeerConnection open, Waiting request) {
-            ApiVersion theirs = versions.apiKeys().find(request.api().id);
+        private void sendBatch(PeerConnection open, Waiting first) {
+            ApiVersion theirs = versions.apiKeys().find(first.api().id);
             if (theirs == null) {
-                request.failed(new IOException("broker " + brokerId + " does not know " + request.api().name));
+                first.failed(new IOException("broker " + brokerId + " does not know " + first.api().name));
                 return;
             }
-            short version = (short) Math.min(theirs.maxVersion(), request.api().latestVersion());
-            open.send(request.api(), version, request.body(), request);
+            RequestBatch batch = new RequestBatch(first.body());
+            List<Waiting> sent = new ArrayList<>(List.of(first));
+            while (!waiting.isEmpty() && batch.add(waiting.element().body())) {
+                sent.add(waiting.remove());
+            }
+            isBusy = true;
+            short version = (short) Math.min(theirs.maxVersion(), first.api().latestVersion());
+            open.send(first.api(), version, batch.body(), new PeerConnection.Answer() {
+                @Override
+                public void received(ApiMessage response) {
+                    sent.forEach(request -> request.answer().complete(response));
+                    isBusy = false;
+                    sendNext();
+                }
+
+                @Override
+                public void failed(IOException cause) {
+                    sent.forEach(request -> request.answer().tryFail(cause));
+                    Link.this.failed(cause);
+                }
+            });
         }
 
         private void connect() {
@@ -168,9 +193,8 @@ public final class PeerRequests implements AutoCloseable {
                         return;
                     }
                     connection = fresh;
-                    for (Waiting next = waiting.poll(); next != null; next = waiting.poll()) {
-                        send(fresh, next);
-                    }
+                    isBusy = false;
+                    sendNext();
                 }
 
                 @Override
@@ -181,6 +205,7 @@ public final class PeerRequests implements AutoCloseable {
         }
 
         void failed(IOException cause) {
+            isBusy = false;
             if (connection != null) {
                 connection.close();
                 connection = null;

@@ -67,9 +67,16 @@ public final class MarkerRouter implements TransactionMarkers {
         }
         WriteTxnMarkersRequest request = new WriteTxnMarkersRequest.Builder(List.of(marker)).build(VERSION);
         return brokers.send(leader, ApiKeys.WRITE_TXN_MARKERS, request.data())
-                .map(answer -> new WriteTxnMarkersResponse((WriteTxnMarkersResponseData) answer)
-                        .errorsByProducerId()
-                        .getOrDefault(marker.producerId(), Map.of()));
+                .map(response -> errorsOf(marker.producerId(), (WriteTxnMarkersResponseData) response));
+    }
+
+    /** The response may have the markers of other producers too. */
+    private static Map<TopicPartition, Errors> errorsOf(long producerId, WriteTxnMarkersResponseData response) {
+        WriteTxnMarkersResponseData own = new WriteTxnMarkersResponseData()
+                .setMarkers(response.markers().stream()
+                        .filter(marker -> marker.producerId() == producerId)
+                        .toList());
+        return new WriteTxnMarkersResponse(own).errorsByProducerId().getOrDefault(producerId, Map.of());
     }
 
     private static TxnMarkerEntry only(TxnMarkerEntry marker, List<TopicPartition> partitions) {

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -164,12 +165,20 @@ class BackPressureTest {
             WireClient leaving = network.connect();
             List<Call> unanswered = new ArrayList<>();
             for (int i = 0; i < 64; i++) {
-                leaving.send(i, Messages.metadataRequest(), Messages.METADATA);
+                leaving.send(i, Messages.produce(new byte[100]), Messages.PRODUCE);
                 unanswered.add(network.nextCall());
+                unanswered.get(i).request().doneWithRecords();
             }
-            unanswered.get(0).promise().complete(PreEncodedMessage.of(largeResponse(), Messages.METADATA));
+            ProduceResponseData large = new ProduceResponseData();
+            largeResponse()
+                    .brokers()
+                    .forEach(broker -> large.nodeEndpoints()
+                            .add(new ProduceResponseData.NodeEndpoint()
+                                    .setNodeId(broker.nodeId())
+                                    .setHost(broker.host())));
+            unanswered.get(0).promise().complete(PreEncodedMessage.of(large, Messages.PRODUCE));
             for (Call call : unanswered.subList(1, unanswered.size())) {
-                call.promise().complete(new MetadataResponseData());
+                call.promise().complete(new ProduceResponseData());
             }
             await().until(leaving::hasUnread);
 

@@ -67,4 +67,16 @@ class IdleConnectionTest {
 
         assertThat(network.log.lines()).singleElement().asString().contains("has not read its responses");
     }
+
+    @Test
+    void aClientThatLeftWithARequestBehindAnEndlessOneIsNoticed() throws Exception {
+        WireClient client = network.connect();
+        client.send(1, new FetchRequestData(), Messages.FETCH);
+        client.send(2, Messages.metadataRequest(), Messages.METADATA);
+        Call endless = network.nextCall();
+
+        client.close();
+
+        await().until(() -> endless.request().client().closed().isComplete());
+    }
 }

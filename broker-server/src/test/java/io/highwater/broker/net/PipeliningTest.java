@@ -1,22 +1,25 @@
 package io.highwater.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.net.NetworkFixture.Call;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
 import java.util.Random;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PipeliningTest {
@@ -34,18 +37,17 @@ class PipeliningTest {
         WireClient client = network.connect();
         List<Call> calls = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
-            client.send(i, Messages.metadataRequest(), Messages.METADATA);
-            calls.add(network.nextCall());
+            client.send(i, Messages.produce(new byte[100]), Messages.PRODUCE);
+            calls.add(nextAppended());
         }
 
         Collections.shuffle(calls, random);
         for (Call call : calls) {
-            call.promise().complete(Messages.metadata("for " + call.correlationId()));
+            call.promise().complete(produced(call.correlationId()));
         }
 
         for (int i = 0; i < 40; i++) {
-            assertThat(Messages.clusterId(client.receive(i, ApiKeys.METADATA, Messages.METADATA)))
-                    .isEqualTo("for " + i);
+            assertThat(client.receive(i, ApiKeys.PRODUCE, Messages.PRODUCE)).isEqualTo(produced(i));
         }
     }
 
@@ -60,28 +62,27 @@ class PipeliningTest {
         client.send(2, Messages.metadataRequest(), Messages.METADATA);
 
         Call first = network.nextCall();
-        Call second = network.nextCall();
 
         assertThat(first.correlationId()).isEqualTo(1);
         assertThat(((MetadataRequestData) first.request().body()).topics()).hasSameSizeAs(large.topics());
-        second.promise().complete(Messages.metadata("2"));
         first.promise().complete(Messages.metadata("1"));
+        network.nextCall().promise().complete(Messages.metadata("2"));
         client.receive(1, ApiKeys.METADATA, Messages.METADATA);
         client.receive(2, ApiKeys.METADATA, Messages.METADATA);
     }
 
     @Test
-    void pipelinedRequestsAreHandledInOrderWithoutWaitingForResponses() throws Exception {
+    void produceRequestsAreHandledInOrderWithoutWaitingForResponses() throws Exception {
         WireClient client = network.connect();
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (int i = 0; i < 10; i++) {
-            all.writeBytes(WireClient.frame(i, Messages.metadataRequest(), Messages.METADATA));
+            all.writeBytes(WireClient.frame(i, Messages.produce(new byte[100]), Messages.PRODUCE));
         }
 
         client.sendRaw(all.toByteArray());
 
         for (int i = 0; i < 10; i++) {
-            assertThat(network.nextCall().correlationId()).isEqualTo(i);
+            assertThat(nextAppended().correlationId()).isEqualTo(i);
         }
     }
 
@@ -119,21 +120,64 @@ class PipeliningTest {
         int sent = Connection.MAX_IN_FLIGHT * 3;
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (int i = 0; i < sent; i++) {
-            all.writeBytes(WireClient.frame(i, Messages.metadataRequest(), Messages.METADATA));
+            all.writeBytes(WireClient.frame(i, Messages.produce(new byte[100]), Messages.PRODUCE));
         }
         client.sendRaw(all.toByteArray());
-        await().until(() -> network.calls.size() >= Connection.MAX_IN_FLIGHT);
+        Queue<Call> waiting = new ArrayDeque<>();
+        while (waiting.size() < Connection.MAX_IN_FLIGHT) {
+            waiting.add(nextAppended());
+        }
         network.connect().call(1, new ApiVersionsRequestData(), 0);
-        assertThat(network.calls).hasSize(Connection.MAX_IN_FLIGHT);
+        assertThat(network.calls).isEmpty();
 
         for (int i = 0; i < sent; i++) {
-            Call call = network.nextCall();
+            Call call = waiting.isEmpty() ? network.nextCall() : waiting.remove();
             assertThat(call.correlationId()).isEqualTo(i);
-            call.promise().complete(Messages.metadata("go on"));
+            call.promise().complete(produced(i));
         }
 
         for (int i = 0; i < sent; i++) {
-            client.receive(i, ApiKeys.METADATA, Messages.METADATA);
+            client.receive(i, ApiKeys.PRODUCE, Messages.PRODUCE);
         }
+    }
+
+    @ParameterizedTest(name = "{1} behind {0}")
+    @CsvSource({"FETCH, METADATA", "FETCH, FETCH", "FETCH, PRODUCE", "PRODUCE, FETCH", "METADATA, METADATA"})
+    void aRequestBeginsWhenEarlierOnesAreAnswered(ApiKeys earlier, ApiKeys later) throws Exception {
+        ByteArrayOutputStream both = new ByteArrayOutputStream();
+        both.writeBytes(WireClient.frame(1, earlier.messageType.newRequest(), earlier.latestVersion()));
+        both.writeBytes(WireClient.frame(2, later.messageType.newRequest(), later.latestVersion()));
+        network.connect().sendRaw(both.toByteArray());
+        Call first = nextAppended();
+        network.connect().call(1, new ApiVersionsRequestData(), 0);
+
+        long answeredNanos = System.nanoTime();
+        first.promise().complete(earlier.messageType.newResponse());
+
+        assertThat(nextAppended().request().arrivalNanos() - answeredNanos).isPositive();
+    }
+
+    @Test
+    void aWaitingRequestIsHandledAlthoughItsClientHasLeft() throws Exception {
+        WireClient client = network.connect();
+        client.send(1, Messages.metadataRequest(), Messages.METADATA);
+        client.send(2, Messages.produce(new byte[100]), Messages.PRODUCE);
+        Call first = network.nextCall();
+        client.close();
+        network.connect().call(1, new ApiVersionsRequestData(), 0);
+
+        first.promise().complete(Messages.metadata("unread"));
+
+        assertThat(nextAppended().correlationId()).isEqualTo(2);
+    }
+
+    private Call nextAppended() throws Exception {
+        Call call = network.nextCall();
+        call.request().doneWithRecords();
+        return call;
+    }
+
+    private static ProduceResponseData produced(int mark) {
+        return new ProduceResponseData().setThrottleTimeMs(mark);
     }
 }

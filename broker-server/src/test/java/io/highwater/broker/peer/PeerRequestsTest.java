@@ -10,12 +10,15 @@ import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PeerAddresses;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.internal.VertxInternal;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -98,6 +101,35 @@ class PeerRequestsTest {
 
         await().until(toNobody::failed);
         assertThat(toNobody.cause()).hasMessageContaining("address of broker 3 is unknown");
+    }
+
+    @Test
+    void requestsThatWaitGoTogetherWithEachTransactionOnce() throws IOException {
+        List<Future<ApiMessage>> responses =
+                Stream.of("a", "b", "c", "a", "d").map(this::askAbout).toList();
+        // Tasks of an event loop run in order, so all five wait once these have run.
+        ((VertxInternal) vertx).nettyEventLoopGroup().forEach(loop -> {
+            var unused = loop.submit(() -> {}).syncUninterruptibly();
+        });
+
+        assertThat(answerBatch()).containsExactly("a", "b", "c");
+        assertThat(answerBatch()).containsExactly("a", "d");
+
+        await().until(() -> responses.stream().allMatch(Future::succeeded));
+    }
+
+    private Future<ApiMessage> askAbout(String id) {
+        AddPartitionsToTxnRequestData request = new AddPartitionsToTxnRequestData();
+        request.transactions().add(new AddPartitionsToTxnTransaction().setTransactionalId(id));
+        return requests.send(OTHER, ApiKeys.ADD_PARTITIONS_TO_TXN, request);
+    }
+
+    private List<String> answerBatch() throws IOException {
+        var request = (AddPartitionsToTxnRequestData) other.next(ApiKeys.ADD_PARTITIONS_TO_TXN);
+        other.answer(new AddPartitionsToTxnResponseData());
+        return request.transactions().stream()
+                .map(AddPartitionsToTxnTransaction::transactionalId)
+                .toList();
     }
 
     private Future<ApiMessage> ask() {
