@@ -14,6 +14,11 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import io.highwater.broker.partition.LogMaintenance;
 import io.highwater.broker.partition.Partition;
+import io.highwater.storage.segment.Segment;
+import java.io.File;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -83,6 +88,27 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideOutsideOfPackages(
                         ROOT + "storage..", "java..", "org.jspecify..", "org.apache.kafka.common..", "org.slf4j.."));
+    }
+
+    @Test
+    void aCompactionReachesFilesOnlyThroughLeases() {
+        check(noClasses()
+                .that()
+                .resideInAnyPackage(ROOT + "storage.compaction..", ROOT + "broker.cleaner..")
+                .should()
+                .dependOnClassesThat()
+                .belongToAnyOf(Files.class, File.class, FileChannel.class));
+        check(noClasses()
+                .that()
+                .resideOutsideOfPackages(ROOT + "storage.segment..", ROOT + "storage.log..")
+                .should()
+                .callMethod(Segment.class, "path"));
+    }
+
+    /** It fails in a chroot whose root is no mount point. */
+    @Test
+    void nothingLooksForTheMountPointOfADirectory() {
+        check(noClasses().should().callMethod(Files.class, "getFileStore", Path.class));
     }
 
     @Test

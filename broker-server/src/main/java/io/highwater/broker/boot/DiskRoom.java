@@ -1,6 +1,7 @@
 package io.highwater.broker.boot;
 
 import io.highwater.broker.replicas.DiskReserve;
+import io.highwater.storage.dir.DiskSpace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +48,7 @@ final class DiskRoom {
             return null;
         }
         try {
-            long usableBytes = Files.getFileStore(existing).getUsableSpace();
+            long usableBytes = DiskSpace.of(existing).usableBytes();
             return usableBytes >= leastBytes
                     ? null
                     : "the disk of log directory " + directory + " is full: " + usableBytes

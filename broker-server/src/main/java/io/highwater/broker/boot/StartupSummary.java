@@ -5,9 +5,9 @@ import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.broker.net.ReachedAddress;
 import io.highwater.controlplane.LogDirectoryIdentity;
 import io.highwater.controlplane.NodeIdentity;
+import io.highwater.storage.dir.DiskSpace;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -88,7 +88,7 @@ record StartupSummary(BrokerConfig config, String origin, NodeIdentity identity,
 
     private static String freeSpace(Path directory) {
         try {
-            return Files.getFileStore(directory).getUsableSpace() / GIBIBYTE + " GiB free";
+            return DiskSpace.of(directory).usableBytes() / GIBIBYTE + " GiB free";
         } catch (IOException e) {
             return "free space unknown: " + Reason.of(e);
         }

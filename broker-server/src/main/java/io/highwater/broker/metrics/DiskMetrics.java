@@ -1,7 +1,7 @@
 package io.highwater.broker.metrics;
 
+import io.highwater.storage.dir.DiskSpace;
 import java.io.IOException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -84,8 +84,8 @@ public final class DiskMetrics implements SeriesSource {
         List<Room> rooms = new ArrayList<>();
         directories.forEach((path, online) -> {
             try {
-                FileStore disk = Files.getFileStore(path);
-                rooms.add(new Room(path.toString(), disk.getTotalSpace(), disk.getUsableSpace()));
+                DiskSpace disk = DiskSpace.of(path);
+                rooms.add(new Room(path.toString(), disk.totalBytes(), disk.usableBytes()));
             } catch (IOException e) {
                 // It has no series until it works again.
             }

@@ -14,6 +14,7 @@ import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.producer.LastBatch;
 import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -57,8 +58,8 @@ public final class LogCleaning implements CleanableLog {
         if (!log.settings().compaction().compact() || uncleanable || isEnding()) {
             return null;
         }
-        try {
-            return DirtyRange.of(this, log.compaction(), clock.wallMs());
+        try (LogCompaction compaction = log.compaction()) {
+            return compaction == null ? null : DirtyRange.of(this, compaction, clock.wallMs());
         } catch (IOException e) {
             tasks.directory().failed(log, e);
             return null;
@@ -77,14 +78,13 @@ public final class LogCleaning implements CleanableLog {
      */
     public CleaningResult clean(CleanerSettings settings, CleaningPace pace) throws CleaningAbortedException {
         tasks.beginCompaction();
-        try {
+        try (LogCompaction compaction = log.compaction()) {
             checkNotEnding();
-            LogCompaction compaction = log.compaction();
-            long nowMs = clock.wallMs();
-            DirtyRange range = DirtyRange.of(this, compaction, nowMs);
-            if (range == null) {
+            if (compaction == null) {
                 throw new CleaningAbortedException("segments are being deleted");
             }
+            long nowMs = clock.wallMs();
+            DirtyRange range = DirtyRange.of(this, compaction, nowMs);
             CleaningResult result =
                     Cleaner.clean(settings, this, compaction, range, bytes -> takeTurn(pace, bytes), nowMs);
             tasks.directory().checkpointFirstDirtyOffsets();
@@ -149,12 +149,7 @@ public final class LogCleaning implements CleanableLog {
     }
 
     @Override
-    public LogCompaction compaction() {
-        return log.compaction();
-    }
-
-    @Override
-    public boolean replace(LogCompaction compaction, List<Segment> sources, Segment compacted) {
+    public boolean replace(LogCompaction compaction, List<SegmentLease> sources, Segment compacted) {
         return lock.ask(role -> !role.isLogLent() && compaction.replace(sources, compacted));
     }
 

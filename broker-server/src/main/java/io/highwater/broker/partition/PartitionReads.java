@@ -64,6 +64,10 @@ public final class PartitionReads {
                 return FetchOutcome.refused(Refusals.error(Refusal.OFFSET_OUT_OF_RANGE));
             }
             List<AbortedTxn> aborted = committedOnly ? abortedTransactions(slice) : null;
+            if (committedOnly && !slice.isEmpty() && spec.fetchOffset() < log.logStartOffset()) {
+                slice.release(); // the segments with its abort markers may have been deleted too, before they were read
+                return FetchOutcome.refused(Refusals.error(Refusal.OFFSET_OUT_OF_RANGE));
+            }
             return new FetchOutcome(
                     Errors.NONE,
                     highWatermark,

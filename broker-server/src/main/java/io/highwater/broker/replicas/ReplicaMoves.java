@@ -114,8 +114,7 @@ final class ReplicaMoves {
             return Errors.NONE;
         }
         Path copyPath = to.files().createFutureDirectory(name);
-        Move move = new Move(
-                partition, from, to, copyPath, new LogCopy(partition.log().directory(), copyPath));
+        Move move = new Move(partition, from, to, copyPath, new LogCopy(partition.log(), copyPath));
         moves.put(name, move);
         LOG.info("{} is being moved from {} to {}", name, from, to);
         var unused = disk.run(() -> copyFull(move)).onFailure(cause -> giveUp(move, cause));

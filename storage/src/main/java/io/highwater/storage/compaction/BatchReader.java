@@ -1,7 +1,7 @@
 package io.highwater.storage.compaction;
 
 import io.highwater.storage.segment.BatchHeader;
-import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.errors.CorruptRecordException;
@@ -25,7 +25,7 @@ final class BatchReader {
      * @return at least one batch; null at the end of the segment
      */
     @Nullable
-    MemoryRecords read(Segment segment, int position) throws IOException {
+    MemoryRecords read(SegmentLease segment, int position) throws IOException {
         int left = segment.sizeBytes() - position;
         if (left <= 0) {
             return null;
@@ -33,7 +33,7 @@ final class BatchReader {
         read(segment, position, usualBytes);
         int first = buffer.limit() < BatchHeader.SIZE ? left : BatchHeader.sizeInBytes(buffer, 0);
         if (first < 0 || first > left) {
-            throw new CorruptRecordException("no batch begins at byte " + position + " of " + segment.path());
+            throw new CorruptRecordException("no batch begins at byte " + position + " of " + segment);
         }
         if (first > buffer.limit()) {
             read(segment, position, first);
@@ -41,7 +41,7 @@ final class BatchReader {
         return MemoryRecords.readableRecords(buffer);
     }
 
-    private void read(Segment segment, int position, int sizeBytes) throws IOException {
+    private void read(SegmentLease segment, int position, int sizeBytes) throws IOException {
         if (buffer.capacity() != sizeBytes) {
             buffer = ByteBuffer.allocate(sizeBytes);
         }

@@ -4,6 +4,7 @@ import io.highwater.storage.log.LogCompaction;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.producer.LastBatch;
 import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentLease;
 import java.util.List;
 import java.util.Map;
 
@@ -25,11 +26,8 @@ public interface CleanableLog {
      */
     Map<Long, LastBatch> lastBatches() throws CleaningAbortedException;
 
-    /** A snapshot of the segments. */
-    LogCompaction compaction();
-
     /** See {@link LogCompaction#replace}. */
-    boolean replace(LogCompaction compaction, List<Segment> sources, Segment compacted);
+    boolean replace(LogCompaction compaction, List<SegmentLease> sources, Segment compacted);
 
     /** See {@link LogCompaction#complete}. */
     boolean complete(LogCompaction compaction, long endOffset);

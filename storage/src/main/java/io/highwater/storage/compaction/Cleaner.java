@@ -4,11 +4,9 @@ import io.highwater.storage.log.LogCompaction;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.attribute.FileTime;
-import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords.FilterResult;
@@ -21,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compacts one log, by Kafka's rules: finds the newest offset of each key in the dirty range, as far as memory allows,
  * and rewrites all segments up to there without older records of these keys. Offsets, epochs and sequences do not
- * change. Appends and reads continue meanwhile.
+ * change. Appends, reads and retention continue meanwhile.
  *
  * <p>In one case the result differs from Kafka's. If a pass begins inside a segment, Kafka takes committed transactions
  * for aborted if the same producer aborted one earlier in that segment, and a deleted key can get its old value back.
@@ -38,11 +36,12 @@ public final class Cleaner {
     private final ByteBuffer output;
     private final BufferSupplier decompression = BufferSupplier.create();
 
-    /** All segments up to the end of the dirty range, leased. */
-    private final List<Segment> segments = new ArrayList<>();
+    /** All segments up to the end of the dirty range. */
+    private final List<SegmentLease> segments;
 
     private long readBytes;
     private long writtenBytes;
+    private long withoutKey;
 
     private Cleaner(
             CleanerSettings settings,
@@ -58,6 +57,9 @@ public final class Cleaner {
         this.nowMs = nowMs;
         this.logSettings = log.settings();
         this.compaction = compaction;
+        this.segments = compaction.segments().stream()
+                .filter(segment -> segment.baseOffset() < range.endOffset())
+                .toList();
         this.reader = new BatchReader(settings.ioBytes());
         this.output = ByteBuffer.allocate(settings.ioBytes());
     }
@@ -67,7 +69,7 @@ public final class Cleaner {
      *
      * @param compaction from before {@code range} was determined
      * @param nowMs wall clock
-     * @throws CleaningAbortedException if {@code pace} ends it, or the log was truncated or retained meanwhile
+     * @throws CleaningAbortedException if {@code pace} ends it, the log was truncated, or its policy has changed
      * @throws IOException if the disk failed
      * @throws RuntimeException if the log cannot be cleaned, because a batch is damaged
      */
@@ -81,56 +83,27 @@ public final class Cleaner {
             throws IOException, CleaningAbortedException {
         Cleaner cleaner = new Cleaner(settings, log, compaction, range, pace, nowMs);
         try {
-            cleaner.lease();
+
             return cleaner.run();
-        } catch (RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             if (cleaner.compaction.isOutdated()) {
                 throw new CleaningAbortedException("the log was truncated: " + e.getMessage());
             }
             throw e;
-        } finally {
-            cleaner.segments.forEach(Segment::release);
-        }
-    }
-
-    private void lease() throws CleaningAbortedException {
-        for (Segment segment : compaction.segments()) {
-            if (segment.baseOffset() >= range.endOffset()) {
-                return;
-            }
-            if (!segment.tryLease()) {
-                throw new CleaningAbortedException("a segment has been deleted meanwhile");
-            }
-            segments.add(segment);
         }
     }
 
     private CleaningResult run() throws IOException, CleaningAbortedException {
         OffsetMap newest = findNewest();
-        OpenTransactions transactions = new OpenTransactions();
-        RecordRetention retention = new RecordRetention(
-                nowMs,
-                logSettings.compaction().tombstoneMs(),
-                newest,
-                transactions,
-                log.lastBatches(),
-                log.highWatermark());
-        List<Segment> covered = segments.stream()
-                .filter(segment -> segment.baseOffset() < newest.endOffset())
-                .toList();
-        long oldTombstonesGoBeforeMs = oldTombstonesGoBeforeMs();
-        for (List<Segment> group : SegmentGroups.of(covered, range.endOffset(), logSettings.segment())) {
-            rewrite(group, transactions, retention, oldTombstonesGoBeforeMs);
+        boolean done = false;
+        while (!done) { // each further round has fewer segments
+            done = rewriteRemaining(newest);
         }
         if (!log.complete(compaction, newest.endOffset())) {
             throw new CleaningAbortedException("the log was truncated");
         }
         return new CleaningResult(
-                newest.endOffset(),
-                readBytes,
-                writtenBytes,
-                (double) newest.keys() / settings.mostKeys(),
-                retention.withoutKey());
+                newest.endOffset(), readBytes, writtenBytes, (double) newest.keys() / settings.mostKeys(), withoutKey);
     }
 
     // ---- the newest offset of each key ----
@@ -139,7 +112,7 @@ public final class Cleaner {
         OffsetMap newest = OffsetMap.forRange(range.startOffset(), range.endOffset(), settings);
         OpenTransactions transactions = new OpenTransactions();
         transactions.addAborted(compaction.abortedTransactions(range.startOffset(), range.endOffset()));
-        for (Segment segment : segments) {
+        for (SegmentLease segment : segments) {
             long end = endOf(segment);
             if (end > range.startOffset()) {
                 if (!findNewest(segment, newest, transactions)) {
@@ -152,7 +125,7 @@ public final class Cleaner {
     }
 
     /** Puts the segment's keys into the map; returns false if it became full. */
-    private boolean findNewest(Segment segment, OffsetMap newest, OpenTransactions transactions)
+    private boolean findNewest(SegmentLease segment, OffsetMap newest, OpenTransactions transactions)
             throws IOException, CleaningAbortedException {
         int position = segment.positionBefore(range.startOffset());
         for (MemoryRecords batches = read(segment, position); batches != null; batches = read(segment, position)) {
@@ -189,39 +162,71 @@ public final class Cleaner {
 
     // ---- the records to keep ----
 
-    private void rewrite(
-            List<Segment> group, OpenTransactions transactions, RecordRetention retention, long oldTombstonesGoBeforeMs)
+    /**
+     * Rewrites the segments that retention has left. Returns false if retention has overtaken it: the rest is then a log
+     * with a new start, whose transactions are followed anew.
+     */
+    private boolean rewriteRemaining(OffsetMap newest) throws IOException, CleaningAbortedException {
+        OpenTransactions transactions = new OpenTransactions();
+        RecordRetention retention = new RecordRetention(
+                nowMs,
+                logSettings.compaction().tombstoneMs(),
+                newest,
+                transactions,
+                log.lastBatches(),
+                log.highWatermark());
+        List<SegmentLease> covered = segments.stream()
+                .dropWhile(compaction::isDeleted)
+                .filter(segment -> segment.baseOffset() < newest.endOffset())
+                .toList();
+        long oldTombstonesGoBeforeMs = oldTombstonesGoBeforeMs();
+        for (List<SegmentLease> group : SegmentGroups.of(covered, range.endOffset(), logSettings.segment())) {
+            if (!rewrite(group, transactions, retention, oldTombstonesGoBeforeMs)) {
+                if (compaction.isDeleted(group.get(0))) {
+                    return false;
+                }
+                throw new CleaningAbortedException("the log has changed meanwhile");
+            }
+            compaction.deleteReplaced();
+            group.forEach(SegmentLease::close); // or their space would stay in use until the pass ends
+        }
+        withoutKey = retention.withoutKey();
+        return true;
+    }
+
+    /** Returns whether the group was replaced. */
+    private boolean rewrite(
+            List<SegmentLease> group,
+            OpenTransactions transactions,
+            RecordRetention retention,
+            long oldTombstonesGoBeforeMs)
             throws IOException, CleaningAbortedException {
-        long mostBytes = group.stream().mapToLong(Segment::sizeBytes).sum();
+        long mostBytes = group.stream().mapToLong(SegmentLease::sizeBytes).sum();
         if (!compaction.hasRoomFor(mostBytes)) {
             throw new CleaningAbortedException("the disk has no room for " + mostBytes + " bytes more");
         }
         Segment target = compaction.create(group.get(0).baseOffset(), nowMs);
         boolean isReplaced = false;
         try {
-            for (Segment source : group) {
+            for (SegmentLease source : group) {
                 transactions.addAborted(compaction.abortedTransactions(source.baseOffset(), endOf(source)));
-                retention.keepOldTombstones(lastModified(source).toMillis() > oldTombstonesGoBeforeMs);
+                retention.keepOldTombstones(source.modifiedMs() > oldTombstonesGoBeforeMs);
                 copy(source, target, retention);
             }
             for (AbortedTxn aborted : transactions.takeKept()) {
                 target.addAborted(aborted);
             }
-            compaction.finish(target);
-            Files.setLastModifiedTime(target.path(), lastModified(group.get(group.size() - 1)));
+            target.finish(group.get(group.size() - 1).modifiedMs());
             isReplaced = log.replace(compaction, group, target);
         } finally {
             if (!isReplaced) {
                 target.discard();
             }
         }
-        if (!isReplaced) {
-            throw new CleaningAbortedException("the log has changed meanwhile");
-        }
-        compaction.deleteReplaced();
+        return isReplaced;
     }
 
-    private void copy(Segment source, Segment target, RecordRetention retention)
+    private void copy(SegmentLease source, Segment target, RecordRetention retention)
             throws IOException, CleaningAbortedException {
         int position = 0;
         for (MemoryRecords batches = read(source, position); batches != null; batches = read(source, position)) {
@@ -245,28 +250,30 @@ public final class Cleaner {
      * Tombstones in batches of old formats have no delete horizon: they are removed if their segment is so much older
      * than the last clean one.
      */
-    private long oldTombstonesGoBeforeMs() throws IOException {
+    private long oldTombstonesGoBeforeMs() {
         long newestMs = 0;
-        for (Segment segment : segments) {
+        for (SegmentLease segment : segments) {
             if (segment.baseOffset() < range.startOffset()) {
-                newestMs = lastModified(segment).toMillis()
-                        - logSettings.compaction().tombstoneMs();
+                newestMs = segment.modifiedMs() - logSettings.compaction().tombstoneMs();
             }
         }
         return newestMs;
     }
 
-    private @Nullable MemoryRecords read(Segment segment, int position) throws IOException, CleaningAbortedException {
+    private @Nullable MemoryRecords read(SegmentLease segment, int position)
+            throws IOException, CleaningAbortedException {
         pace.before(Math.min(settings.ioBytes(), Math.max(0, segment.sizeBytes() - position)));
+        if (compaction.isOutdated()) {
+            throw new CleaningAbortedException("the log was truncated or has failed");
+        }
+        if (!log.settings().compaction().compact()) {
+            throw new CleaningAbortedException("cleanup.policy no longer contains compact");
+        }
         return reader.read(segment, position);
     }
 
-    private long endOf(Segment segment) {
+    private long endOf(SegmentLease segment) {
         int next = segments.indexOf(segment) + 1;
         return next < segments.size() ? segments.get(next).baseOffset() : range.endOffset();
-    }
-
-    private static FileTime lastModified(Segment segment) throws IOException {
-        return Files.getLastModifiedTime(segment.path());
     }
 }

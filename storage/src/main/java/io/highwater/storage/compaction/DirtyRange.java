@@ -2,11 +2,9 @@ package io.highwater.storage.compaction;
 
 import io.highwater.storage.log.LogCompaction;
 import io.highwater.storage.log.LogSettings;
-import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a log that the next pass may clean, and how much it is worth.
@@ -20,37 +18,26 @@ import org.jspecify.annotations.Nullable;
  */
 public record DirtyRange(long startOffset, long endOffset, long cleanBytes, long dirtyBytes, long overdueMs) {
 
-    /** Looks at a log; null if retention deletes segments of it right now. */
-    public static @Nullable DirtyRange of(CleanableLog log, LogCompaction compaction, long nowMs) throws IOException {
-        List<Segment> leased = new ArrayList<>();
-        try {
-            for (Segment segment : compaction.segments()) {
-                if (!segment.tryLease()) {
-                    return null;
-                }
-                leased.add(segment);
-            }
-            return of(
-                    leased,
-                    compaction.firstDirtyOffset(),
-                    log.lastStableOffset(),
-                    log.settings().compaction(),
-                    nowMs);
-        } finally {
-            leased.forEach(Segment::release);
-        }
+    /** Looks at a log. */
+    public static DirtyRange of(CleanableLog log, LogCompaction compaction, long nowMs) throws IOException {
+        return of(
+                compaction.segments(),
+                compaction.firstDirtyOffset(),
+                Math.min(log.lastStableOffset(), compaction.stableOffset()),
+                log.settings().compaction(),
+                nowMs);
     }
 
     /**
      * Looks at the segments of a log.
      *
-     * @param segments all, the last one active; leased
+     * @param segments all, the last one active
      * @param startOffset the first dirty offset, not below the log start
      * @param lastStableOffset no open transaction and nothing uncommitted is below it
      * @param nowMs wall clock
      */
     static DirtyRange of(
-            List<Segment> segments,
+            List<SegmentLease> segments,
             long startOffset,
             long lastStableOffset,
             LogSettings.Compaction settings,
@@ -58,7 +45,7 @@ public record DirtyRange(long startOffset, long endOffset, long cleanBytes, long
             throws IOException {
         int active = segments.size() - 1;
         int start = indexOf(segments, startOffset);
-        List<Segment> dirty = segments.subList(start, active);
+        List<SegmentLease> dirty = segments.subList(start, active);
         long limit = Math.max(startOffset, Math.min(lastStableOffset, tooYoungFrom(segments, dirty, settings, nowMs)));
         int end = indexOf(segments, limit);
         return new DirtyRange(
@@ -85,10 +72,10 @@ public record DirtyRange(long startOffset, long endOffset, long cleanBytes, long
      * Base offset of the first segment with a record that {@code min.compaction.lag.ms} protects, or of the active one.
      */
     private static long tooYoungFrom(
-            List<Segment> segments, List<Segment> dirty, LogSettings.Compaction settings, long nowMs)
+            List<SegmentLease> segments, List<SegmentLease> dirty, LogSettings.Compaction settings, long nowMs)
             throws IOException {
         if (settings.minLagMs() > 0) {
-            for (Segment segment : dirty) {
+            for (SegmentLease segment : dirty) {
                 if (segment.lastUsedMs() > nowMs - settings.minLagMs()) {
                     return segment.baseOffset();
                 }
@@ -97,11 +84,12 @@ public record DirtyRange(long startOffset, long endOffset, long cleanBytes, long
         return segments.get(segments.size() - 1).baseOffset();
     }
 
-    private static long overdueMs(List<Segment> dirty, LogSettings.Compaction settings, long nowMs) throws IOException {
+    private static long overdueMs(List<SegmentLease> dirty, LogSettings.Compaction settings, long nowMs)
+            throws IOException {
         long limitMs = nowMs - settings.maxLagMs();
         long oldestMs = Long.MAX_VALUE;
         if (limitMs > 0) { // else no record can be that old
-            for (Segment segment : dirty) {
+            for (SegmentLease segment : dirty) {
                 long firstMs = segment.firstTimestampMs();
                 oldestMs = firstMs > 0 ? Math.min(oldestMs, firstMs) : oldestMs;
             }
@@ -110,7 +98,7 @@ public record DirtyRange(long startOffset, long endOffset, long cleanBytes, long
     }
 
     /** Index of the segment that holds an offset, or would. */
-    private static int indexOf(List<Segment> segments, long offset) {
+    private static int indexOf(List<SegmentLease> segments, long offset) {
         int index = 0;
         while (index + 1 < segments.size() && segments.get(index + 1).baseOffset() <= offset) {
             index++;
@@ -118,7 +106,7 @@ public record DirtyRange(long startOffset, long endOffset, long cleanBytes, long
         return index;
     }
 
-    private static long sizeBytes(List<Segment> segments) {
-        return segments.stream().mapToLong(Segment::sizeBytes).sum();
+    private static long sizeBytes(List<SegmentLease> segments) {
+        return segments.stream().mapToLong(SegmentLease::sizeBytes).sum();
     }
 }

@@ -1,7 +1,7 @@
 package io.highwater.storage.compaction;
 
 import io.highwater.storage.log.LogSettings;
-import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,8 +9,8 @@ import java.util.List;
 /** Puts neighbouring segments together that fit into one, so that a log does not end up with very many small ones. */
 final class SegmentGroups {
     private final LogSettings.Segments settings;
-    private final List<List<Segment>> groups = new ArrayList<>();
-    private List<Segment> last = new ArrayList<>();
+    private final List<List<SegmentLease>> groups = new ArrayList<>();
+    private List<SegmentLease> last = new ArrayList<>();
     private long logBytes;
     private long offsetIndexBytes;
     private long timeIndexBytes;
@@ -20,7 +20,7 @@ final class SegmentGroups {
     }
 
     /** @param endOffset behind the last of the segments (exclusive) */
-    static List<List<Segment>> of(List<Segment> segments, long endOffset, LogSettings.Segments settings)
+    static List<List<SegmentLease>> of(List<SegmentLease> segments, long endOffset, LogSettings.Segments settings)
             throws IOException {
         SegmentGroups all = new SegmentGroups(settings);
         for (int i = 0; i < segments.size(); i++) {
@@ -30,7 +30,7 @@ final class SegmentGroups {
         return all.groups;
     }
 
-    private void add(Segment segment, long endOffset) throws IOException {
+    private void add(SegmentLease segment, long endOffset) throws IOException {
         logBytes += segment.sizeBytes();
         offsetIndexBytes += segment.offsetIndexBytes();
         timeIndexBytes += segment.timeIndexBytes();
@@ -44,7 +44,7 @@ final class SegmentGroups {
         last.add(segment);
     }
 
-    private boolean fits(Segment segment, long endOffset) {
+    private boolean fits(SegmentLease segment, long endOffset) {
         return logBytes <= settings.bytes()
                 && offsetIndexBytes <= settings.indexBytes()
                 && timeIndexBytes <= settings.indexBytes()

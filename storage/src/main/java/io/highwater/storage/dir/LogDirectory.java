@@ -242,7 +242,7 @@ public final class LogDirectory implements AutoCloseable {
      * @throws IOException if the disk failed
      */
     public long usableBytes() throws IOException {
-        return Files.getFileStore(path).getUsableSpace();
+        return DiskSpace.of(path).usableBytes();
     }
 
     /**
@@ -251,7 +251,7 @@ public final class LogDirectory implements AutoCloseable {
      * @throws IOException if the disk failed
      */
     public long totalBytes() throws IOException {
-        return Files.getFileStore(path).getTotalSpace();
+        return DiskSpace.of(path).totalBytes();
     }
 
     /** Releases the lock, so that other processes can use the directory. May be called twice. */

@@ -1,39 +1,68 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.dir.DiskSpace;
 import io.highwater.storage.dir.DurableFiles;
 import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentConfig;
 import io.highwater.storage.segment.SegmentFactory;
+import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of a log's segments for a compaction, which replaces some of them by a new one. Appends, retention and
- * truncation do not wait for a compaction: if they have changed the replaced segments since the snapshot, the new
+ * Leases on a log's segments for a compaction, which replaces some of them by a new one. Appends, retention and
+ * truncation do not wait for a compaction: if they have changed the replaced segments since then, the new
  * segment is refused. All methods but {@link #replace} and {@link #complete} may wait for the disk.
  */
-public final class LogCompaction {
+public final class LogCompaction implements AutoCloseable {
     /** A compaction leaves this much room for appends. */
     private static final long ROOM_FOR_APPENDS_BYTES = 16 << 20;
 
     private final LogState state;
     private final SegmentsToDelete segmentsToDelete;
     private final List<Segment> segments;
+    private final List<SegmentLease> leases = new ArrayList<>();
     private final int truncations;
+    private final long stableOffset;
 
-    LogCompaction(LogState state, SegmentsToDelete segmentsToDelete) {
+    private LogCompaction(LogState state, SegmentsToDelete segmentsToDelete) {
         this.state = state;
         this.segmentsToDelete = segmentsToDelete;
         this.truncations = state.truncations(); // first: a truncation in between is noticed
+        this.stableOffset = Math.min(state.logEndOffset, state.producers.firstUnstableOffset());
         this.segments = state.segments.all();
     }
 
+    /** Null if a segment is being deleted right now, or the log is closed. */
+    static @Nullable LogCompaction begin(LogState state, SegmentsToDelete segmentsToDelete) {
+        LogCompaction compaction = new LogCompaction(state, segmentsToDelete);
+        for (Segment segment : compaction.segments) {
+            SegmentLease lease = segment.lease();
+            if (lease == null) {
+                compaction.close();
+                return null;
+            }
+            compaction.leases.add(lease);
+        }
+        return compaction;
+    }
+
     /** All segments, the last one active. */
-    public List<Segment> segments() {
-        return segments;
+    public List<SegmentLease> segments() {
+        return List.copyOf(leases);
+    }
+
+    /** Each transaction that begins below it has its marker in {@link #segments}. */
+    public long stableOffset() {
+        return stableOffset;
+    }
+
+    /** Whether retention has deleted the segment meanwhile, and so all before it. */
+    public boolean isDeleted(SegmentLease segment) {
+        return segment.baseOffset() < state.segments.first().baseOffset();
     }
 
     /** All below has been compacted; the log start if nothing has. */
@@ -43,7 +72,7 @@ public final class LogCompaction {
 
     /** Whether the disk has room for so many bytes more. */
     public boolean hasRoomFor(long sizeBytes) throws IOException {
-        return Files.getFileStore(state.files.directory()).getUsableSpace() >= sizeBytes + ROOM_FOR_APPENDS_BYTES;
+        return DiskSpace.of(state.files.directory()).usableBytes() >= sizeBytes + ROOM_FOR_APPENDS_BYTES;
     }
 
     /** Whether the log was truncated since the snapshot: the batches in its segments may have been overwritten. */
@@ -54,16 +83,16 @@ public final class LogCompaction {
     /** The aborted transactions with records or a marker from {@code from} (inclusive) to {@code to} (exclusive). */
     public List<AbortedTxn> abortedTransactions(long from, long to) throws IOException {
         List<AbortedTxn> found = new ArrayList<>();
-        for (Segment segment : segments) {
-            boolean before = segment.endOffset() <= from && segment != segments.get(segments.size() - 1);
-            if (!before && segment.collectAborted(from, to, found)) {
+        for (int i = 0; i < leases.size(); i++) {
+            boolean before = i + 1 < leases.size() && leases.get(i + 1).baseOffset() <= from;
+            if (!before && leases.get(i).collectAborted(from, to, found)) {
                 break;
             }
         }
         return found;
     }
 
-    /** Creates an empty segment for the records to keep; call {@link #finish} or {@link Segment#discard}. */
+    /** Creates an empty segment for the records to keep; call {@link Segment#finish} or {@link Segment#discard}. */
     public Segment create(long baseOffset, long nowMs) throws IOException {
         LogSettings.Segments settings = state.settings.segment();
         return SegmentFactory.createCleaned(
@@ -73,23 +102,18 @@ public final class LogCompaction {
                 nowMs);
     }
 
-    /** Seals and flushes the new segment, before {@link #replace}. */
-    public void finish(Segment compacted) throws IOException {
-        compacted.seal();
-        compacted.trimIndexes();
-        compacted.flush();
-    }
-
     /**
-     * Owner. Replaces {@code sources} by the segment made from them; call {@link #deleteReplaced} afterwards.
+     * Owner. Replaces neighbours by the segment made from them; call {@link #deleteReplaced} afterwards.
      *
      * @return false if the log has changed too much since the snapshot; then discard the new segment
      */
-    public boolean replace(List<Segment> sources, Segment compacted) {
-        if (isOutdated() || !state.segments.replace(sources, compacted)) {
+    public boolean replace(List<SegmentLease> group, Segment compacted) {
+        int first = leases.indexOf(group.get(0));
+        List<Segment> sources = segments.subList(first, first + group.size());
+        compacted.endsAt(sources.get(sources.size() - 1).endOffset());
+        if (isOutdated() || !state.settings.compaction().compact() || !state.segments.replace(sources, compacted)) {
             return false;
         }
-        compacted.endsAt(sources.get(sources.size() - 1).endOffset());
         segmentsToDelete.add(sources, compacted);
         return true;
     }
@@ -111,5 +135,11 @@ public final class LogCompaction {
     public void deleteReplaced() throws IOException {
         segmentsToDelete.deleteFiles();
         DurableFiles.syncDirectory(state.files.directory());
+    }
+
+    /** Returns the leases. */
+    @Override
+    public void close() {
+        leases.forEach(SegmentLease::close);
     }
 }

@@ -2,6 +2,7 @@ package io.highwater.storage.log;
 
 import io.highwater.storage.dir.DurableFiles;
 import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,15 +36,13 @@ final class LogFlush {
                 break;
             }
             newFiles |= segment.baseOffset() >= from;
-            if (segment.tryLease()) { // false if it has been deleted meanwhile
-                try {
-                    segment.flush();
-                } catch (IOException e) {
-                    state.flushFailed(e);
-                    throw e;
-                } finally {
-                    segment.release();
+            try (SegmentLease lease = segment.lease()) {
+                if (lease != null) { // else it has been deleted meanwhile
+                    lease.flush();
                 }
+            } catch (IOException e) {
+                state.flushFailed(e);
+                throw e;
             }
         }
         if (newFiles) {
@@ -56,11 +55,9 @@ final class LogFlush {
 
     /** Trims the indexes of a segment that was rolled. */
     static void trimIndexes(Segment segment) throws IOException {
-        if (segment.tryLease()) { // false if it has been deleted meanwhile
-            try {
-                segment.trimIndexes();
-            } finally {
-                segment.release();
+        try (SegmentLease lease = segment.lease()) {
+            if (lease != null) { // else it has been deleted meanwhile
+                lease.trimIndexes();
             }
         }
     }

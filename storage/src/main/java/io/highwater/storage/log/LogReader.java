@@ -3,6 +3,7 @@ package io.highwater.storage.log;
 import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.LogSlice;
 import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentLease;
 import io.highwater.storage.segment.TimestampedOffset;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,14 +34,18 @@ final class LogReader {
         if (fetchOffset >= bound) {
             return LogSlice.empty(fetchOffset, -1, -1);
         }
-        Segment segment = leasedAt(fetchOffset);
+        SegmentLease segment = leasedAt(fetchOffset);
         if (segment == null) {
             return null; // retention has deleted it meanwhile
         }
         while (segment != null) {
-            LogSlice slice = readFrom(segment, fetchOffset, maxBytes, bound, minOneBatch);
-            if (slice != null) {
-                return slice;
+            try {
+                LogSlice slice = segment.read(fetchOffset, maxBytes, bound, minOneBatch);
+                if (slice != null) {
+                    return slice;
+                }
+            } finally {
+                segment.close();
             }
             segment = leasedBehind(segment);
         }
@@ -53,18 +58,18 @@ final class LogReader {
         if (slice.isEmpty()) {
             return found;
         }
-        Segment first = Segment.of(slice);
-        long behind = first.offsetBehind(slice);
-        long upperBound = behind >= 0 ? behind : first.endOffset();
-        boolean complete = first.collectAborted(slice.fetchOffset(), upperBound, found);
-        Segment next = complete ? null : leasedBehind(first);
-        while (next != null) {
-            try {
-                complete = next.collectAborted(slice.fetchOffset(), upperBound, found);
-            } finally {
-                next.release();
+        SegmentLease segment = SegmentLease.of(slice);
+        try {
+            long behind = segment.offsetBehind(slice);
+            long upperBound = behind >= 0 ? behind : segment.endOffset();
+            while (segment != null && !segment.collectAborted(slice.fetchOffset(), upperBound, found)) {
+                segment.close();
+                segment = leasedBehind(segment);
             }
-            next = complete ? null : leasedBehind(next);
+        } finally {
+            if (segment != null) {
+                segment.close();
+            }
         }
         return found;
     }
@@ -84,7 +89,7 @@ final class LogReader {
         checkUsable();
         long start = state.logStartOffset;
         TimestampedOffset largest = null;
-        Segment segment = leased(start);
+        SegmentLease segment = leased(start);
         while (segment != null) {
             try {
                 if (largest == null || segment.maxTimestampMs() > largest.timestampMs()) {
@@ -92,7 +97,7 @@ final class LogReader {
                     largest = found == null ? largest : found;
                 }
             } finally {
-                segment.release();
+                segment.close();
             }
             segment = leasedBehind(segment);
         }
@@ -104,7 +109,7 @@ final class LogReader {
     TimestampedOffset ofTimestamp(long timestampMs) throws IOException {
         checkUsable();
         long start = state.logStartOffset;
-        Segment segment = leased(start);
+        SegmentLease segment = leased(start);
         while (segment != null) {
             try {
                 TimestampedOffset found = segment.maxTimestampMs() >= timestampMs
@@ -114,11 +119,20 @@ final class LogReader {
                     return found;
                 }
             } finally {
-                segment.release();
+                segment.close();
             }
             segment = leasedBehind(segment);
         }
         return null;
+    }
+
+    /** See {@link PartitionLog#leaseSealedAbove}. */
+    @Nullable
+    SegmentLease leaseSealedAbove(long baseOffset) {
+        return leased(() -> {
+            Segment next = segments.higher(baseOffset);
+            return next == segments.active() ? null : next;
+        });
     }
 
     /** See {@link PartitionLog#isHot}. */
@@ -126,46 +140,34 @@ final class LogReader {
         return segments.active().isHotFrom(fetchOffset);
     }
 
-    private @Nullable LogSlice readFrom(
-            Segment segment, long fetchOffset, int maxBytes, long bound, boolean minOneBatch) throws IOException {
-        boolean leaseTaken = false;
-        try {
-            LogSlice slice = segment.read(fetchOffset, maxBytes, bound, minOneBatch);
-            leaseTaken = slice != null && !slice.isEmpty();
-            return slice;
-        } finally {
-            if (!leaseTaken) {
-                segment.release();
-            }
-        }
-    }
-
     /** The segment that contains {@code offset}, leased; null if the log begins behind it. */
-    private @Nullable Segment leasedAt(long offset) {
+    private @Nullable SegmentLease leasedAt(long offset) {
         while (true) {
             Segment segment = segments.floor(offset);
-            if (segment == null || segment.tryLease()) {
-                return segment;
+            SegmentLease lease = segment == null ? null : segment.lease();
+            if (segment == null || lease != null) {
+                return lease;
             }
             checkUsable(); // the segment was deleted meanwhile: look again
         }
     }
 
     /** The segment that contains {@code offset}, or the first one; leased. */
-    private @Nullable Segment leased(long offset) {
-        Segment containing = leasedAt(offset);
+    private @Nullable SegmentLease leased(long offset) {
+        SegmentLease containing = leasedAt(offset);
         return containing == null ? leased(() -> segments.higher(offset)) : containing;
     }
 
-    private @Nullable Segment leasedBehind(Segment segment) {
+    private @Nullable SegmentLease leasedBehind(SegmentLease segment) {
         return leased(() -> segments.behind(segment));
     }
 
-    private @Nullable Segment leased(Supplier<@Nullable Segment> wanted) {
+    private @Nullable SegmentLease leased(Supplier<@Nullable Segment> wanted) {
         while (true) {
             Segment segment = wanted.get();
-            if (segment == null || segment.tryLease()) {
-                return segment;
+            SegmentLease lease = segment == null ? null : segment.lease();
+            if (segment == null || lease != null) {
+                return lease;
             }
             checkUsable();
         }

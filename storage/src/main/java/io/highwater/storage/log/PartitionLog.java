@@ -9,6 +9,8 @@ import io.highwater.storage.producer.ProducerStates;
 import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.LogSlice;
 import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentLease;
+import io.highwater.storage.segment.SegmentVersion;
 import io.highwater.storage.segment.TimestampedOffset;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -340,9 +342,19 @@ public final class PartitionLog implements AutoCloseable {
         return truncation.retain(nowMs, highWatermark);
     }
 
-    /** The segments as they are now, for a compaction. */
-    public LogCompaction compaction() {
-        return new LogCompaction(state, segmentsToDelete);
+    /** Leases on the segments as they are now, for a compaction; null if some are being deleted. To be closed. */
+    public @Nullable LogCompaction compaction() {
+        return LogCompaction.begin(state, segmentsToDelete);
+    }
+
+    /** A lease on the first segment that begins above {@code baseOffset}; null if that is the active one, or none. */
+    public @Nullable SegmentLease leaseSealedAbove(long baseOffset) {
+        return reads.leaseSealedAbove(baseOffset);
+    }
+
+    /** What each segment holds, also after the log was closed. */
+    public List<SegmentVersion> segmentVersions() {
+        return state.segments.all().stream().map(Segment::version).toList();
     }
 
     // ---- flush and close ----

@@ -2,6 +2,7 @@ package io.highwater.storage.log;
 
 import io.highwater.storage.segment.LogSlice;
 import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.apache.kafka.common.InvalidRecordException;
@@ -19,12 +20,13 @@ final class SegmentBatches {
      * @throws DamagedSegmentException if a batch is damaged
      */
     static void forEach(Segment segment, long start, long end, Consumer<RecordBatch> visitor) throws IOException {
-        if (!segment.tryLease()) {
+        SegmentLease lease = segment.lease();
+        if (lease == null) {
             throw new IllegalStateException(segment + " is closed");
         }
         LogSlice slice = null;
-        try {
-            slice = segment.read(start, Integer.MAX_VALUE, end, true);
+        try (lease) {
+            slice = lease.read(start, Integer.MAX_VALUE, end, true);
             if (slice != null && !slice.isEmpty()) {
                 for (RecordBatch batch :
                         MemoryRecords.readableRecords(slice.view()).batches()) {
@@ -34,10 +36,8 @@ final class SegmentBatches {
         } catch (CorruptRecordException | InvalidRecordException e) {
             throw new DamagedSegmentException(segment, e);
         } finally {
-            if (slice != null && !slice.isEmpty()) {
-                slice.release(); // the lease now belongs to the slice
-            } else {
-                segment.release();
+            if (slice != null) {
+                slice.release();
             }
         }
     }

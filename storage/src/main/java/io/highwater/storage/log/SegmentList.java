@@ -1,6 +1,7 @@
 package io.highwater.storage.log;
 
 import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentLease;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -69,10 +70,10 @@ final class SegmentList {
      * place meanwhile, that is the next: it holds what followed here, too.
      */
     @Nullable
-    Segment behind(Segment segment) {
+    Segment behind(SegmentLease segment) {
         Segment[] now = segments;
         int at = floor(now, segment.baseOffset());
-        if (at >= 0 && now[at] != segment) {
+        if (at >= 0 && !segment.isOf(now[at])) {
             return now[at];
         }
         return at + 1 < now.length ? now[at + 1] : null;

@@ -5,9 +5,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileChannel.MapMode;
+import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +66,11 @@ final class LogFile implements Closeable {
     /** No mapping is longer than this, unless the file is. Guarded by this. */
     private int largestSize;
 
-    private LogFile(Path path, FileChannel channel, int length, int largestSize) {
+    /** When the file was last changed. Kept here, because a deleted file has no path to ask by. */
+    private volatile long modifiedMs;
+
+    private LogFile(Path path, FileChannel channel, int length, int largestSize, long modifiedMs) {
+        this.modifiedMs = modifiedMs;
         this.path = path;
         this.channel = channel;
         this.end = length;
@@ -84,12 +90,31 @@ final class LogFile implements Closeable {
 
     /** Uses an open channel to the file, and closes it in the end. */
     static LogFile over(Path path, FileChannel channel, int largestSize) throws IOException {
-        long length = channel.size();
-        if (length > Integer.MAX_VALUE) {
+        try {
+            long length = channel.size();
+            if (length > Integer.MAX_VALUE) {
+                throw new IOException(
+                        path + " is " + length + " bytes long; a segment has at most " + Integer.MAX_VALUE);
+            }
+            return new LogFile(
+                    path,
+                    channel,
+                    (int) length,
+                    largestSize,
+                    Files.getLastModifiedTime(path).toMillis());
+        } catch (IOException e) {
             channel.close();
-            throw new IOException(path + " is " + length + " bytes long; a segment has at most " + Integer.MAX_VALUE);
+            throw e;
         }
-        return new LogFile(path, channel, (int) length, largestSize);
+    }
+
+    long modifiedMs() {
+        return modifiedMs;
+    }
+
+    void setModifiedMs(long timeMs) throws IOException {
+        Files.setLastModifiedTime(path, FileTime.fromMillis(timeMs));
+        modifiedMs = timeMs;
     }
 
     Path path() {
@@ -249,6 +274,7 @@ final class LogFile implements Closeable {
     }
 
     private void appended(int size) throws IOException {
+        modifiedMs = System.currentTimeMillis();
         end += size;
         if (end >= length) {
             length = end;

@@ -3,7 +3,6 @@ package io.highwater.storage.segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,8 +13,8 @@ import org.slf4j.LoggerFactory;
 /**
  * One segment of a log: the file of batches with its offset, time and aborted-transaction index. Hot.
  *
- * <p>The owner (the partition's lock) appends, truncates, seals and closes. Readers first take a lease
- * ({@link #tryLease}), read below the published {@link SegmentTail}, and return the lease. Files are unmapped and
+ * <p>The owner (the partition's lock) appends, truncates, seals and closes. Everybody else works through a
+ * {@link SegmentLease}, and reads below the published {@link SegmentTail}. Files are unmapped and
  * closed when the owner has closed the segment and the last lease is returned. Bytes that are truncated while there are
  * readers stay mapped and become zeros.
  */
@@ -93,13 +92,13 @@ public final class Segment {
         return offset >= baseOffset && offset - baseOffset <= Integer.MAX_VALUE;
     }
 
-    /** Takes a lease, which keeps the files open and mapped until {@link #release}; false if the segment is closed. */
-    public boolean tryLease() {
-        return leases.tryTake();
+    /** Takes a lease; null if the segment's files are closed. Any thread. */
+    public @Nullable SegmentLease lease() {
+        return leases.tryTake() ? new SegmentLease(this) : null;
     }
 
     /** Returns a lease. */
-    public void release() {
+    void release() {
         afterRelease(leases.release());
     }
 
@@ -223,7 +222,12 @@ public final class Segment {
 
     /** Renames the files, which will be deleted later; readers are not affected. */
     public List<Path> renameToDeleted() throws IOException {
-        return SegmentRename.addSuffix(SegmentFiles.DELETED, logFile, indexes);
+        synchronized (indexes) {
+            // From now on nothing opens the indexes by their names, which may soon be gone or another segment's.
+            untrimmed = false;
+            indexes.map();
+            return SegmentRename.addSuffix(SegmentFiles.DELETED, logFile, indexes);
+        }
     }
 
     /** Replaces a suffix of the files' names by another one, or by none; readers are not disturbed. */
@@ -244,8 +248,6 @@ public final class Segment {
         afterRelease(leases.releaseAsOwner());
     }
 
-    // ---- for everybody with a lease ----
-
     /**
      * Cuts the index files off behind their last entries if the segment is {@link #seal sealed}. Can take long on a busy
      * disk.
@@ -257,84 +259,16 @@ public final class Segment {
                     indexes.trim();
                     untrimmed = false;
                 } catch (NoSuchFileException e) {
-                    log.debug("{} is being deleted", path());
+                    log.debug("{} has no index file; the next start rebuilds it", path());
                 }
             }
         }
     }
 
-    /** Writes everything to the disk and waits for it. */
-    public void flush() throws IOException {
-        logFile.force();
-        indexes.force();
-    }
-
-    /**
-     * Reads from the batch that contains {@code fetchOffset}, or else the first one behind it, up to a limit.
-     *
-     * @param maxBytes limit in bytes; it may cut a later batch, but not the first
-     * @param upperBound only batches below this offset (exclusive)
-     * @param minOneBatch whether the first batch is returned even if it is larger than the limit; otherwise the slice
-     *     is then empty
-     * @return a slice, which now owns the caller's lease unless it is empty; null if the segment has no such batch
-     */
-    public @Nullable LogSlice read(long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch)
-            throws IOException {
-        long found = positions.find(fetchOffset, maxBytes, upperBound, minOneBatch);
-        if (found == SegmentPositions.NOWHERE) {
-            return null;
-        }
-        int position = SegmentPositions.position(found);
-        int size = SegmentPositions.size(found);
-        return size == 0
-                ? LogSlice.empty(fetchOffset, baseOffset, position)
-                : new LogSlice(this, fetchOffset, baseOffset, position, size);
-    }
-
-    /** The first record from {@code startOffset} on with this timestamp or a later one; null if there is none. */
-    public @Nullable TimestampedOffset find(long timestampMs, long startOffset, int maxRecordBytes) throws IOException {
-        return timestamps.find(timestampMs, startOffset, maxRecordBytes);
-    }
-
-    /** The first record with the largest timestamp of the segment; null if no record has one. */
-    public @Nullable TimestampedOffset findLargestTimestamp(int maxRecordBytes) throws IOException {
-        return timestamps.findLargest(maxRecordBytes);
-    }
-
-    /** Reads from a position until the buffer is full or the segment ends, without mapping the file. */
-    public void readInto(ByteBuffer buffer, int position) throws IOException {
-        logFile.readInto(buffer, position, sizeBytes());
-    }
-
-    /** Position of a batch that is not behind the one that contains {@code offset}, from the offset index. */
-    public int positionBefore(long offset) throws IOException {
-        return indexes.offsets().floorPosition(offset);
-    }
-
-    /** Size of the offset index's entries in bytes. */
-    public int offsetIndexBytes() throws IOException {
-        return indexes.offsets().entries() * OffsetIndex.ENTRY_SIZE;
-    }
-
-    /** Size of the time index's entries in bytes. */
-    public int timeIndexBytes() throws IOException {
-        return indexes.times().entries() * TimeIndex.ENTRY_SIZE;
-    }
-
-    /** Largest timestamp of the first batch in ms, -1 if there is no batch or it has none. */
-    public long firstTimestampMs() throws IOException {
-        return isEmpty() ? -1 : BatchHeader.maxTimestamp(positions.bytes(positions.tail()), 0);
-    }
-
-    /** Largest timestamp of a record in ms, -1 if no record has one. */
-    public long maxTimestampMs() throws IOException {
-        return timestamps.withLargest().maxTimestampMs();
-    }
-
     /** Largest timestamp of a record in ms or, if no record has one, the time of the last change of the file. */
     public long lastUsedMs() throws IOException {
-        long largest = maxTimestampMs();
-        return largest >= 0 ? largest : Files.getLastModifiedTime(path()).toMillis();
+        long largest = timestamps.withLargest().maxTimestampMs();
+        return largest >= 0 ? largest : logFile.modifiedMs();
     }
 
     /** An offset of the first batch at or behind {@code position} that has an index entry; -1 if none has one. */
@@ -342,21 +276,20 @@ public final class Segment {
         return indexes.offsets().ceilingOffset(position);
     }
 
-    /**
-     * An offset above all batches of the slice, from the index; -1 if the index has none, so that only the end of the
-     * segment is one.
-     */
-    public long offsetBehind(LogSlice slice) throws IOException {
-        return indexes.offsets().ceilingOffset((long) slice.position() + slice.sizeBytes());
+    /** Seals and flushes a segment that was filled from others, and gives its file their time. */
+    public void finish(long modifiedMs) throws IOException {
+        seal();
+        trimIndexes();
+        logFile.setModifiedMs(modifiedMs);
+        logFile.force();
+        indexes.force();
     }
 
-    /**
-     * Adds the aborted transactions that overlap [fetchOffset, upperBound) to {@code found}.
-     *
-     * @return whether no later segment can hold more of them
-     */
-    public boolean collectAborted(long fetchOffset, long upperBound, List<AbortedTxn> found) throws IOException {
-        return indexes.txns().collect(fetchOffset, upperBound, found);
+    // ---- for any thread ----
+
+    /** What the segment holds now. */
+    public SegmentVersion version() {
+        return new SegmentVersion(baseOffset, logFile, logFile.truncations(), sizeBytes());
     }
 
     /** Whether everything from {@code offset} on was written recently and is therefore in memory. */
@@ -364,9 +297,19 @@ public final class Segment {
         return hotTail.coversOffset(offset);
     }
 
-    /** The segment a slice was read from. */
-    public static Segment of(LogSlice slice) {
-        return slice.segment();
+    /** Adds a lease to one that the caller holds. */
+    void leaseAgain() {
+        if (!leases.tryTake()) {
+            throw new IllegalStateException(this + " is used without a lease");
+        }
+    }
+
+    SegmentPositions positions() {
+        return positions;
+    }
+
+    SegmentTimestamps timestamps() {
+        return timestamps;
     }
 
     ByteBuffer view(int position, int sizeBytes) throws IOException {

@@ -49,6 +49,12 @@ record SegmentIndexes(OffsetIndex offsets, TimeIndex times, AbortedTxnIndex txns
         return txns.isPlausible(endOffset) ? null : txns.path().getFileName() + ": its entries are invalid";
     }
 
+    /** Maps the two files, unless they are. */
+    void map() throws IOException {
+        offsets.file().bytes();
+        times.file().bytes();
+    }
+
     /** Extends the files to their full size, after a trim. */
     void extend(int indexBytes) throws IOException {
         offsets.file().extend(indexBytes);

@@ -88,8 +88,8 @@ class CleanerAgainstKafkaTest {
                     assertThat(range.startOffset()).isEqualTo(expected.toClean().firstDirtyOffset());
                     assertThat(range.endOffset()).isEqualTo(expected.toClean().firstUncleanableOffset());
                     assertThat(range.dirtyRatio()).isEqualTo(expected.toClean().cleanableRatio());
-                    cleanBelow = Cleaner.clean(settings, log, log.compaction(), range, CleaningPace.FREE, nowMs)
-                            .endOffset();
+                    cleanBelow =
+                            log.clean(settings, range, CleaningPace.FREE, nowMs).endOffset();
                     assertThat(cleanBelow).as("%s", range).isEqualTo(expected.endOffset());
                 }
                 log.close();

@@ -3,7 +3,6 @@ package io.highwater.storage.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.highwater.storage.log.LogCompaction;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.segment.LogSlice;
 import java.io.IOException;
@@ -112,6 +111,7 @@ class CleanerTest {
         TestLog log = new TestLog(directory, "cleanup.policy", "delete");
         log.put(null, "from before the topic was compacted", "a", "1");
         log.roll();
+        log.set("cleanup.policy", "compact");
         log.put("other", "1");
 
         CleaningResult result = log.clean(0, NOW);
@@ -147,11 +147,10 @@ class CleanerTest {
         log.put("a", "2");
         log.roll();
         log.put("other", "1");
-        LogCompaction compaction = log.compaction();
         DirtyRange range = log.range(0, NOW);
         CleanerSettings settings = new CleanerSettings(1 << 16, 0.9, 1 << 16);
 
-        assertThatThrownBy(() -> Cleaner.clean(settings, log, compaction, range, bytes -> truncate(log, 1), NOW))
+        assertThatThrownBy(() -> log.clean(settings, range, bytes -> truncate(log, 1), NOW))
                 .isInstanceOf(CleaningAbortedException.class);
 
         assertThat(log.contents()).containsExactly("0 a=1");
@@ -204,8 +203,7 @@ class CleanerTest {
         for (DirtyRange range = log.range(0, NOW);
                 range.dirtyBytes() > 0 && clean < range.endOffset();
                 range = log.range(clean, NOW)) {
-            clean = Cleaner.clean(small, log, log.compaction(), range, CleaningPace.FREE, NOW)
-                    .endOffset();
+            clean = log.clean(small, range, CleaningPace.FREE, NOW).endOffset();
             passes++;
         }
 
@@ -233,8 +231,7 @@ class CleanerTest {
         long clean = 0;
         for (int pass = 0; pass < 4; pass++) {
             DirtyRange range = log.range(clean, NOW);
-            clean = Cleaner.clean(threeKeys, log, log.compaction(), range, CleaningPace.FREE, NOW + pass)
-                    .endOffset();
+            clean = log.clean(threeKeys, range, CleaningPace.FREE, NOW + pass).endOffset();
             assertThat(log.values()).doesNotContainKey("a");
         }
 

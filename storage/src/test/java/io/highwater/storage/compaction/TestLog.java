@@ -12,6 +12,7 @@ import io.highwater.storage.producer.LastBatch;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.segment.LogSlice;
 import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
@@ -41,7 +43,7 @@ final class TestLog implements CleanableLog, BackgroundTasks {
     static final AppendOrigin CLIENT = AppendOrigin.client(VerificationGuards.ANY);
 
     private static final long DAY_MS = 86_400_000;
-    private static final CleanerSettings PLENTY = new CleanerSettings(1 << 20, 0.9, 1 << 16);
+    static final CleanerSettings PLENTY = new CleanerSettings(1 << 20, 0.9, 1 << 16);
 
     final Map<String, String> config = new HashMap<>(Map.of(
             "cleanup.policy", "compact",
@@ -151,16 +153,30 @@ final class TestLog implements CleanableLog, BackgroundTasks {
     }
 
     DirtyRange range(long startOffset, long nowMs) throws IOException {
-        return DirtyRange.of(
-                log.compaction().segments(),
-                startOffset,
-                log.lastStableOffset(log.logEndOffset()),
-                log.settings().compaction(),
-                nowMs);
+        try (LogCompaction compaction = Objects.requireNonNull(log.compaction())) {
+            return DirtyRange.of(
+                    compaction.segments(),
+                    startOffset,
+                    log.lastStableOffset(log.logEndOffset()),
+                    log.settings().compaction(),
+                    nowMs);
+        }
     }
 
     CleaningResult clean(long startOffset, long nowMs) throws IOException, CleaningAbortedException {
-        return Cleaner.clean(PLENTY, this, compaction(), range(startOffset, nowMs), CleaningPace.FREE, nowMs);
+        return clean(PLENTY, range(startOffset, nowMs), CleaningPace.FREE, nowMs);
+    }
+
+    CleaningResult clean(CleanerSettings settings, DirtyRange range, CleaningPace pace, long nowMs)
+            throws IOException, CleaningAbortedException {
+        try (LogCompaction compaction = Objects.requireNonNull(log.compaction())) {
+            return Cleaner.clean(settings, this, compaction, range, pace, nowMs);
+        }
+    }
+
+    void set(String name, String value) {
+        config.put(name, value);
+        log.updateSettings(LogSettings.of(config));
     }
 
     /** All records, markers too, as "offset key=value". */
@@ -228,12 +244,7 @@ final class TestLog implements CleanableLog, BackgroundTasks {
     }
 
     @Override
-    public LogCompaction compaction() {
-        return log.compaction();
-    }
-
-    @Override
-    public boolean replace(LogCompaction compaction, List<Segment> sources, Segment compacted) {
+    public boolean replace(LogCompaction compaction, List<SegmentLease> sources, Segment compacted) {
         return compaction.replace(sources, compacted);
     }
 
@@ -253,9 +264,13 @@ final class TestLog implements CleanableLog, BackgroundTasks {
         }
     }
 
-    /** Files that wait for their deletion stay. */
+    /** Files that wait for their deletion stay, unless there is no delay. */
     @Override
-    public void later(String what, long delayMs, Task task) {}
+    public void later(String what, long delayMs, Task task) {
+        if (delayMs == 0) {
+            soon(what, task);
+        }
+    }
 
     @Override
     public void checkpointShorterLog() {}

@@ -1,10 +1,12 @@
 package io.highwater.storage.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -23,18 +25,42 @@ class SegmentTest {
         append(segment, 0);
         int sizeOfOne = segment.sizeBytes();
         append(segment, 1);
-        assertThat(segment.tryLease()).isTrue();
-        assertThat(segment.tryLease()).isTrue();
+        SegmentLease first = Objects.requireNonNull(segment.lease());
+        SegmentLease last = Objects.requireNonNull(segment.lease());
         segment.truncateTo(1, 0);
 
-        segment.release();
+        first.close();
         long whileOneReads = Files.size(segment.path());
-        segment.release();
+        last.close();
 
         assertThat(whileOneReads).isEqualTo(2L * sizeOfOne);
         assertThat(Files.size(segment.path())).isEqualTo(sizeOfOne);
         assertThat(segment.hasZeros()).isFalse();
         segment.discard();
+    }
+
+    @Test
+    void aLeaseWorksAfterTheFilesAreDeletedAndUntilItIsReturned() throws IOException {
+        SegmentConfig shape = new SegmentConfig(1 << 20, 4096, 4096, 0);
+        Segment written = SegmentFactory.create(directory, 0, shape, 0);
+        append(written, 0);
+        append(written, 1);
+        written.finish(5_000);
+        written.close();
+        Segment segment = SegmentFactory.open(directory, 0, shape, 0);
+        SegmentLease lease = Objects.requireNonNull(segment.lease());
+
+        for (Path file : segment.renameToDeleted()) {
+            Files.delete(file);
+        }
+        segment.close();
+
+        assertThat(lease.modifiedMs()).isEqualTo(5_000);
+        assertThat(lease.positionBefore(1)).isEqualTo(lease.sizeBytes() / 2);
+        assertThat(directory).isEmptyDirectory();
+        lease.close();
+        assertThat(segment.lease()).isNull();
+        assertThatThrownBy(() -> lease.positionBefore(1)).isInstanceOf(IllegalStateException.class);
     }
 
     private static void append(Segment segment, long offset) throws IOException {

@@ -7,10 +7,9 @@ import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.ArrivingReplica;
 import io.highwater.broker.replicas.DirectoryView;
 import io.highwater.broker.replicas.Partitions;
+import io.highwater.storage.dir.DiskSpace;
 import io.vertx.core.Future;
 import java.io.IOException;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
@@ -83,8 +82,8 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
         }
         result.topics().addAll(topics.values());
         try {
-            FileStore store = Files.getFileStore(directory.path());
-            return result.setTotalBytes(store.getTotalSpace()).setUsableBytes(store.getUsableSpace());
+            DiskSpace store = DiskSpace.of(directory.path());
+            return result.setTotalBytes(store.totalBytes()).setUsableBytes(store.usableBytes());
         } catch (IOException e) {
             return result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
         }

@@ -1,0 +1,188 @@
+package io.highwater.storage.segment;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The only way to a segment's files for work beside the log's owner: reads, flushes, compactions, copies. Until
+ * {@link #close} it works even if the segment is deleted or replaced, so it has no path. For one thread. Hot.
+ */
+public final class SegmentLease implements AutoCloseable {
+    private final Segment segment;
+    private boolean closed;
+
+    /** Becomes the owner of the caller's lease. */
+    SegmentLease(Segment segment) {
+        this.segment = segment;
+    }
+
+    /** Another lease on the segment of a slice that is neither empty nor released. */
+    public static SegmentLease of(LogSlice slice) {
+        slice.segment().leaseAgain();
+        return new SegmentLease(slice.segment());
+    }
+
+    /** Whether this is a lease on that segment. */
+    public boolean isOf(Segment other) {
+        return segment == other;
+    }
+
+    /** See {@link Segment#baseOffset}. */
+    public long baseOffset() {
+        return segment.baseOffset();
+    }
+
+    /** See {@link Segment#endOffset}. */
+    public long endOffset() {
+        return segment.endOffset();
+    }
+
+    /** Size of all batches in bytes. */
+    public int sizeBytes() {
+        return segment.sizeBytes();
+    }
+
+    /** Whether it has no batch. */
+    public boolean isEmpty() {
+        return segment.isEmpty();
+    }
+
+    /** What the segment holds now. */
+    public SegmentVersion version() {
+        return segment.version();
+    }
+
+    /** When its file was last changed; wall clock. */
+    public long modifiedMs() {
+        return segment.logFile().modifiedMs();
+    }
+
+    /**
+     * Reads from the batch that contains {@code fetchOffset}, or else the first one behind it, up to a limit.
+     *
+     * @param maxBytes limit in bytes; it may cut a later batch, but not the first
+     * @param upperBound only batches below this offset (exclusive)
+     * @param minOneBatch whether the first batch is returned even if it is larger than the limit; otherwise the slice
+     *     is then empty
+     * @return a slice, which has a lease of its own; null if the segment has no such batch
+     */
+    public @Nullable LogSlice read(long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch)
+            throws IOException {
+        long found = leased().positions().find(fetchOffset, maxBytes, upperBound, minOneBatch);
+        if (found == SegmentPositions.NOWHERE) {
+            return null;
+        }
+        int position = SegmentPositions.position(found);
+        int size = SegmentPositions.size(found);
+        if (size == 0) {
+            return LogSlice.empty(fetchOffset, baseOffset(), position);
+        }
+        segment.leaseAgain();
+        return new LogSlice(segment, fetchOffset, baseOffset(), position, size);
+    }
+
+    /** Reads from a position until the buffer is full or the segment ends, without mapping the file. */
+    public void readInto(ByteBuffer buffer, int position) throws IOException {
+        leased().logFile().readInto(buffer, position, sizeBytes());
+    }
+
+    /** Writes up to {@code maxBytes} from a position on to {@code target}; returns how many. */
+    public long transferTo(long position, long maxBytes, FileChannel target) throws IOException {
+        return leased().channel().transferTo(position, maxBytes, target);
+    }
+
+    /** The first record from {@code startOffset} on with this timestamp or a later one; null if there is none. */
+    public @Nullable TimestampedOffset find(long timestampMs, long startOffset, int maxRecordBytes) throws IOException {
+        return leased().timestamps().find(timestampMs, startOffset, maxRecordBytes);
+    }
+
+    /** The first record with the largest timestamp of the segment; null if no record has one. */
+    public @Nullable TimestampedOffset findLargestTimestamp(int maxRecordBytes) throws IOException {
+        return leased().timestamps().findLargest(maxRecordBytes);
+    }
+
+    /** Largest timestamp of the first batch in ms, -1 if there is no batch or it has none. */
+    public long firstTimestampMs() throws IOException {
+        SegmentPositions positions = leased().positions();
+        SegmentTail tail = positions.tail();
+        return tail.endPosition() == 0 ? -1 : BatchHeader.maxTimestamp(positions.bytes(tail), 0);
+    }
+
+    /** Largest timestamp of a record in ms, -1 if no record has one. */
+    public long maxTimestampMs() throws IOException {
+        return leased().timestamps().withLargest().maxTimestampMs();
+    }
+
+    /** See {@link Segment#lastUsedMs}. */
+    public long lastUsedMs() throws IOException {
+        return leased().lastUsedMs();
+    }
+
+    /** Position of a batch that is not behind the one that contains {@code offset}, from the offset index. */
+    public int positionBefore(long offset) throws IOException {
+        return leased().indexes().offsets().floorPosition(offset);
+    }
+
+    /**
+     * An offset above all batches of the slice, from the index; -1 if the index has none, so that only the end of the
+     * segment is one.
+     */
+    public long offsetBehind(LogSlice slice) throws IOException {
+        return leased().indexes().offsets().ceilingOffset((long) slice.position() + slice.sizeBytes());
+    }
+
+    /** Size of the offset index's entries in bytes. */
+    public int offsetIndexBytes() throws IOException {
+        return leased().indexes().offsets().entries() * OffsetIndex.ENTRY_SIZE;
+    }
+
+    /** Size of the time index's entries in bytes. */
+    public int timeIndexBytes() throws IOException {
+        return leased().indexes().times().entries() * TimeIndex.ENTRY_SIZE;
+    }
+
+    /**
+     * Adds the aborted transactions that overlap [fetchOffset, upperBound) to {@code found}.
+     *
+     * @return whether no later segment can hold more of them
+     */
+    public boolean collectAborted(long fetchOffset, long upperBound, List<AbortedTxn> found) throws IOException {
+        return leased().indexes().txns().collect(fetchOffset, upperBound, found);
+    }
+
+    /** See {@link Segment#trimIndexes}. */
+    public void trimIndexes() throws IOException {
+        leased().trimIndexes();
+    }
+
+    /** Writes everything to the disk and waits for it. */
+    public void flush() throws IOException {
+        leased().logFile().force();
+        segment.indexes().force();
+    }
+
+    /** Returns the lease. May be called twice. */
+    @Override
+    public void close() {
+        if (!closed) {
+            closed = true;
+            segment.release();
+        }
+    }
+
+    /** The files may be unmapped after {@link #close}, and then an access would end the process. */
+    private Segment leased() {
+        if (closed) {
+            throw new IllegalStateException("the lease on " + this + " has been returned");
+        }
+        return segment;
+    }
+
+    @Override
+    public String toString() {
+        return "segment " + baseOffset();
+    }
+}
