@@ -2,10 +2,11 @@ package io.highwater.broker.quota;
 
 import io.highwater.broker.time.Clock;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.WeakHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicPartition;
@@ -26,10 +27,9 @@ public final class ReplicationThrottle {
     private final LongSupplier bytesPerSecond;
     private final Function<String, @Nullable String> listed;
     private final WindowedRate rate;
-    private final Map<String, Listed> byTopic = new ConcurrentHashMap<>();
 
-    /** The parsed list of a topic, with its text. */
-    private record Listed(String text, Set<Integer> partitions) {}
+    /** The parsed lists by their text. An entry goes when the metadata no longer hold that text. */
+    private final Map<String, Set<Integer>> parsed = Collections.synchronizedMap(new WeakHashMap<>());
 
     /**
      * Creates a throttle.
@@ -64,18 +64,12 @@ public final class ReplicationThrottle {
         }
         String text = listed.apply(partition.topic());
         if (text == null || text.isBlank()) {
-            byTopic.remove(partition.topic());
             return false;
         }
         if (text.trim().equals(ALL)) {
             return true;
         }
-        Listed known = byTopic.get(partition.topic());
-        if (known == null || !known.text().equals(text)) {
-            known = new Listed(text, parse(text));
-            byTopic.put(partition.topic(), known);
-        }
-        return known.partitions().contains(partition.partition());
+        return parsed.computeIfAbsent(text, this::parse).contains(partition.partition());
     }
 
     /** Whether the limit is exceeded. */

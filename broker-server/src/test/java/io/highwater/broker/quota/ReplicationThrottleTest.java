@@ -3,6 +3,8 @@ package io.highwater.broker.quota;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.time.ManualClock;
+import java.lang.ref.WeakReference;
+import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -49,6 +51,19 @@ class ReplicationThrottleTest {
 
         clock.advance(1);
         assertThat(throttle.isExceeded()).isFalse();
+    }
+
+    @Test
+    void theListOfADeletedTopicIsNotKept() {
+        Map<String, String> topics = new HashMap<>(Map.of("orders", String.join(",", "0:1", "1:1")));
+        ReplicationThrottle ofTopics = new ReplicationThrottle(NODE, () -> rate, topics::get, 11, 1_000, clock);
+        assertThat(ofTopics.appliesTo(new TopicPartition("orders", 0))).isTrue();
+
+        WeakReference<String> list = new WeakReference<>(topics.remove("orders"));
+        System.gc();
+
+        assertThat(list.get()).isNull();
+        assertThat(ofTopics.appliesTo(new TopicPartition("orders", 0))).isFalse();
     }
 
     @Test
