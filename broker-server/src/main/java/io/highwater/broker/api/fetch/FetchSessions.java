@@ -1,5 +1,6 @@
 package io.highwater.broker.api.fetch;
 
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The sessions of all readers, at most {@code maxSessions}. If there are more, a new one replaces a session that has
  * not been used for two minutes; or a consumer's session, if the new one is a follower's; or a smaller one that is
  * older than two minutes. If there is none, the reader gets no session, and its requests must always be complete. The
- * same if all sessions together would have more than {@link #MAX_PARTITIONS}, except for followers. Any thread.
+ * same if the sessions in use would have more than {@link #MAX_PARTITIONS}, except for followers. Any thread.
  */
 public final class FetchSessions {
     static final long MIN_LIFE_MS = 120_000;
@@ -66,7 +67,7 @@ public final class FetchSessions {
     /** Creates a session for these partitions; null if there is no place for it. */
     synchronized @Nullable FetchSession create(boolean privileged, boolean byTopicId, List<RequestedPartition> wanted) {
         long nowMs = clockMs.getAsLong();
-        if (!privileged && partitions() + wanted.size() > MAX_PARTITIONS) {
+        if (!privileged && !makeRoomFor(wanted.size(), nowMs)) {
             return null;
         }
         if (slots.size() >= maxSessions && !evict(privileged, wanted.size(), nowMs)) {
@@ -90,7 +91,7 @@ public final class FetchSessions {
             slot.usedMs = clockMs.getAsLong();
             boolean grew = session.size() > slot.size;
             slot.size = session.size();
-            if (grew && !slot.privileged && partitions() > MAX_PARTITIONS) {
+            if (grew && !slot.privileged && !makeRoomFor(0, slot.usedMs)) {
                 close(session.id());
             }
         }
@@ -144,6 +145,20 @@ public final class FetchSessions {
         slots.remove(victim.session.id());
         evictions++;
         return true;
+    }
+
+    /** Evicts unused sessions, such as those of killed consumers, until so many more partitions fit. */
+    private boolean makeRoomFor(int morePartitions, long nowMs) {
+        long excess = partitions() + morePartitions - MAX_PARTITIONS;
+        for (Iterator<Slot> oldest = slots.values().iterator(); excess > 0 && oldest.hasNext(); ) {
+            Slot slot = oldest.next();
+            if (nowMs - slot.usedMs > MIN_LIFE_MS) {
+                oldest.remove();
+                evictions++;
+                excess -= slot.size;
+            }
+        }
+        return excess <= 0;
     }
 
     private int newId() {

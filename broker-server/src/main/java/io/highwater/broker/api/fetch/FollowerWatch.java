@@ -25,27 +25,29 @@ final class FollowerWatch {
 
     /** The follower uses {@code session} on this client's connection. */
     void watch(FetchSession session, int replicaId, Client client) {
-        if (session.moveTo(client)) {
-            add(session, replicaId, client);
-            client.closed()
-                    .onComplete(closed -> lost(session, replicaId, client).forEach(wanted -> tell(wanted, replicaId)));
+        if (session.moveTo(client) && add(session, replicaId, client)) {
+            client.closed().onComplete(closed -> lost(replicaId, client).forEach(wanted -> tell(wanted, replicaId)));
         }
     }
 
-    private synchronized void add(FetchSession session, int replicaId, Client client) {
+    /** Returns whether it is the first session of that connection. */
+    private synchronized boolean add(FetchSession session, int replicaId, Client client) {
         Set<FetchSession> open = sessions.computeIfAbsent(replicaId, id -> new HashSet<>());
         // Each fetcher has its own connection, so a new session on it replaces the previous one.
-        open.removeIf(former -> former.isOn(client));
+        boolean replaces = open.removeIf(former -> former != session && former.isOn(client));
         open.add(session);
+        return !replaces;
     }
 
     /**
      * The partitions that are no longer fetched. The follower may have connected again before the end of its old
      * connection was noticed.
      */
-    private synchronized List<RequestedPartition> lost(FetchSession session, int replicaId, Client client) {
+    private synchronized List<RequestedPartition> lost(int replicaId, Client client) {
         Set<FetchSession> open = sessions.getOrDefault(replicaId, Set.of());
-        if (!session.isOn(client) || !open.remove(session)) {
+        FetchSession session =
+                open.stream().filter(each -> each.isOn(client)).findAny().orElse(null);
+        if (session == null || !open.remove(session)) {
             return List.of();
         }
         if (open.isEmpty()) {

@@ -184,6 +184,16 @@ class FetchSessionsTest {
         assertThat(sessions.partitions()).isEqualTo(2);
     }
 
+    @Test
+    void abandonedSessionsDoNotUseUpThePartitionsForEver() {
+        create(false, (int) FetchSessions.MAX_PARTITIONS);
+        assertThat(sessions.create(false, false, wanted(1))).isNull();
+        nowMs.addAndGet(FetchSessions.MIN_LIFE_MS + 1);
+
+        assertThat(sessions.create(false, false, wanted(1))).isNotNull();
+        assertThat(sessions.partitions()).isOne();
+    }
+
     private FetchSession create(boolean privileged, int partitions) {
         return Objects.requireNonNull(sessions.create(privileged, false, wanted(partitions)));
     }
