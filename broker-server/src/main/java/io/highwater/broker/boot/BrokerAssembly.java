@@ -208,7 +208,6 @@ final class BrokerAssembly {
                 partitions,
                 coordinators,
                 groups,
-                node.metrics().traffic(),
                 new IsrWatch(atStart.nodeId(), status.journal(), status.isrHistory()),
                 node.network()::follow);
         steps.done("following the metadata", feed::stop);

@@ -2,11 +2,9 @@ package io.highwater.broker.boot;
 
 import io.highwater.broker.api.configs.DynamicConfigListener;
 import io.highwater.broker.coordinator.Coordinators;
-import io.highwater.broker.metrics.TrafficMetrics;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.controlplane.ImageChange;
 import io.highwater.controlplane.ImageListener;
-import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.quota.ClientQuotas;
 import io.highwater.coordination.group.GroupCoordination;
 import java.util.function.Consumer;
@@ -22,7 +20,6 @@ final class ImageDispatcher implements ImageListener {
     private final Partitions partitions;
     private final Coordinators coordinators;
     private final GroupCoordination groups;
-    private final TrafficMetrics traffic;
     private final IsrWatch isrWatch;
     private final Consumer<ClientQuotas> quotas;
     private boolean stopped;
@@ -32,14 +29,12 @@ final class ImageDispatcher implements ImageListener {
             Partitions partitions,
             Coordinators coordinators,
             GroupCoordination groups,
-            TrafficMetrics traffic,
             IsrWatch isrWatch,
             Consumer<ClientQuotas> quotas) {
         this.config = config;
         this.partitions = partitions;
         this.coordinators = coordinators;
         this.groups = groups;
-        this.traffic = traffic;
         this.isrWatch = isrWatch;
         this.quotas = quotas;
     }
@@ -60,7 +55,6 @@ final class ImageDispatcher implements ImageListener {
                 () -> coordinators.onChange(change),
                 () -> configureGroups(change),
                 () -> partitions.onChange(change),
-                () -> forgetTraffic(change, traffic),
                 () -> followQuotas(change));
     }
 
@@ -93,15 +87,6 @@ final class ImageDispatcher implements ImageListener {
         for (ConfigResource resource : change.changedConfigs()) {
             if (resource.type() == ConfigResource.Type.GROUP) {
                 groups.onGroupConfig(resource.name(), change.after().config(resource));
-            }
-        }
-    }
-
-    /** Removes the counters of deleted topics, unless a new topic has the same name. */
-    static void forgetTraffic(ImageChange change, TrafficMetrics traffic) {
-        for (TopicView topic : change.deletedTopics()) {
-            if (change.after().topic(topic.name()) == null) {
-                traffic.forget(topic.name());
             }
         }
     }

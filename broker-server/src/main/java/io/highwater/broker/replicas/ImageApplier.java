@@ -47,6 +47,9 @@ final class ImageApplier {
         image.set(change.after());
         for (TopicView topic : change.deletedTopics()) {
             delete(topic);
+            if (change.after().topic(topic.name()) == null) {
+                services.metrics().traffic().forget(topic.name());
+            }
         }
         for (PartitionChange changed : change.changedPartitions()) {
             PartitionView view = changed.after();
