@@ -33,7 +33,7 @@ public final class SoakCluster implements AutoCloseable {
 
     /** As above, with one or two log directories on each node. */
     SoakCluster(Path directory, int logDirectories) {
-        this(directory, true, logDirectories, "");
+        this(directory, true, logDirectories, "", SoakNode.THIS_BUILD);
     }
 
     /** A cluster without relays, so that connections to a dead process are refused, as in production. */
@@ -43,10 +43,15 @@ public final class SoakCluster implements AutoCloseable {
 
     /** As above, with additional lines for the settings of all nodes. */
     public static SoakCluster direct(Path directory, String settings) {
-        return new SoakCluster(directory, false, 1, settings);
+        return direct(directory, settings, SoakNode.THIS_BUILD);
     }
 
-    private SoakCluster(Path directory, boolean relayed, int logDirectories, String more) {
+    /** As above, with the brokers of another release. */
+    static SoakCluster direct(Path directory, String settings, String classPath) {
+        return new SoakCluster(directory, false, 1, settings, classPath);
+    }
+
+    private SoakCluster(Path directory, boolean relayed, int logDirectories, String more, String classPath) {
         this.relayed = relayed;
         List<Integer> ports = Ports.free(4 * SIZE);
         clientPorts = ports.subList(0, SIZE);
@@ -83,6 +88,7 @@ public final class SoakCluster implements AutoCloseable {
                             more);
             nodes.add(new SoakNode(id, directory.resolve("node-" + id), settings));
         }
+        nodes.forEach(node -> node.install(classPath));
         nodes.forEach(SoakNode::start);
     }
 

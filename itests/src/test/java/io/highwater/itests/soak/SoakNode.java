@@ -12,12 +12,16 @@ import org.jspecify.annotations.Nullable;
 
 /** One combined node in its own process. For one thread. */
 public final class SoakNode implements AutoCloseable {
+    /** The class path of the broker that is being tested. */
+    static final String THIS_BUILD = System.getProperty("java.class.path");
+
     private static final int TIMEOUT_SECONDS = 90;
 
     private final int id;
     private final Path directory;
     private @Nullable Process process;
     private boolean hasStarted;
+    private String classPath = THIS_BUILD;
 
     /** @param settings the content of its server.properties */
     SoakNode(int id, Path directory, String settings) {
@@ -70,7 +74,7 @@ public final class SoakNode implements AutoCloseable {
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
-                System.getProperty("java.class.path"),
+                classPath,
                 "io.highwater.broker.boot.HighwaterMain",
                 "start",
                 "-c",
@@ -88,6 +92,11 @@ public final class SoakNode implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Changes the release for the next start. */
+    void install(String newClassPath) {
+        classPath = newClassPath;
     }
 
     /** Changes a setting for the next start. */
