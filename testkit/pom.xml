@@ -18,6 +18,12 @@
       <artifactId>broker-server</artifactId>
     </dependency>
     <dependency>
+      <!-- The live view and /api at TestBroker.httpPort(). -->
+      <groupId>io.highwater</groupId>
+      <artifactId>console</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
       <scope>provided</scope>

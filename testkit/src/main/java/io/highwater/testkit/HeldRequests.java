@@ -2,6 +2,8 @@ package io.highwater.testkit;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,16 @@ public final class HeldRequests implements Fault {
     /** Number of requests that are held now. */
     public synchronized int count() {
         return held.size();
+    }
+
+    /**
+     * The held requests, the oldest first; do not change them. Only for {@code io.highwater:testkit}.
+     *
+     * @deprecated the one-jar test kit has Kafka's types under other names; use {@link #count}
+     */
+    @Deprecated
+    public synchronized List<ApiMessage> bodies() {
+        return held.stream().map(WaitingRequest::body).toList();
     }
 
     /**

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -320,6 +321,16 @@ public final class TestBroker {
      */
     public RequestSelection requests(String api) {
         return new RequestSelection(faults, KafkaNames.api(api));
+    }
+
+    /**
+     * Selects requests of an API to this broker. Only for {@code io.highwater:testkit}.
+     *
+     * @deprecated use {@link #requests(String)}
+     */
+    @Deprecated
+    public Requests requests(ApiKeys api) {
+        return new Requests(requests(api.name()));
     }
 
     RequestFaults faults() {

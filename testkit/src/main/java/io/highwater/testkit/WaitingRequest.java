@@ -45,6 +45,10 @@ final class WaitingRequest {
         this.handler = handler;
     }
 
+    ApiMessage body() {
+        return request.body();
+    }
+
     ApiKeys api() {
         return request.api();
     }

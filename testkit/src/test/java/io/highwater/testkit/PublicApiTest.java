@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
@@ -27,7 +28,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The published jar has the classes of all libraries in other packages, so its users cannot name them. */
+/**
+ * The published jar has the classes of all libraries in other packages, so its users cannot name them. Deprecated
+ * members may: they are for users of {@code io.highwater:testkit}.
+ */
 class PublicApiTest {
     private static final Pattern TYPE = Pattern.compile("([a-z]\\w*\\.)+[A-Z][\\w$]*");
     private static final List<String> ALLOWED = List.of("java.", "org.junit.jupiter.api.");
@@ -80,7 +84,7 @@ class PublicApiTest {
             for (Path file : files) {
                 String name = file.getFileName().toString().replace(".class", "");
                 Class<?> type = Class.forName(packageName + "." + name);
-                if (Modifier.isPublic(type.getModifiers())) {
+                if (Modifier.isPublic(type.getModifiers()) && !type.isAnnotationPresent(Deprecated.class)) {
                     types.add(type);
                 }
             }
@@ -102,9 +106,9 @@ class PublicApiTest {
                 .collect(Collectors.toSet());
     }
 
-    private static <M extends Member> Stream<M> visible(M[] members) {
+    private static <M extends Member & AnnotatedElement> Stream<M> visible(M[] members) {
         return Arrays.stream(members)
                 .filter(member -> (member.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0)
-                .filter(member -> !member.isSynthetic());
+                .filter(member -> !member.isSynthetic() && !member.isAnnotationPresent(Deprecated.class));
     }
 }
