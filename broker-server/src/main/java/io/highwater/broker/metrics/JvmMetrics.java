@@ -2,6 +2,8 @@ package io.highwater.broker.metrics;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ClassLoadingMXBean;
+import java.lang.management.CompilationMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
@@ -28,8 +30,8 @@ final class JvmMetrics implements SeriesSource {
         writeBuffers(out);
         writeCollections(out);
         writeThreads(out);
-        out.gauge("jvm_classes_loaded", "Classes that are loaded")
-                .sample((long) ManagementFactory.getClassLoadingMXBean().getLoadedClassCount());
+        writeClasses(out);
+        writeRuntime(out);
         writeProcess(out);
     }
 
@@ -37,32 +39,81 @@ final class JvmMetrics implements SeriesSource {
         memory(out, "used", "Bytes in use", MemoryUsage::getUsed);
         memory(out, "committed", "Bytes taken from the system", MemoryUsage::getCommitted);
         memory(out, "max", "Bytes it may take, -1 if that is not limited", MemoryUsage::getMax);
-        out.gauge("jvm_memory_pool_collection_used_bytes", "Bytes in use after the last collection of the pool");
-        for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
-            MemoryUsage afterCollection = pool.getCollectionUsage();
-            if (afterCollection != null) {
-                out.sample(afterCollection.getUsed(), "pool", pool.getName());
-            }
-        }
+        String initial = "Bytes asked of the system at the start, -1 if unknown";
+        areas(out.gauge("jvm_memory_init_bytes", initial), MemoryUsage::getInit);
+        pools(out.gauge("jvm_memory_pool_init_bytes", initial), MemoryUsage::getInit);
+        afterCollection(out, "init", initial, MemoryUsage::getInit);
+        out.gauge("jvm_memory_objects_pending_finalization", "Objects that wait for their finalizer")
+                .sample((long) ManagementFactory.getMemoryMXBean().getObjectPendingFinalizationCount());
     }
 
     private static void memory(SeriesWriter out, String what, String help, ToLongFunction<MemoryUsage> value) {
+        areas(out.gauge("jvm_memory_bytes_" + what, help), value);
+        pools(out.gauge("jvm_memory_pool_" + what + "_bytes", help), value);
+        pools(out.gauge("jvm_memory_pool_bytes_" + what, help), value);
+        afterCollection(out, what, help, value);
+    }
+
+    private static void areas(SeriesWriter family, ToLongFunction<MemoryUsage> value) {
         MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
-        out.gauge("jvm_memory_bytes_" + what, help)
-                .sample(value.applyAsLong(memory.getHeapMemoryUsage()), "area", "heap")
+        family.sample(value.applyAsLong(memory.getHeapMemoryUsage()), "area", "heap")
                 .sample(value.applyAsLong(memory.getNonHeapMemoryUsage()), "area", "nonheap");
-        for (String name : List.of("jvm_memory_pool_" + what + "_bytes", "jvm_memory_pool_bytes_" + what)) {
-            out.gauge(name, help);
-            for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
-                out.sample(value.applyAsLong(pool.getUsage()), "pool", pool.getName());
+    }
+
+    private static void pools(SeriesWriter family, ToLongFunction<MemoryUsage> value) {
+        for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
+            family.sample(value.applyAsLong(pool.getUsage()), "pool", pool.getName());
+        }
+    }
+
+    private static void afterCollection(SeriesWriter out, String what, String help, ToLongFunction<MemoryUsage> value) {
+        out.gauge("jvm_memory_pool_collection_" + what + "_bytes", help + ", after the last collection of the pool");
+        for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
+            MemoryUsage usage = pool.getCollectionUsage();
+            if (usage != null) {
+                out.sample(value.applyAsLong(usage), "pool", pool.getName());
             }
         }
     }
 
     private static void writeBuffers(SeriesWriter out) {
-        out.gauge("jvm_buffer_pool_used_bytes", "Bytes of buffers outside the heap");
+        buffers(out, "used_bytes", "Bytes of buffers outside the heap", BufferPoolMXBean::getMemoryUsed);
+        buffers(out, "capacity_bytes", "Capacity of buffers outside the heap", BufferPoolMXBean::getTotalCapacity);
+        buffers(out, "used_buffers", "Buffers outside the heap", BufferPoolMXBean::getCount);
+    }
+
+    private static void buffers(SeriesWriter out, String what, String help, ToLongFunction<BufferPoolMXBean> value) {
+        out.gauge("jvm_buffer_pool_" + what, help);
         for (BufferPoolMXBean pool : ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class)) {
-            out.sample(pool.getMemoryUsed(), "pool", pool.getName());
+            out.sample(value.applyAsLong(pool), "pool", pool.getName());
+        }
+    }
+
+    private static void writeClasses(SeriesWriter out) {
+        ClassLoadingMXBean classes = ManagementFactory.getClassLoadingMXBean();
+        for (String name : List.of("jvm_classes_loaded", "jvm_classes_currently_loaded")) {
+            out.gauge(name, "Classes that are loaded").sample((long) classes.getLoadedClassCount());
+        }
+        out.counter("jvm_classes_loaded_total", "Classes loaded since the start")
+                .sample(classes.getTotalLoadedClassCount());
+        out.counter("jvm_classes_unloaded_total", "Classes unloaded since the start")
+                .sample(classes.getUnloadedClassCount());
+    }
+
+    private static void writeRuntime(SeriesWriter out) {
+        out.gauge("jvm_runtime_info", "The version of the JVM")
+                .sample(
+                        1L,
+                        "runtime",
+                        System.getProperty("java.runtime.name", "unknown"),
+                        "vendor",
+                        System.getProperty("java.vm.vendor", "unknown"),
+                        "version",
+                        Runtime.version().toString());
+        CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
+        if (compiler != null && compiler.isCompilationTimeMonitoringSupported()) {
+            out.counter("jvm_compilation_time_seconds_total", "Time spent in just-in-time compilation")
+                    .sample(compiler.getTotalCompilationTime() / MS_PER_SECOND);
         }
     }
 
@@ -83,6 +134,12 @@ final class JvmMetrics implements SeriesSource {
         long[] deadlocked = threads.findDeadlockedThreads();
         out.gauge("jvm_threads_deadlocked", "Threads that wait for each other for ever")
                 .sample(deadlocked == null ? 0L : deadlocked.length);
+        // These are among the deadlocked threads, and each search stops the JVM for a moment.
+        long[] onMonitors = deadlocked == null ? null : threads.findMonitorDeadlockedThreads();
+        out.gauge("jvm_threads_deadlocked_monitor", "Deadlocked threads that wait for object monitors")
+                .sample(onMonitors == null ? 0L : onMonitors.length);
+        out.counter("jvm_threads_started_total", "Threads started since the start")
+                .sample(threads.getTotalStartedThreadCount());
         ThreadInfo[] infos = threads.getThreadInfo(threads.getAllThreadIds());
         out.gauge("jvm_threads_state", "Live threads by state");
         for (Thread.State state : Thread.State.values()) {
@@ -104,6 +161,8 @@ final class JvmMetrics implements SeriesSource {
         if (ProcessStatus.isKnown()) {
             out.gauge("process_resident_memory_bytes", "Memory of the process that is in RAM")
                     .sample(ProcessStatus.value("VmRSS"));
+            out.gauge("process_virtual_memory_bytes", "Virtual memory of the process")
+                    .sample(ProcessStatus.value("VmSize"));
         }
     }
 }
