@@ -8,9 +8,10 @@ import io.highwater.broker.time.Clock;
 import io.highwater.console.http.ApiRoutes;
 import io.highwater.console.http.LivePage;
 import io.highwater.console.http.LiveStreams;
+import io.highwater.console.http.PeerSteps;
 import io.highwater.console.step.ClusterSteps;
+import io.highwater.console.step.StepCommand;
 import io.highwater.console.step.StepMode;
-import io.highwater.console.step.StepState;
 import io.highwater.console.view.ClusterView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.TopicView;
@@ -27,13 +28,7 @@ public final class ConsoleAssembly implements ConsolePlugin {
         StepMode stepMode = node.config().getBoolean("highwater.step.enabled")
                 ? new StepMode(nodeId, id -> topicName(node.image().get(), id), Clock.SYSTEM::monotonicMs)
                 : null;
-        ClusterSteps steps = new ClusterSteps(
-                nodeId,
-                stepMode,
-                node.image(),
-                (broker, command) -> node.peers()
-                        .post(broker, ApiRoutes.stepAtOneBroker(command), null, StepState.class, command.timeoutMs()),
-                thread);
+        ClusterSteps steps = new ClusterSteps(nodeId, stepMode, node.image(), new PeerSteps(node.peers())::run, thread);
         ClusterView view = new ClusterView(
                 node.status(),
                 node.peers(),
@@ -44,7 +39,8 @@ public final class ConsoleAssembly implements ConsolePlugin {
                 thread);
         return new Console(
                 List.of(new ApiRoutes(view, steps, new LiveStreams(view, thread), thread), new LivePage(node.vertx())),
-                stepMode);
+                stepMode,
+                (verb, follower) -> steps.here(new StepCommand(verb, follower)));
     }
 
     private static @Nullable String topicName(ClusterImage image, Uuid id) {

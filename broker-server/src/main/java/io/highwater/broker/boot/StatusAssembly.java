@@ -10,6 +10,7 @@ import io.highwater.broker.http.HttpRights;
 import io.highwater.broker.http.HttpRoutes;
 import io.highwater.broker.http.HttpSecurity;
 import io.highwater.broker.http.LocalRoute;
+import io.highwater.broker.http.StepCommands;
 import io.highwater.broker.http.WrongNode;
 import io.highwater.broker.journal.IsrHistory;
 import io.highwater.broker.journal.Journal;
@@ -109,7 +110,7 @@ final class StatusAssembly {
     private List<HttpRoutes> routes() {
         List<HttpRoutes> routes = new ArrayList<>();
         routes.add(new WrongNode(status.clusterId(), status.nodeId()));
-        routes.add(new LocalRoute(status, thread));
+        routes.add(new LocalRoute(status, rights == null ? console.steps() : StepCommands.REFUSED, thread));
         routes.addAll(console.routes());
         return routes;
     }

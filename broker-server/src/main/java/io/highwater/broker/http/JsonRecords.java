@@ -59,9 +59,23 @@ final class JsonRecords {
      * @throws IllegalArgumentException if the text is not JSON, or not of this shape
      */
     static <T extends Record> T read(String text, Class<T> type) {
+        return read(parse(text), type);
+    }
+
+    /** @throws IllegalArgumentException if the text is not a JSON object */
+    static JsonObject parse(String text) {
         try {
-            return type.cast(record(new JsonObject(text), type));
+            return new JsonObject(text);
         } catch (DecodeException | ClassCastException e) {
+            throw new IllegalArgumentException("not a JSON object: " + e.getMessage(), e);
+        }
+    }
+
+    /** @throws IllegalArgumentException if the object is not of this shape */
+    static <T extends Record> T read(JsonObject json, Class<T> type) {
+        try {
+            return type.cast(record(json, type));
+        } catch (ClassCastException e) {
             throw new IllegalArgumentException("not a " + type.getSimpleName() + ": " + e.getMessage(), e);
         }
     }

@@ -5,12 +5,14 @@ import io.highwater.broker.status.BrokerStatus;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 
 /**
  * {@code /api/local}: what this broker knows about itself, for other brokers and scripts. Takes an
- * {@link InspectionRequest} as JSON. Event loops.
+ * {@link InspectionRequest} as JSON, in any version of {@link LocalFormat}. Event loops.
  */
 public final class LocalRoute implements HttpRoutes {
     /** Where other brokers ask. */
@@ -21,12 +23,14 @@ public final class LocalRoute implements HttpRoutes {
     private static final int TOO_LARGE = 413;
 
     private final BrokerStatus status;
+    private final StepCommands steps;
     private final JsonAnswers answers;
     private final QuestionReader questions = new QuestionReader();
 
     /** Answers are made on {@code thread}. */
-    public LocalRoute(BrokerStatus status, AnswerThread thread) {
+    public LocalRoute(BrokerStatus status, StepCommands steps, AnswerThread thread) {
         this.status = status;
+        this.steps = steps;
         this.answers = new JsonAnswers(thread);
     }
 
@@ -60,7 +64,7 @@ public final class LocalRoute implements HttpRoutes {
                 .read(vertx, request)
                 .onSuccess(question -> answers.answer(request, () -> {
                     try {
-                        return status.answer(read(question.text()));
+                        return answer(question.text());
                     } finally {
                         questions.answered(question);
                     }
@@ -68,11 +72,27 @@ public final class LocalRoute implements HttpRoutes {
                 .onFailure(Answers::wentAway);
     }
 
-    private static InspectionRequest read(String text) {
+    private CompletionStage<? extends Record> answer(String text) {
         try {
-            return JsonRecords.read(text, InspectionRequest.class);
+            JsonObject json = JsonRecords.parse(text);
+            return LocalFormat.versionOf(json) == LocalFormatV1.VERSION
+                    ? answer(JsonRecords.read(json, LocalFormatV1.Request.class))
+                    : status.answer(JsonRecords.read(json, InspectionRequest.class))
+                            .thenApply(response -> LocalFormat.response(status.nodeId(), status.clusterId(), response));
         } catch (IllegalArgumentException e) {
             throw new CompletionException(new BadRequestException(BAD_REQUEST, String.valueOf(e.getMessage())));
+        } catch (BadRequestException e) {
+            throw new CompletionException(e);
         }
+    }
+
+    private CompletionStage<LocalFormatV1.Response> answer(LocalFormatV1.Request request) throws BadRequestException {
+        LocalFormatV1.Step step = request.step();
+        Record held = step == null ? null : steps.run(String.valueOf(step.verb()), step.follower());
+        return status.answer(request.inspection())
+                .thenCombine(
+                        status.answer(request.highWatermarks()),
+                        (inspection, highWatermarks) -> LocalFormatV1.response(
+                                status.nodeId(), status.clusterId(), inspection, highWatermarks, held));
     }
 }

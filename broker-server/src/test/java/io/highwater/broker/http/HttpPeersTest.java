@@ -55,7 +55,10 @@ class HttpPeersTest {
                         return false;
                     },
                     new WrongNode("one", 2),
-                    new LocalRoute(new BrokerStatus(2, "one", new Journal(() -> 5), new IsrHistory(() -> 5)), thread)));
+                    new LocalRoute(
+                            new BrokerStatus(2, "one", new Journal(() -> 5), new IsrHistory(() -> 5)),
+                            StepCommands.NONE,
+                            thread)));
     private final int port = wait(second.start("127.0.0.1", 0));
 
     @AfterEach
@@ -110,9 +113,7 @@ class HttpPeersTest {
                 null,
                 Map.of(BrokerConfig.HTTP_LISTENER, http),
                 List.of(Uuid.randomUuid()));
-        return peers.post(broker, LocalRoute.PATH, REQUEST, InspectionResponse.class, NO_HURRY_MS)
-                .toCompletableFuture()
-                .join();
+        return peers.inspect(broker, REQUEST, NO_HURRY_MS).toCompletableFuture().join();
     }
 
     private static <T> T wait(Future<T> future) {
