@@ -85,6 +85,7 @@ public final class LogCleaning implements CleanableLog {
             }
             long nowMs = clock.wallMs();
             DirtyRange range = DirtyRange.of(this, compaction, nowMs);
+            storeRecoveryPoint(range);
             CleaningResult result =
                     Cleaner.clean(settings, this, compaction, range, bytes -> takeTurn(pace, bytes), nowMs);
             tasks.directory().checkpointFirstDirtyOffsets();
@@ -104,6 +105,17 @@ public final class LogCleaning implements CleanableLog {
     /** Whether the log is about to be closed, so that a pass has to end. */
     public boolean isEnding() {
         return tasks.isEnded() || state.gone() != Errors.NONE;
+    }
+
+    /** A recovery, also Kafka's, must not read compacted segments: they lack offsets and markers. */
+    private void storeRecoveryPoint(DirtyRange range) throws IOException, CleaningAbortedException {
+        if (log.recoveryPoint() < range.endOffset()) {
+            log.flush();
+        }
+        if (log.recoveryPoint() < range.endOffset()) {
+            throw new CleaningAbortedException("the log is not flushed up to offset " + range.endOffset());
+        }
+        tasks.directory().checkpointRecoveryPoints();
     }
 
     private void takeTurn(CleaningPace pace, int bytes) throws CleaningAbortedException {

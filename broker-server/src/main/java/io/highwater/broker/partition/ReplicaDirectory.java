@@ -20,6 +20,9 @@ public interface ReplicaDirectory {
     /** Writes the checkpoints if they have higher offsets than one of the logs. Waits for the disk. */
     void checkpointShorterLogs() throws IOException;
 
+    /** Writes the recovery points. Waits for the disk. */
+    void checkpointRecoveryPoints() throws IOException;
+
     /** Writes the log start offsets. Waits for the disk. */
     void checkpointLogStarts() throws IOException;
 

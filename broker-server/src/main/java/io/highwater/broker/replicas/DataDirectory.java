@@ -242,6 +242,11 @@ final class DataDirectory implements ReplicaDirectory {
     }
 
     @Override
+    public void checkpointRecoveryPoints() throws IOException {
+        checkpoints.writeRecoveryPoints();
+    }
+
+    @Override
     public void checkpointLogStarts() throws IOException {
         checkpoints.writeLogStarts();
     }

@@ -67,6 +67,15 @@ class LogCleaningTest {
     }
 
     @Test
+    void theRecoveryPointIsStoredBeforeAnythingBelowItIsCompacted() throws Exception {
+        List<Long> stored = new ArrayList<>();
+
+        partition.cleaning().clean(SETTINGS, bytes -> stored.add(room.storedRecoveryPoint));
+
+        assertThat(stored.get(0)).isGreaterThanOrEqualTo(COMMITTED);
+    }
+
+    @Test
     void aTruncationDoesNotWaitForItAndEndsIt() throws Exception {
         AtomicBoolean truncated = new AtomicBoolean();
 

@@ -34,6 +34,9 @@ import org.apache.kafka.common.protocol.Errors;
 final class PartitionRoom implements AutoCloseable, ControllerRequests, PartitionEvents, ReplicaDirectory {
     volatile boolean diskIsFull;
 
+    /** Of the first partition. */
+    volatile long storedRecoveryPoint;
+
     /** What a truncation does in its middle: while it runs, the log belongs to a disk worker. */
     volatile BackgroundTasks.Task duringTruncation = () -> {};
 
@@ -194,6 +197,11 @@ final class PartitionRoom implements AutoCloseable, ControllerRequests, Partitio
     @Override
     public void checkpointShorterLogs() throws IOException {
         duringTruncation.run();
+    }
+
+    @Override
+    public void checkpointRecoveryPoints() {
+        storedRecoveryPoint = partitions.get(0).log().recoveryPoint();
     }
 
     @Override

@@ -136,7 +136,7 @@ final class LogLoader {
             String flaw = names.contains(index) ? segment.indexFlaw(nextBase) : index + " is missing";
             if (flaw != null) {
                 log.warn("{}: the indexes of a segment are rebuilt: {}", options.topicPartition(), flaw);
-                recover(segment);
+                rebuildIndexes(segment);
             }
         }
     }
@@ -163,14 +163,30 @@ final class LogLoader {
 
     /** Recovers one segment: its batches, its indexes, and the producers' state from its start on. */
     private Cut recover(Segment segment) throws IOException {
-        hasRecovered = true;
         ProducerStates before = ProducerStates.open(options.directory(), options.producerExpirationMs());
-        withRepair(() -> ProducerStateRebuild.rebuild(
-                before, segmentsBefore(segment), options.logStartOffset(), segment.baseOffset(), nowMs));
-        Cut cut = SegmentRecovery.recover(segment, batch -> replay(before, segment, batch));
+        Cut cut = recover(segment, before);
         before.advanceEndOffset(segment.endOffset());
         ProducerStateRebuild.tryToTakeSnapshot(before, false);
         return cut;
+    }
+
+    private Cut recover(Segment segment, ProducerStates before) throws IOException {
+        hasRecovered = true;
+        withRepair(() -> ProducerStateRebuild.rebuild(
+                before,
+                segmentsBefore(segment),
+                options.logStartOffset(),
+                segment.baseOffset(),
+                options.isCompacted(),
+                nowMs));
+        return SegmentRecovery.recover(segment, batch -> replay(before, segment, batch));
+    }
+
+    /** Later snapshots stay: they know what a compaction may have removed from the batches since. */
+    private void rebuildIndexes(Segment segment) throws IOException {
+        ProducerStates before = ProducerStates.open(options.directory(), options.producerExpirationMs());
+        before.ignoreSnapshotsAbove(segment.baseOffset());
+        recover(segment, before);
     }
 
     private void loadProducers(long logStartOffset, long logEndOffset) throws IOException {
@@ -178,7 +194,12 @@ final class LogLoader {
             producers.removeStraySnapshots(
                     segments.all().stream().map(Segment::baseOffset).toList());
             boolean clean = options.cleanShutdown() && !hasRecovered; // recovery drops snapshots
-            ProducerStateRebuild.load(producers, segments, logStartOffset, logEndOffset, clean, nowMs);
+            if (clean && producers.newestSnapshotOffset() == null) {
+                ProducerStateRebuild.beginWithoutProducers(producers, segments, logEndOffset);
+            } else {
+                ProducerStateRebuild.rebuild(
+                        producers, segments, logStartOffset, logEndOffset, options.isCompacted(), nowMs);
+            }
         });
         try {
             withRepair(
@@ -224,7 +245,7 @@ final class LogLoader {
             throw damage;
         }
         log.warn("{}: the indexes of a segment are rebuilt: {}", options.topicPartition(), damage.getMessage());
-        recover(segment);
+        rebuildIndexes(segment);
         Segment next = segments.higher(segment.baseOffset());
         if (next != null) {
             segment.endsAt(next.baseOffset());

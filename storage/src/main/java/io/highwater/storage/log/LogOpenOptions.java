@@ -27,6 +27,11 @@ public record LogOpenOptions(
         long producerExpirationMs,
         RecoveryProgress progress) {
 
+    /** Whether the log is compacted, or is known to have been. */
+    boolean isCompacted() {
+        return settings.compaction().compact() || firstDirtyOffset > 0;
+    }
+
     /** Is notified during a recovery, which may take minutes; called on the thread that opens the log. */
     @FunctionalInterface
     public interface RecoveryProgress {

@@ -67,7 +67,9 @@ final class LogTruncation {
             state.firstDirtyOffset = Math.min(state.firstDirtyOffset, active.baseOffset());
             state.epochs.truncateFromEnd(offset);
             flush.flushEpochs();
-            ProducerStateRebuild.rebuild(state.producers, state.segments, state.logStartOffset, offset, nowMs);
+            boolean compacted = state.settings.compaction().compact() || state.firstDirtyOffset > 0;
+            ProducerStateRebuild.rebuild(
+                    state.producers, state.segments, state.logStartOffset, offset, compacted, nowMs);
             restoreRecentBatches(offset);
             checkpoint();
         } catch (DamagedSegmentException e) {

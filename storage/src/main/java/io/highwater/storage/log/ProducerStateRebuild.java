@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,22 +21,13 @@ final class ProducerStateRebuild {
 
     private ProducerStateRebuild() {}
 
-    /**
-     * For a start: as {@link #rebuild}, but after a clean shutdown without a snapshot there were no producers, and
-     * nothing is read.
-     */
-    static void load(
-            ProducerStates producers, SegmentList segments, long logStart, long logEnd, boolean clean, long nowMs)
-            throws IOException {
-        if (clean && producers.newestSnapshotOffset() == null) {
-            for (Segment segment : lastTwo(segments)) {
-                producers.advanceEndOffset(segment.baseOffset());
-                tryToTakeSnapshot(producers, false);
-            }
-            endAt(producers, logEnd);
-            return;
+    /** For a start after a clean shutdown without a snapshot: there were no producers, and nothing is read. */
+    static void beginWithoutProducers(ProducerStates producers, SegmentList segments, long logEnd) {
+        for (Segment segment : lastTwo(segments)) {
+            producers.advanceEndOffset(segment.baseOffset());
+            tryToTakeSnapshot(producers, false);
         }
-        rebuild(producers, segments, logStart, logEnd, nowMs);
+        endAt(producers, logEnd);
     }
 
     /**
@@ -77,9 +69,11 @@ final class ProducerStateRebuild {
     }
 
     /** Loads the newest snapshot, replays the batches up to {@code logEnd}, and takes snapshots for the next start. */
-    static void rebuild(ProducerStates producers, SegmentList segments, long logStart, long logEnd, long nowMs)
+    static void rebuild(
+            ProducerStates producers, SegmentList segments, long logStart, long logEnd, boolean compacted, long nowMs)
             throws IOException {
         producers.reload(logStart, logEnd, nowMs);
+        forgetCompactedTransactions(producers, segments, compacted);
         if (producers.endOffset() < logEnd) {
             List<Segment> lastTwo = lastTwo(segments);
             for (Segment segment : segments.from(producers.endOffset())) {
@@ -95,6 +89,40 @@ final class ProducerStateRebuild {
             }
         }
         endAt(producers, logEnd);
+    }
+
+    /**
+     * A snapshot may be older than a compaction, which removes a marker once all batches of its transaction are gone.
+     * Such a transaction would stay open forever.
+     *
+     * @param compacted whether the log is known to be compacted; if not, it is not searched for a transaction whose start
+     *     retention has deleted, which may mean all of it
+     */
+    private static void forgetCompactedTransactions(ProducerStates producers, SegmentList segments, boolean compacted)
+            throws IOException {
+        for (Map.Entry<Long, Long> open : producers.openTransactions().entrySet()) {
+            long firstOffset = open.getKey();
+            long producerId = open.getValue();
+            if ((compacted || segments.floor(firstOffset) != null)
+                    && !hasBatch(segments, producerId, firstOffset, producers.endOffset())) {
+                producers.forgetTransaction(producerId);
+            }
+        }
+    }
+
+    private static boolean hasBatch(SegmentList segments, long producerId, long start, long end) throws IOException {
+        try {
+            for (Segment segment : segments.from(start)) {
+                if (segment.baseOffset() < end
+                        && SegmentBatches.anyMatch(segment, start, end, batch -> batch.producerId() == producerId)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (DamagedSegmentException e) {
+            log.warn("{}; the transaction of producer {} stays open", e.getMessage(), producerId);
+            return true;
+        }
     }
 
     private static void endAt(ProducerStates producers, long logEnd) {

@@ -5,6 +5,7 @@ import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -20,6 +21,14 @@ final class SegmentBatches {
      * @throws DamagedSegmentException if a batch is damaged
      */
     static void forEach(Segment segment, long start, long end, Consumer<RecordBatch> visitor) throws IOException {
+        anyMatch(segment, start, end, batch -> {
+            visitor.accept(batch);
+            return false;
+        });
+    }
+
+    /** As {@link #forEach}, but ends at the first batch that is wanted; returns whether there is one. */
+    static boolean anyMatch(Segment segment, long start, long end, Predicate<RecordBatch> wanted) throws IOException {
         SegmentLease lease = segment.lease();
         if (lease == null) {
             throw new IllegalStateException(segment + " is closed");
@@ -30,9 +39,12 @@ final class SegmentBatches {
             if (slice != null && !slice.isEmpty()) {
                 for (RecordBatch batch :
                         MemoryRecords.readableRecords(slice.view()).batches()) {
-                    visitor.accept(batch);
+                    if (wanted.test(batch)) {
+                        return true;
+                    }
                 }
             }
+            return false;
         } catch (CorruptRecordException | InvalidRecordException e) {
             throw new DamagedSegmentException(segment, e);
         } finally {

@@ -373,6 +373,24 @@ public final class ProducerStates {
         mayHaveForgotten = offset > 0;
     }
 
+    /** For a look at an earlier state of the log: later snapshots are neither loaded nor deleted. */
+    public void ignoreSnapshotsAbove(long offset) {
+        snapshots.ignoreAbove(offset);
+    }
+
+    /** The open transactions: first offset to producer id; a copy. */
+    public Map<Long, Long> openTransactions() {
+        return Map.copyOf(open);
+    }
+
+    /** The log has no batch of this producer's transaction any more, so readers need not wait for its marker. */
+    public void forgetTransaction(long producerId) {
+        ProducerState state = findOrCreate(producerId);
+        open.remove(state.transactionFirstOffset);
+        state.transactionFirstOffset = ProducerState.NONE;
+        publish();
+    }
+
     /**
      * Deletes the snapshots that belong to no segment, except the newest one if it is above all segments' base offsets.
      *

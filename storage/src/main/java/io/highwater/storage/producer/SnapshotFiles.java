@@ -48,6 +48,11 @@ final class SnapshotFiles {
         }
     }
 
+    /** Leaves the files of later snapshots alone from now on. */
+    synchronized void ignoreAbove(long offset) {
+        offsets.tailSet(offset, false).clear();
+    }
+
     Path file(long offset) {
         return directory.resolve(String.format("%020d", offset) + SUFFIX);
     }

@@ -52,7 +52,7 @@ final class SegmentPositions {
     }
 
     /**
-     * Finds the bytes for {@link Segment#read}.
+     * Finds the bytes for {@link SegmentLease#read}.
      *
      * @return position and size, for {@link #position} and {@link #size}; or {@link #NOWHERE}
      * @throws CorruptRecordException if a batch is damaged

@@ -55,6 +55,9 @@ final class TestLog implements CleanableLog, BackgroundTasks {
     private final BatchValidator validator = new BatchValidator();
     private PartitionLog log;
 
+    /** As the next open finds it in the checkpoint. */
+    long recoveryPoint;
+
     /** Opens it, with some settings of the topic by name and value. */
     TestLog(Path directory, String... settings) throws IOException {
         this.directory = directory;
@@ -71,7 +74,7 @@ final class TestLog implements CleanableLog, BackgroundTasks {
                         PARTITION,
                         LogSettings.of(config),
                         0,
-                        0,
+                        recoveryPoint,
                         0,
                         clean,
                         24 * DAY_MS,
