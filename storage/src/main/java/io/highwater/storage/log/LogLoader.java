@@ -8,6 +8,7 @@ import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.OverflowedSegmentException;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentFiles;
+import io.highwater.storage.segment.SegmentGap;
 import io.highwater.storage.segment.SegmentRecovery;
 import io.highwater.storage.segment.SegmentRecovery.Cut;
 import java.io.IOException;
@@ -24,7 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens the segments of a directory. After an unclean shutdown it recovers them: it reads every segment from the one
- * with the recovery point on, and the log ends at the first damaged batch. Waits for the disk, possibly for minutes.
+ * with the recovery point on, and the log ends at the first damaged or lost batch. Waits for the disk,
+ * possibly for minutes.
  */
 final class LogLoader {
     private static final Logger log = LoggerFactory.getLogger(LogLoader.class);
@@ -145,14 +147,29 @@ final class LogLoader {
         List<Segment> unflushed = segments.isEmpty() ? List.of() : segments.from(options.recoveryPoint());
         for (int i = 0; i < unflushed.size(); i++) {
             Segment segment = unflushed.get(i);
+            List<Segment> behind = unflushed.subList(i + 1, unflushed.size());
+            boolean mayHaveLost = !behind.isEmpty()
+                    && behind.get(0).baseOffset() > Math.max(options.logStartOffset(), options.firstDirtyOffset());
+            SegmentGap gap = mayHaveLost ? new SegmentGap(segment, behind) : null;
             Cut cut = recover(segment);
             options.progress().onSegment(options.topicPartition(), i + 1, unflushed.size());
-            List<Segment> behind = unflushed.subList(i + 1, unflushed.size());
+
             if (cut.cutBytes() > 0 && !cut.truncatedBefore()) {
                 log.warn(
                         "{}: cut {} bytes off the end of {} and deleted {} later segments",
                         options.topicPartition(),
                         cut.cutBytes(),
+                        segment.path(),
+                        behind.size());
+                drop(behind);
+                return;
+            }
+            if (gap != null && gap.isLoss(options.isCompacted())) {
+                log.warn(
+                        "{}: the offsets {} to {} are missing behind {}; the log ends there, and {} later segments are deleted",
+                        options.topicPartition(),
+                        segment.endOffset(),
+                        behind.get(0).baseOffset() - 1,
                         segment.path(),
                         behind.size());
                 drop(behind);

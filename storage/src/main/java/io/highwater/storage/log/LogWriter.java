@@ -80,9 +80,11 @@ final class LogWriter {
     Segment segmentFor(long firstOffset, long lastOffset, int size, long maxTimestampMs, long nowMs)
             throws IOException {
         Segment active = state.segments.active();
-        return RollPolicy.mustRoll(active, state.settings, size, maxTimestampMs, lastOffset, nowMs)
-                ? roll(Math.max(firstOffset, state.logEndOffset), nowMs)
-                : active;
+        if (!RollPolicy.mustRoll(active, state.settings, size, maxTimestampMs, lastOffset, nowMs)) {
+            return active;
+        }
+        // A gap in what a follower copies goes into the new segment: between two, a recovery could take it for a loss.
+        return roll(active.fits(lastOffset) ? state.logEndOffset : Math.max(firstOffset, state.logEndOffset), nowMs);
     }
 
     /** Starts a new segment at {@code baseOffset}. If that fails, nothing has changed. */
@@ -105,8 +107,8 @@ final class LogWriter {
             if (snapshot != null) {
                 write(snapshot);
             }
-            LogFlush.trimIndexes(old);
             flush.upTo(baseOffset);
+            LogFlush.trimIndexes(old); // last: it tells a recovery that the segment is whole
         });
         return newSegment;
     }

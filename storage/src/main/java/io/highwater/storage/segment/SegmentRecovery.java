@@ -83,6 +83,24 @@ public final class SegmentRecovery {
         return true;
     }
 
+    /** Whether offsets are missing before or inside the valid batches of a segment. Changes nothing. */
+    static boolean lacksOffsets(Segment segment) throws IOException {
+        SegmentRecovery reading = new SegmentRecovery(segment);
+        for (int position = 0; position < reading.length; ) {
+            long expected = reading.nextOffset;
+            RecordBatch batch = reading.batchAt(position);
+            if (batch == null) {
+                return false;
+            }
+            Integer records = batch.countOrNull();
+            if (records != null && expected + records < batch.nextOffset()) {
+                return true;
+            }
+            position += batch.sizeInBytes();
+        }
+        return false;
+    }
+
     private Cut run(BatchVisitor visitor) throws IOException {
         segment.resetForRecovery();
         int position = 0;

@@ -1,0 +1,62 @@
+package io.highwater.storage.segment;
+
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Decides during a recovery whether the offsets between a segment's last batch and the next segment were lost. A power
+ * failure soon after a roll can take whole batches off the old segment; a compaction leaves such gaps too.
+ */
+public final class SegmentGap {
+    private final Segment segment;
+    private final List<Segment> behind;
+
+    /** The segment had not been flushed since its roll: indexes are trimmed after that. */
+    private final boolean untrimmed;
+
+    /** The largest offset in its indexes, -1 if they are empty. */
+    private final long lastIndexed;
+
+    /**
+     * Looks at the indexes of a segment, before {@link SegmentRecovery} rebuilds them.
+     *
+     * @param behind all later segments, at least one
+     */
+    public SegmentGap(Segment segment, List<Segment> behind) throws IOException {
+        boolean hasRoom = false;
+        long last = -1;
+        for (SparseIndex index :
+                List.of(segment.indexes().offsets(), segment.indexes().times())) {
+            hasRoom |= index.entries() < index.file().maxEntries();
+            last = index.entries() == 0 ? last : Math.max(last, index.lastOffset());
+            index.file().close();
+        }
+        this.segment = segment;
+        this.behind = behind;
+        this.untrimmed = hasRoom;
+        this.lastIndexed = last;
+    }
+
+    /**
+     * Whether the recovered segment has lost its end.
+     *
+     * @param compacted whether the log is known to be compacted; if not, its batches may show that it once was
+     */
+    public boolean isLoss(boolean compacted) throws IOException {
+        long next = behind.get(0).baseOffset();
+        if (segment.endOffset() >= next || !segment.fits(next - 1)) {
+            return false;
+        }
+        boolean wasLonger = lastIndexed >= segment.endOffset() && lastIndexed < next;
+        return untrimmed || wasLonger || !(compacted || hasGapsInside());
+    }
+
+    private boolean hasGapsInside() throws IOException {
+        for (Segment later : behind) {
+            if (SegmentRecovery.lacksOffsets(later)) {
+                return true;
+            }
+        }
+        return SegmentRecovery.lacksOffsets(segment);
+    }
+}
