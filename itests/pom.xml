@@ -21,8 +21,8 @@
     <highwater.soak.rate>1000</highwater.soak.rate>
     <!-- How long LifecycleIT runs new seeds; 0: only the few seeds of every build. -->
     <highwater.lifecycle.minutes>0</highwater.lifecycle.minutes>
-    <!-- Tests that need Prometheus, or take minutes to measure. The profiles of the same names run them. -->
-    <excludedGroups>prometheus,measure,takeover</excludedGroups>
+    <!-- Tests that need Prometheus or another release, or take minutes. The profiles of the same names run them. -->
+    <excludedGroups>prometheus,measure,takeover,upgrade</excludedGroups>
     <groups />
   </properties>
 
@@ -95,21 +95,28 @@
     <profile>
       <id>prometheus</id>
       <properties>
-        <excludedGroups>measure,takeover</excludedGroups>
+        <excludedGroups>measure,takeover,upgrade</excludedGroups>
       </properties>
     </profile>
     <profile>
       <id>takeover</id>
       <properties>
-        <excludedGroups>prometheus,measure</excludedGroups>
+        <excludedGroups>prometheus,measure,upgrade</excludedGroups>
         <groups>takeover</groups>
+      </properties>
+    </profile>
+    <profile>
+      <id>upgrade</id>
+      <properties>
+        <excludedGroups>prometheus,measure,takeover</excludedGroups>
+        <groups>upgrade</groups>
       </properties>
     </profile>
     <profile>
       <id>measure</id>
       <properties>
         <forkCount>1</forkCount>
-        <excludedGroups>prometheus</excludedGroups>
+        <excludedGroups>prometheus,upgrade</excludedGroups>
         <groups>measure</groups>
       </properties>
     </profile>
