@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients send and receive as much as their quota allows, neither more nor less. */
 @Tag("measure")
-@HighwaterCluster(brokers = 1)
+@HighwaterCluster(brokers = 1, config = "quota.window.num=2")
 class QuotaIT {
     private static final int BYTES_PER_SECOND = 1_000_000;
     private static final int SECONDS = Integer.getInteger("highwater.quota.seconds", 12);

@@ -12,6 +12,7 @@ import io.highwater.broker.net.NetworkContext;
 import io.highwater.broker.net.ReachedAddress;
 import io.highwater.broker.net.SocketSettings;
 import io.highwater.broker.quota.ClientRates;
+import io.highwater.broker.quota.QuotaWindows;
 import io.highwater.controlplane.access.Authorizer;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -42,7 +43,7 @@ final class NetworkSettings {
                         config.getLong("connections.max.idle.ms")),
                 new MemoryBudget(memoryBytes > 0 ? memoryBytes : MemoryBudget.defaultLimitBytes()),
                 new ConnectionLimits(limits(config)),
-                new ClientRates(),
+                new ClientRates(quotaWindows(config)),
                 metrics.network(),
                 authorizer);
     }
@@ -75,8 +76,7 @@ final class NetworkSettings {
         return new ConnectionLimits.Limits(
                 config.getInt(MAX_CONNECTIONS),
                 config.getInt(CREATION_RATE),
-                // As long as Kafka measures, without the window that has just begun.
-                Math.max(1, config.getInt("quota.window.num") - 1) * config.getInt("quota.window.size.seconds"),
+                quotaWindows(config).burstSeconds(),
                 listeners,
                 config.getInt("max.connections.per.ip"),
                 overrides(config));
@@ -120,5 +120,9 @@ final class NetworkSettings {
             }
         }
         return overrides;
+    }
+
+    private static QuotaWindows quotaWindows(BrokerConfig config) {
+        return new QuotaWindows(config.getInt("quota.window.num"), config.getInt("quota.window.size.seconds"));
     }
 }

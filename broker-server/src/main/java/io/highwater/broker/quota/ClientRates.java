@@ -17,37 +17,44 @@ import org.jspecify.annotations.Nullable;
 /**
  * How much the clients with a quota use, on all their connections to this broker together. Any thread.
  *
- * <p>Kafka measures over 11 windows of a second, so that clients run free for seconds and then stand still. Here a
- * client can save up {@link #BURST_SECONDS}, and has to wait after everything above that.
+ * <p>A client can save up its quota for as long as Kafka measures, so the same bursts pass. After a burst it goes on at
+ * a steady rate; with Kafka it stands still and then has the next burst.
  */
 public final class ClientRates {
-    private static final double BURST_SECONDS = 0.5;
-
     /** Clients choose their ids, so there must be a limit. At the limit, those that come seldom are forgotten. */
     private static final int MOST_CLIENTS = 10_000;
 
     private static final Duration MAX_IDLE = Duration.ofMinutes(10);
 
+    private final QuotaWindows windows;
+
     /** Null while no client has a quota. */
     private volatile @Nullable Active active;
 
+    /** No client has a quota yet. */
+    public ClientRates(QuotaWindows windows) {
+        this.windows = windows;
+    }
+
     /** The quotas that hold, and what is known about those who have one. */
-    record Active(ClientQuotas quotas, Cache<Key, Use> uses) {
+    record Active(ClientQuotas quotas, QuotaWindows windows, Cache<Key, Use> uses) {
         /** The quota for a client, or null. */
         @Nullable
         Share share(QuotaKind kind, String user, String clientId) {
             QuotaLimit limit = quotas.of(kind, user, clientId);
-            return limit == null ? null : new Share(new Key(kind, limit.owner()), limit.perSecond(), uses);
+            return limit == null
+                    ? null
+                    : new Share(new Key(kind, limit.owner()), limit.perSecond(), windows.burstSeconds(), uses);
         }
     }
 
     private record Key(QuotaKind kind, QuotaOwner owner) {}
 
     /** One quota of one client, which may share it with others. */
-    record Share(Key key, double perSecond, Cache<Key, Use> uses) {
+    record Share(Key key, double perSecond, double burstSeconds, Cache<Key, Use> uses) {
         /** Uses the quota. Returns how long the client must wait, in nanoseconds. */
         long take(double amount, long nowNanos) {
-            Use use = uses.get(key, added -> new Use(new RateBucket(perSecond, BURST_SECONDS, nowNanos)));
+            Use use = uses.get(key, added -> new Use(new RateBucket(perSecond, burstSeconds, nowNanos)));
             use.bucket.limit(perSecond, nowNanos);
             use.amount.add(amount);
             long waitNanos = use.bucket.take(amount, nowNanos);
@@ -84,12 +91,13 @@ public final class ClientRates {
         } else {
             active = new Active(
                     quotas,
+                    windows,
                     before != null
                             ? before.uses
                             : Caffeine.newBuilder()
                                     .maximumWeight(MOST_CLIENTS)
                                     .weigher((Key key, Use use) -> key.owner.weight())
-                                    .expireAfterAccess(MAX_IDLE)
+                                    .expireAfterAccess(MAX_IDLE.plusSeconds(windows.burstSeconds()))
                                     .build());
         }
     }

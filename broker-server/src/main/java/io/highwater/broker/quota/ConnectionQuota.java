@@ -30,9 +30,6 @@ public final class ConnectionQuota {
     /** The connection is checked this often while it waits, because its quota may have changed. */
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** As in Kafka, a client that uses too much time on threads waits no longer than this for each request. */
-    private static final long MAX_WAIT_FOR_TIME_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     /**
      * A consumer gets at most what its quota allows in this time, or one batch. Not less, because the last batch of a
      * response may be incomplete, and counts nevertheless.
@@ -169,7 +166,8 @@ public final class ConnectionQuota {
     public void onHandled(long nanos, long nowNanos) {
         if (active != null && time != null && !isOfBroker()) {
             long waitNanos = time.take(nanos * PERCENT / NANOS_PER_SECOND, nowNanos);
-            hold(Math.min(waitNanos, MAX_WAIT_FOR_TIME_NANOS), nowNanos);
+            // As in Kafka, at most one window for each request.
+            hold(Math.min(waitNanos, TimeUnit.SECONDS.toNanos(active.windows().sizeSeconds())), nowNanos);
         }
     }
 

@@ -9,6 +9,7 @@ import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.metrics.Dialects;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.quota.ClientRates;
+import io.highwater.broker.quota.QuotaWindows;
 import io.highwater.controlplane.access.AccessRule;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.wire.api.ListenerRole;
@@ -53,7 +54,7 @@ final class NetworkFixture implements AutoCloseable {
     final Metrics metrics = new Metrics(1, Dialects.usual());
     final MemoryBudget memory = new MemoryBudget(LIMIT_BYTES);
     final ConnectionLimits connections = new ConnectionLimits(ConnectionLimits.Limits.none());
-    final ClientRates clientRates = new ClientRates();
+    final ClientRates clientRates = new ClientRates(new QuotaWindows(2, 1));
     final LogLines log = new LogLines(Connection.class.getName());
     final LinkedBlockingQueue<Call> calls = new LinkedBlockingQueue<>();
     final Listener listener;

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class QuotaTest {
-    /** The quota is 20,000 bytes per second, and half a second of it is free. */
-    private static final int THREE_SECONDS_ABOVE = 70_000;
+    /** The quota is 20,000 bytes per second, and one second of it is free. */
+    private static final int THREE_SECONDS_ABOVE = 80_000;
 
     private final NetworkFixture network = new NetworkFixture();
 

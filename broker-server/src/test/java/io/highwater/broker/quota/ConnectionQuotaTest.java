@@ -34,11 +34,13 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConnectionQuotaTest {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
-    private final ClientRates rates = new ClientRates();
+    private final ClientRates rates = new ClientRates(new QuotaWindows(2, 1));
     private final ConnectionQuota first = new ConnectionQuota(rates);
     private final ConnectionQuota second = new ConnectionQuota(rates);
 
@@ -64,7 +66,7 @@ class ConnectionQuotaTest {
 
     @Test
     void connectionsOfOneUserShareItsQuota() {
-        assertThat(produce(first, "alice", 500, 0)).isZero();
+        assertThat(produce(first, "alice", 1_000, 0)).isZero();
 
         assertThat(produce(first, "alice", 1_000, 0)).isEqualTo(SECOND);
         assertThat(produce(second, "alice", 1_000, 0)).isEqualTo(2 * SECOND);
@@ -72,9 +74,22 @@ class ConnectionQuotaTest {
         assertThat(rates.used()).singleElement().satisfies(used -> {
             assertThat(used.kind()).isEqualTo(QuotaKind.PRODUCE);
             assertThat(used.owner()).isEqualTo(new QuotaOwner("alice", ""));
-            assertThat(used.used()).isEqualTo(2_500);
+            assertThat(used.used()).isEqualTo(3_000);
             assertThat(used.waits()).isEqualTo(2);
         });
+    }
+
+    @ParameterizedTest(name = "{0} windows of {1} s")
+    @CsvSource({"11, 1, 10000", "4, 5, 15000", "1, 2, 2000"})
+    void burstsWithinTheWindowsAreNotHeldBack(int count, int sizeSeconds, int burstBytes) {
+        ClientRates windowed = new ClientRates(new QuotaWindows(count, sizeSeconds));
+        windowed.follow(quotas(Map.of("producer_byte_rate", 1_000.0)));
+        ConnectionQuota connection = new ConnectionQuota(windowed);
+        long laterNanos = SECOND * count * sizeSeconds;
+
+        assertThat(produce(connection, "alice", burstBytes, 0)).isZero();
+        assertThat(produce(connection, "alice", burstBytes, laterNanos)).isZero();
+        assertThat(produce(connection, "alice", 1_000, laterNanos)).isEqualTo(SECOND);
     }
 
     @Test
@@ -86,13 +101,13 @@ class ConnectionQuotaTest {
     void aConnectionHasTheQuotaOfWhoeverHasLoggedIn() {
         assertThat(produce(first, "ANONYMOUS", 1_000_000, 0)).isZero();
 
-        assertThat(produce(first, "alice", 1_500, 0)).isEqualTo(SECOND);
+        assertThat(produce(first, "alice", 2_000, 0)).isEqualTo(SECOND);
     }
 
     @Test
     void theResponseSaysHowLongToWait() {
         ProduceRequestData request = new ProduceRequestData();
-        first.onRequest(request("alice", ApiKeys.PRODUCE, true), request, "app", 1_500, 0);
+        first.onRequest(request("alice", ApiKeys.PRODUCE, true), request, "app", 2_000, 0);
         ProduceResponseData response = new ProduceResponseData();
 
         assertThat(first.onAnswer(response, SECOND / 4)).isEqualTo(SECOND * 3 / 4);
@@ -106,12 +121,12 @@ class ConnectionQuotaTest {
         first.onRequest(request("alice", ApiKeys.FETCH, true), request, "app", 100, 0);
 
         assertThat(request.maxBytes()).isEqualTo(2_000);
-        assertThat(first.onAnswer(fetched(6_000), 0)).isEqualTo(SECOND);
+        assertThat(first.onAnswer(fetched(8_000), 0)).isEqualTo(SECOND);
     }
 
     @Test
     void aNewQuotaEndsTheWaitForTheOldOne() {
-        assertThat(produce(first, "alice", 1_000_500, 0)).isEqualTo(1_000 * SECOND);
+        assertThat(produce(first, "alice", 1_001_000, 0)).isEqualTo(1_000 * SECOND);
 
         rates.follow(quotas(Map.of("producer_byte_rate", 1_000_000.0)));
 
@@ -166,7 +181,7 @@ class ConnectionQuotaTest {
         FetchRequestData request = follower();
         first.onRequest(request("alice", ApiKeys.FETCH, false), request, "app", 100, 0);
 
-        assertThat(first.onAnswer(fetched(6_000), 0)).isEqualTo(SECOND);
+        assertThat(first.onAnswer(fetched(8_000), 0)).isEqualTo(SECOND);
     }
 
     @Test
