@@ -1,6 +1,5 @@
 package io.highwater.storage.log;
 
-import io.highwater.storage.dir.PartitionMetadata;
 import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.producer.CompletedTransaction;
 import io.highwater.storage.producer.ProducerStates;
@@ -224,16 +223,6 @@ final class LogLoader {
         } catch (DamagedSegmentException e) {
             ProducerStateRebuild.onRestoreFailed(options.topicPartition(), e);
         }
-        if (logStartOffset == 0 && isYoung()) {
-            producers.knowsAll();
-        }
-    }
-
-    /** Whether the replica is too young to have forgotten a producer. */
-    private boolean isYoung() throws IOException {
-        Path created = options.directory().resolve(PartitionMetadata.FILE_NAME);
-        return Files.exists(created)
-                && nowMs - Files.getLastModifiedTime(created).toMillis() < options.producerExpirationMs();
     }
 
     /** A step that reads segments and can be repeated. */

@@ -126,9 +126,6 @@ final class ProducerStateRebuild {
     }
 
     private static void endAt(ProducerStates producers, long logEnd) {
-        if (logEnd == 0) {
-            producers.knowsAll();
-        }
         producers.advanceEndOffset(logEnd);
         tryToTakeSnapshot(producers, true);
     }

@@ -10,10 +10,10 @@ final class ProducerRules {
 
     private ProducerRules() {}
 
-    /** @param mayBeForgotten whether an unknown producer may have written to this log before */
-    static ProducerCheckResult client(@Nullable ProducerState state, ProducerBatch batch, boolean mayBeForgotten) {
+    /** An unknown producer may go on with any sequence: it may have expired, or its topic was created again. */
+    static ProducerCheckResult client(@Nullable ProducerState state, ProducerBatch batch) {
         if (state == null) {
-            return unknownClient(batch, mayBeForgotten);
+            return ProducerCheckResult.ACCEPTED;
         }
         AppendedBatch same = state.find(batch.producerEpoch(), batch.baseSequence(), batch.lastSequence());
         if (same != null) {
@@ -31,21 +31,6 @@ final class ProducerRules {
                             + state.lastSequence() + " in epoch " + state.epoch + ")");
         }
         return transaction(state, batch);
-    }
-
-    /**
-     * A forgotten producer may continue with any sequence. One that is new to this log starts with 0. If it sends another
-     * one, an earlier batch was refused, because the broker was not yet leader, and has to be sent again first
-     * (KAFKA-14359).
-     */
-    private static ProducerCheckResult unknownClient(ProducerBatch batch, boolean mayBeForgotten) {
-        if (!mayBeForgotten && batch.baseSequence() != 0) {
-            return ProducerCheckResult.refused(
-                    Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
-                    "producer " + batch.producerId() + " sends sequence " + batch.baseSequence()
-                            + " to a log that it has never written to, where 0 is next");
-        }
-        return ProducerCheckResult.ACCEPTED;
     }
 
     static ProducerCheckResult coordinator(@Nullable ProducerState state, ProducerBatch batch) {

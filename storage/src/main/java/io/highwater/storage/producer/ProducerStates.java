@@ -45,12 +45,6 @@ public final class ProducerStates {
     /** The state contains all batches below this offset. */
     private long endOffset;
 
-    /**
-     * Whether there may have been other producers: this object has not seen the log from its first record on, or has
-     * removed some that expired.
-     */
-    private boolean mayHaveForgotten = true;
-
     /** Offset of the newest snapshot; the log start offset if there is none. */
     private long snapshotOffset;
 
@@ -97,7 +91,7 @@ public final class ProducerStates {
      */
     public ProducerCheckResult checkClient(ProducerBatch batch, long guard) {
         ProducerState state = find(batch.producerId());
-        return checkFirst(state, batch, guard, ProducerRules.client(state, batch, mayHaveForgotten));
+        return checkFirst(state, batch, guard, ProducerRules.client(state, batch));
     }
 
     /** Checks whether a batch that a coordinator writes for a producer may be written. Sequences are not checked. */
@@ -348,13 +342,7 @@ public final class ProducerStates {
         }
         clear();
         loadNewestSnapshot(logStartOffset, nowMs);
-        mayHaveForgotten |= snapshotOffset == logStartOffset && logStartOffset > 0;
         publish();
-    }
-
-    /** The state has all producers that ever wrote to this log. */
-    public void knowsAll() {
-        mayHaveForgotten = false;
     }
 
     /**
@@ -370,7 +358,6 @@ public final class ProducerStates {
         }
         snapshotOffset = 0;
         endOffset = offset;
-        mayHaveForgotten = offset > 0;
     }
 
     /** For a look at an earlier state of the log: later snapshots are neither loaded nor deleted. */
@@ -433,7 +420,7 @@ public final class ProducerStates {
                 state.idleSinceMs = nowMs;
             }
         }
-        mayHaveForgotten |= producers.values().removeIf(state -> isExpired(state, nowMs));
+        producers.values().removeIf(state -> isExpired(state, nowMs));
         guards.removeExpired(nowMs, expirationMs);
         lastFound = null;
     }
@@ -449,9 +436,7 @@ public final class ProducerStates {
                     // Old records, or idle for long: it was known when the snapshot was written.
                     boolean isRecent = nowMs - state.lastTimestampMs < expirationMs;
                     state.idleSinceMs = Math.min(nowMs, isRecent ? state.lastTimestampMs : writtenMs);
-                    if (isExpired(state, nowMs)) {
-                        mayHaveForgotten = true;
-                    } else {
+                    if (!isExpired(state, nowMs)) {
                         add(state);
                     }
                 }

@@ -133,22 +133,17 @@ class ProducersAfterRestartTest {
         log.close();
     }
 
-    /** In an old log it may have been forgotten. */
     @Test
-    void aProducerThatIsNewToAYoungLogStartsWithSequenceZero() throws IOException {
+    void aProducerThatIsNewToAYoungLogMayGoOnWithAnySequence() throws IOException {
         PartitionLog log = fixture.openClean();
         fixture.append(log, 0, "of another producer");
         log.close();
 
-        PartitionLog old = fixture.openClean();
-        assertThat(send(old, 1).error()).isEqualTo(Errors.NONE);
-        old.truncateTo(1, NOW);
-        old.close();
         PartitionMetadata.write(temporary, Uuid.randomUuid());
         PartitionLog young = fixture.openClean();
 
-        assertThat(send(young, 1).error()).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
-        append(young, 0, 2);
+        assertThat(send(young, 1).error()).isEqualTo(Errors.NONE);
+        append(young, 2, 4);
         young.close();
     }
 

@@ -29,17 +29,12 @@ class ProducerStatesModelTest {
     private final Map<Long, Long> uncommitted = new HashMap<>();
     private final Map<Long, Integer> remembered = new HashMap<>();
     private long endOffset;
-    private boolean mayHaveForgotten = true;
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void resultsMatchTheModel(long seed) throws IOException {
         Random random = new Random(seed);
         ProducerStates states = ProducerStates.open(directory, DAY_MS);
-        if (random.nextBoolean()) {
-            states.knowsAll();
-            mayHaveForgotten = false;
-        }
         for (int step = 0; step < STEPS; step++) {
             int choice = random.nextInt(100);
             if (choice < 85) {
@@ -155,7 +150,6 @@ class ProducerStatesModelTest {
         assertThat(again.producers()).containsExactlyInAnyOrderElementsOf(states.producers());
         remembered.replaceAll((producer, count) -> Math.min(count, 1));
         uncommitted.clear();
-        mayHaveForgotten = true;
         return again;
     }
 
@@ -179,7 +173,7 @@ class ProducerStatesModelTest {
 
     private Errors expected(ProducerBatch batch, @Nullable ProducerBatch last) {
         if (last == null) {
-            return !mayHaveForgotten && batch.baseSequence() != 0 ? Errors.OUT_OF_ORDER_SEQUENCE_NUMBER : Errors.NONE;
+            return Errors.NONE;
         }
         if (batch.producerEpoch() < last.producerEpoch()) {
             return Errors.INVALID_PRODUCER_EPOCH;

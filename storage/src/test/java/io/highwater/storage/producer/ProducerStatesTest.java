@@ -37,21 +37,6 @@ class ProducerStatesTest {
                 .isEqualTo(Errors.NONE);
     }
 
-    /**
-     * The first batch was refused because the broker was not yet leader, and is sent again: no later one may be written
-     * before it.
-     */
-    @Test
-    void aProducerThatIsNewToTheLogStartsWithSequenceZero() {
-        states.knowsAll();
-        append(batch(PRODUCER + 1, 0, 0, 1, false));
-        assertRefused(data(0, 1, 1), Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
-
-        append(data(0, 0, 1));
-        assertThat(states.checkClient(data(0, 1, 1), VerificationGuards.ANY).error())
-                .isEqualTo(Errors.NONE);
-    }
-
     @Test
     void theLastFiveBatchesAreRecognizedAsDuplicates() {
         for (int sequence = 0; sequence < 12; sequence += 2) {
@@ -302,7 +287,6 @@ class ProducerStatesTest {
 
     @Test
     void anExpiredProducerIsRemovedAndMayReturn() {
-        states.knowsAll();
         append(data(0, 0, 1));
         long lastMs = 5 * DAY_MS; // its records are far older
 

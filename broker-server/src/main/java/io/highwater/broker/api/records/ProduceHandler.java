@@ -47,6 +47,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     private final Supplier<ClusterImage> image;
     private final Executor workers;
     private final TransactionCheck transactions;
+    private final RefusedBatches refusedBatches = new RefusedBatches();
 
     /**
      * Has no state of its own.
@@ -127,15 +128,12 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         boolean appendNext(ValidationBudget work) {
             TopicProduceData of = Objects.requireNonNull(topic);
             PartitionProduceData partition = of.partitionData().get(next);
-            Future<AppendOutcome> outcome = produce(
-                    request,
-                    body,
-                    partitions.lookup(of.name(), of.topicId(), partition.index()),
-                    partition,
-                    checked,
-                    work);
+            Future<AppendOutcome> outcome = produce(request, body, of, partition, checked, work);
             if (outcome.isComplete() && outcome.succeeded() && outcome.result().isPostponed()) {
                 return false;
+            }
+            if (outcome.succeeded() && outcome.result().error() != Errors.NONE) {
+                refusedBatches.onRefused(of, partition, outcome.result().error(), request.arrivalNanos());
             }
             turn.add(of, partition, outcome);
             next++;
@@ -180,10 +178,12 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     private Future<AppendOutcome> produce(
             ApiRequest request,
             ProduceRequestData body,
-            PartitionLookup lookup,
+            TopicProduceData topic,
             PartitionProduceData data,
             TransactionCheck.Result checked,
             ValidationBudget work) {
+        boolean isBehindRefused = refusedBatches.arrivesBehindRefused(topic, data, request.arrivalNanos());
+        PartitionLookup lookup = partitions.lookup(topic.name(), topic.topicId(), data.index());
         Partition partition = lookup.partition();
         if (lookup.error() == Errors.UNKNOWN_TOPIC_ID || lookup.error() == Errors.UNKNOWN_TOPIC_OR_PARTITION) {
             return refused(lookup.error(), null);
@@ -207,6 +207,14 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         Errors error = checked.error(partition.topicPartition());
         if (error != Errors.NONE) {
             return refused(error, null);
+        }
+        if (isBehindRefused
+                && partition.activeProducers().stream()
+                        .noneMatch(known -> known.producerId() == ProducedBatch.producerId(records))) {
+            // Every client retries after these errors. OUT_OF_ORDER_SEQUENCE_NUMBER can be fatal.
+            return partition.role().leading()
+                    ? refused(Errors.NOT_ENOUGH_REPLICAS, "an earlier batch was refused and has to be sent again first")
+                    : refused(Errors.NOT_LEADER_OR_FOLLOWER, null);
         }
         long guard = checked.guard(partition.topicPartition());
         return partition.leaderSide().produce(records, guard, body.acks(), body.timeoutMs(), work);

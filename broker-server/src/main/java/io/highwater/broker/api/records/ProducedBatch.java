@@ -48,19 +48,24 @@ final class ProducedBatch {
         return false;
     }
 
-    /** Of a transactional batch. */
+    /** Whether it is of an idempotent or transactional producer. */
+    static boolean hasProducer(MemoryRecords records) {
+        return isBatch(records.buffer()) && producerId(records) >= 0;
+    }
+
+    /** Of a batch with a producer. */
     static long producerId(MemoryRecords records) {
         ByteBuffer buffer = records.buffer();
         return buffer.getLong(buffer.position() + PRODUCER_ID_AT);
     }
 
-    /** Of a transactional batch. */
+    /** Of a batch with a producer. */
     static short producerEpoch(MemoryRecords records) {
         ByteBuffer buffer = records.buffer();
         return buffer.getShort(buffer.position() + PRODUCER_EPOCH_AT);
     }
 
-    /** Of a transactional batch. */
+    /** Of a batch with a producer. */
     static int baseSequence(MemoryRecords records) {
         ByteBuffer buffer = records.buffer();
         return buffer.getInt(buffer.position() + BASE_SEQUENCE_AT);
@@ -68,9 +73,11 @@ final class ProducedBatch {
 
     private static int attributes(MemoryRecords records) {
         ByteBuffer buffer = records.buffer();
-        int start = buffer.position();
-        boolean isBatch =
-                buffer.remaining() >= HEADER_BYTES && buffer.get(start + MAGIC_AT) == RecordBatch.MAGIC_VALUE_V2;
-        return isBatch ? buffer.get(start + ATTRIBUTES_AT) : 0;
+        return isBatch(buffer) ? buffer.get(buffer.position() + ATTRIBUTES_AT) : 0;
+    }
+
+    private static boolean isBatch(ByteBuffer buffer) {
+        return buffer.remaining() >= HEADER_BYTES
+                && buffer.get(buffer.position() + MAGIC_AT) == RecordBatch.MAGIC_VALUE_V2;
     }
 }
