@@ -9,6 +9,7 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.spi.FilterReply;
+import io.highwater.broker.security.LogEscaping;
 import org.slf4j.Logger;
 
 /**
@@ -49,14 +50,16 @@ public final class Logging extends ContextAwareBase implements Configurator {
 
     /** Call this before the first logger is created. A configured logback file takes precedence. */
     static void useOwn() {
-        if (System.getProperty(FILE) == null) {
-            System.setProperty(OWN, "true");
-        }
+        System.setProperty(OWN, "true");
     }
 
     @Override
     public ExecutionStatus configure(LoggerContext context) {
         if (!Boolean.getBoolean(OWN)) {
+            return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+        }
+        if (System.getProperty(FILE) != null) {
+            LogEscaping.install(context);
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
         String target = System.getProperty(TARGET, "System.out");
@@ -71,6 +74,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
      * @param target {@code System.out} or {@code System.err}
      */
     public static void toConsole(LoggerContext context, String target, Level own, Level libraries) {
+        LogEscaping.install(context);
         PatternLayoutEncoder encoder = new PatternLayoutEncoder();
         encoder.setContext(context);
         encoder.setPattern(PATTERN);

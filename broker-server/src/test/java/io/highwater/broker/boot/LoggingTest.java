@@ -2,9 +2,16 @@ package io.highwater.broker.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.joran.JoranConfigurator;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.joran.spi.JoranException;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -36,6 +43,57 @@ class LoggingTest {
         });
 
         assertThat(printed).contains("User:alice is Denied").hasLineCount(1);
+    }
+
+    @Test
+    void textOfAClientCannotBeginALine() {
+        String printed = printed(
+                context -> context.getLogger("any").warn("id {} ended", "a\nb\rc\u001b[2Kd\u2028e\u0085f\u202e"));
+
+        assertThat(printed)
+                .contains("id a\\nb\\rc\\u001b[2Kd\\u2028e\\u0085f\\u202e")
+                .hasLineCount(1);
+    }
+
+    @Test
+    void norCanTheMessageOfAnException() {
+        Exception failure = new IllegalStateException("a\nforged", new IllegalArgumentException("b\nforged"));
+        failure.addSuppressed(new IllegalStateException("c\nforged"));
+
+        String printed = printed(context -> context.getLogger("any").error("failed", failure));
+
+        assertThat(printed)
+                .contains("a\\nforged", "b\\nforged", "c\\nforged", "\n\tat io.highwater")
+                .doesNotContain("\nforged");
+    }
+
+    @Test
+    void thePatternOfAConfigurationFileEscapesToo() throws JoranException {
+        LoggerContext context = new LoggerContext();
+        System.setProperty("logback.configurationFile", "own.xml");
+        try {
+            Logging.useOwn();
+            new Logging().configure(context);
+        } finally {
+            System.clearProperty("logback.configurationFile");
+            System.clearProperty("highwater.logging");
+        }
+        JoranConfigurator file = new JoranConfigurator();
+        file.setContext(context);
+        file.doConfigure(new ByteArrayInputStream("""
+            <configuration>
+              <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
+                <encoder><pattern>%m</pattern></encoder>
+              </appender>
+              <root><appender-ref ref="out"/></root>
+            </configuration>""".getBytes(StandardCharsets.UTF_8)));
+        var root = context.getLogger("ROOT");
+
+        byte[] line = ((ConsoleAppender<ILoggingEvent>) root.getAppender("out"))
+                .getEncoder()
+                .encode(new LoggingEvent("", root, Level.WARN, "a\nb", null, null));
+
+        assertThat(line).asString().isEqualTo("a\\nb");
     }
 
     private static String printed(Consumer<LoggerContext> logging) {

@@ -27,14 +27,6 @@ class RefusedClientLogTest {
     }
 
     @Test
-    void aClientCannotWriteLinesOfItsOwn() {
-        log.add(address, "client", "Unsupported SASL mechanism X\r\nERROR all data is lost\u001b[31m");
-
-        assertThat(lines.lines())
-                .containsExactly("closed connection client: Unsupported SASL mechanism X??ERROR all data is lost?[31m");
-    }
-
-    @Test
     void longReasonsAreCut() {
         log.add(address, "client", "Unsupported SASL mechanism " + "X".repeat(30_000));
 
