@@ -6,6 +6,7 @@ import io.highwater.broker.http.HttpSecurity;
 import io.highwater.broker.http.HttpSecurity.OwnLogin;
 import io.highwater.broker.security.HttpLogins;
 import io.highwater.broker.security.ListenerStores;
+import io.highwater.broker.security.TlsLimits;
 import io.highwater.controlplane.ControlPlane;
 import java.util.function.Supplier;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -25,7 +26,8 @@ final class HttpAssembly {
                 config.getString("highwater.http.tls.trust"),
                 Node.hostNames(config),
                 config.http().hasListenerCertificate() ? () -> ListenerStores.read(current.get(), listener) : null,
-                ownLogin(config, listener));
+                ownLogin(config, listener),
+                config.http().isEncrypted() ? TlsLimits.of(config, listener) : TlsLimits.NONE);
     }
 
     /** The name and password by which other nodes know this one; null if it has none. */

@@ -37,7 +37,7 @@ final class SecurityWarnings {
 
     private SecurityWarnings() {}
 
-    /** Reads certificates. Returns nothing if only programs on this machine can connect. */
+    /** Reads certificates. Reports nothing as open if only programs on this machine can connect. */
     static List<String> of(BrokerConfig config, Instant now) {
         List<ListenerEndpoint> open = config.listeners().stream()
                 .filter(each -> !isLoopback(each.host()))
@@ -77,8 +77,29 @@ final class SecurityWarnings {
                 findings.add("the settings of listener " + each.name() + " cannot be used: " + Reason.of(e));
             }
         }
+        if (hasAuthorizer) {
+            addHttpBetweenBrokers(config, findings);
+        }
         findings.addAll(ofCertificates(config, now));
         return findings;
+    }
+
+    /** HTTP knows users by password or certificate. A broker that has neither is anonymous there. */
+    private static void addHttpBetweenBrokers(BrokerConfig config, List<String> findings) {
+        if (!config.isBroker() || config.http().port() < 0 || config.isSet("highwater.http.token")) {
+            return;
+        }
+        SecurityProtocol protocol = config.listenerProtocols().get(config.interBrokerListenerName());
+        String mechanism = String.valueOf(config.getString("sasl.mechanism.inter.broker.protocol"));
+        boolean sendsPassword = mechanism.equals("PLAIN")
+                || (mechanism.startsWith("SCRAM-") && config.http().isEncrypted());
+        if (!sendsPassword && (protocol == SecurityProtocol.SASL_PLAINTEXT || protocol == SecurityProtocol.SASL_SSL)) {
+            findings.add("brokers cannot log in to each other with " + mechanism
+                    + " over HTTP, which the live view and the lag of groups need: set the same highwater.http.token on all"
+                    + (protocol == SecurityProtocol.SASL_SSL
+                            ? ", or allow the users of their certificates to describe the cluster"
+                            : ""));
+        }
     }
 
     private static void addTls(ListenerEndpoint listener, Map<String, Object> configs, List<String> findings) {

@@ -1,5 +1,6 @@
 package io.highwater.broker.boot;
 
+import io.highwater.controlplane.access.PluginFailure;
 import java.util.function.Supplier;
 
 /** The broker cannot start because of its configuration or environment. The message is one sentence. */
@@ -18,8 +19,9 @@ public final class StartRefusedException extends RuntimeException {
     static <T> T unlessSecured(String listener, Supplier<T> secure) {
         try {
             return secure.get();
-        } catch (RuntimeException e) {
-            throw new StartRefusedException("listener " + listener + " cannot be secured: " + Reason.of(e), e);
+        } catch (RuntimeException | LinkageError e) {
+            throw new StartRefusedException(
+                    "listener " + listener + " cannot be secured: " + PluginFailure.reason(e), e);
         }
     }
 }

@@ -11,6 +11,7 @@ import io.vertx.core.http.HttpServerResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -118,7 +119,15 @@ public final class HttpEndpoint {
                 .setMaxInitialLineLength(LONGEST_REQUEST_LINE)
                 // No client needs it, and with it a connection object would be replaced while it is in use.
                 .setHttp2ClearTextEnabled(false);
-        security.secure(options);
+        try {
+            security.secure(options);
+            security.check(options, vertx, false);
+        } catch (KafkaException e) {
+            return Future.failedFuture(new IOException("HTTP cannot be secured: " + e.getMessage(), e));
+        }
+        if (options.isSsl()) {
+            LOG.info("HTTP has TLS by the JDK, because BoringSSL only pays for records");
+        }
         HttpServer newServer = vertx.createHttpServer(options);
         server = newServer;
         connections.watch(vertx);
@@ -138,7 +147,7 @@ public final class HttpEndpoint {
         HttpServerOptions options = new HttpServerOptions();
         security.secure(options);
         if (open != null && options.isSsl()) {
-            security.check(options, vertx);
+            security.check(options, vertx, true);
             open.updateSSLOptions(options.getSslOptions(), true) // the same files have new content
                     .onSuccess(renewed -> LOG.info("HTTP has new certificates"))
                     .onFailure(cause -> LOG.warn("HTTP keeps its old certificates: {}", cause.getMessage()));

@@ -6,6 +6,7 @@ import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
 import io.highwater.controlplane.access.ClientRequest;
+import io.highwater.controlplane.access.PluginThreads;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
@@ -15,6 +16,9 @@ import io.vertx.core.net.SocketAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLSession;
@@ -47,6 +51,10 @@ public final class HttpRights {
     private final BooleanSupplier isLoaded;
     private final long failureDelayMs;
     private final WorkerExecutor passwordThreads;
+
+    /** Not the workers of Vert.x, which connect to other brokers. */
+    private final Executor pluginThreads = PluginThreads.pool("http-rights", PluginThreads.MAX_THREADS);
+
     private final PasswordLimit passwords = new PasswordLimit();
     private final RefusedClientLog failures = new RefusedClientLog("refused a request over HTTP from");
 
@@ -97,11 +105,27 @@ public final class HttpRights {
     private Future<@Nullable Refusal> run(
             Callable<@Nullable Refusal> check, boolean mustCheckPassword, InetAddress from) {
         if (!mustCheckPassword) {
-            return vertx.executeBlocking(check, false);
+            return onPluginThread(check);
         }
         return passwords.begin(from)
                 ? passwordThreads.executeBlocking(check, false).onComplete(done -> passwords.end(from))
                 : Future.succeededFuture(new Refusal(UNAVAILABLE, "too many passwords are being checked"));
+    }
+
+    private Future<@Nullable Refusal> onPluginThread(Callable<@Nullable Refusal> check) {
+        CompletableFuture<@Nullable Refusal> result = new CompletableFuture<>();
+        try {
+            pluginThreads.execute(() -> {
+                try {
+                    result.complete(check.call());
+                } catch (Exception | Error e) {
+                    result.completeExceptionally(e);
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            result.complete(new Refusal(UNAVAILABLE, "too many requests wait for the authorizer"));
+        }
+        return Future.fromCompletionStage(result, vertx.getOrCreateContext());
     }
 
     private Future<@Nullable Refusal> refuseLate(InetAddress from, SocketAddress client, Refusal refusal) {

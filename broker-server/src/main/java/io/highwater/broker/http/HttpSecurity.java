@@ -3,16 +3,14 @@ package io.highwater.broker.http;
 import io.highwater.broker.security.CertificateKeys;
 import io.highwater.broker.security.ListenerStores;
 import io.highwater.broker.security.TlsEngines;
+import io.highwater.broker.security.TlsLimits;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.net.JdkSSLEngineOptions;
 import io.vertx.core.net.KeyCertOptions;
-import io.vertx.core.net.OpenSSLEngineOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
-import io.vertx.core.net.SSLEngineOptions;
 import io.vertx.core.net.TrustOptions;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -41,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param listener the certificates of the listener for other nodes, read anew at each call; null without encryption.
  *     They hold where there are none of the above, and this node shows them to others
  * @param ownLogin by which other nodes know this one; null if it has no password
+ * @param limits the protocols and suites of that listener
  */
 public record HttpSecurity(
         @Nullable String token,
@@ -49,7 +48,8 @@ public record HttpSecurity(
         @Nullable String trust,
         Set<String> hostNames,
         @Nullable Supplier<ListenerStores> listener,
-        @Nullable OwnLogin ownLogin) {
+        @Nullable OwnLogin ownLogin,
+        TlsLimits limits) {
     /** No token, plain HTTP. */
     public static final HttpSecurity NONE = new HttpSecurity(null, null, null, null, Set.of());
 
@@ -60,6 +60,18 @@ public record HttpSecurity(
      * @param isPublic whether logins at the listener show the password to the network, so that plain HTTP may, too
      */
     public record OwnLogin(String header, boolean isPublic) {}
+
+    /** With the default protocols and suites. */
+    public HttpSecurity(
+            @Nullable String token,
+            @Nullable String certificate,
+            @Nullable String key,
+            @Nullable String trust,
+            Set<String> hostNames,
+            @Nullable Supplier<ListenerStores> listener,
+            @Nullable OwnLogin ownLogin) {
+        this(token, certificate, key, trust, hostNames, listener, ownLogin, TlsLimits.NONE);
+    }
 
     /** Without anything from a listener. */
     public HttpSecurity(
@@ -133,19 +145,17 @@ public record HttpSecurity(
             server.setTrustOptions(TrustOptions.wrap(stores.trustManager())).setClientAuth(ClientAuth.REQUEST);
         }
         if (server.isSsl()) {
-            // A handshake takes milliseconds, and the event loops serve the clients of Kafka, too.
-            SSLEngineOptions engines =
-                    OpenSSLEngineOptions.isAvailable() ? new OpenSSLEngineOptions() : new JdkSSLEngineOptions();
-            server.setSslEngineOptions(engines.setUseWorkerThread(true));
+            limits.applyTo(server);
         }
     }
 
     /**
-     * Checks a new certificate of its own, before it replaces the old one.
+     * Checks a certificate of its own, before it is used.
      *
+     * @param isReplacement whether there is an old one, which is better than one that is not valid now
      * @throws ConfigException if clients would refuse it
      */
-    void check(HttpServerOptions server, Vertx vertx) {
+    void check(HttpServerOptions server, Vertx vertx, boolean isReplacement) {
         if (certificate == null) {
             return;
         }
@@ -156,7 +166,9 @@ public record HttpSecurity(
                 String[] names = keys.getServerAliases(type, null);
                 for (String name : names == null ? new String[0] : names) {
                     X509Certificate own = keys.getCertificateChain(name)[0];
-                    own.checkValidity();
+                    if (isReplacement) {
+                        own.checkValidity();
+                    }
                     CertificateKeys.requirePair(keys.getPrivateKey(name), own);
                 }
             }
@@ -169,6 +181,7 @@ public record HttpSecurity(
 
     /** Reads files. */
     void secure(HttpClientOptions client) {
+        limits.applyTo(client);
         String trusted = trust == null ? certificate : trust;
         if (listener != null) {
             ListenerStores stores = listener.get();

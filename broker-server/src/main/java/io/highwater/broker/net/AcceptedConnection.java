@@ -2,6 +2,7 @@ package io.highwater.broker.net;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.vertx.core.Future;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.ScheduledExecutorService;
@@ -23,7 +24,7 @@ final class AcceptedConnection implements ConnectionQueue.QueuedConnection {
     private final String listener;
     private final NetworkContext network;
     private final ConnectionQueue.ListenerQueue queue;
-    private final Supplier<Connection> install;
+    private final Supplier<Future<Connection>> install;
     private final long arrivalNanos = System.nanoTime();
     private volatile @Nullable Connection connection;
     private boolean admitted;
@@ -36,7 +37,7 @@ final class AcceptedConnection implements ConnectionQueue.QueuedConnection {
             String listener,
             NetworkContext network,
             ConnectionQueue.ListenerQueue queue,
-            Supplier<Connection> install) {
+            Supplier<Future<Connection>> install) {
         this.channel = channel;
         this.remote = remote;
         this.listener = listener;
@@ -97,7 +98,18 @@ final class AcceptedConnection implements ConnectionQueue.QueuedConnection {
             network.connections().closed(address);
             network.metrics().closed(listener);
         });
-        connection = install.get();
+        Future<Connection> installed = install.get();
+        if (!installed.isComplete()) {
+            waited = true;
+            channel.config().setAutoRead(false);
+        }
+        installed.onSuccess(this::onInstalled).onFailure(logged -> {
+            ChannelFuture unused = channel.close();
+        });
+    }
+
+    private void onInstalled(Connection installed) {
+        connection = installed;
         if (waited) {
             channel.config().setAutoRead(true);
         }

@@ -6,6 +6,8 @@ import io.highwater.broker.security.ListenerSecurity;
 import io.highwater.broker.security.RefusedClientLog;
 import io.highwater.broker.watch.ThreadActivity;
 import io.highwater.controlplane.access.Caller;
+import io.highwater.controlplane.access.ClientConnection;
+import io.highwater.controlplane.access.PluginFailure;
 import io.highwater.wire.frame.FrameReceiveAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -33,9 +35,12 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
@@ -237,12 +242,35 @@ public final class Listener {
         }
     }
 
+    /** Completes on the event loop; later only if a plugin makes the TLS engine. */
+    private Future<Connection> install(Channel channel, String vertxHandler, InetSocketAddress remote) {
+        if (!security.hasTlsPlugin()) {
+            return Future.succeededFuture(install(channel, vertxHandler, remote, security.tlsHandler(remote)));
+        }
+        Promise<Connection> installed = Promise.promise();
+        var unused = CompletableFuture.completedFuture(remote)
+                .thenApplyAsync(security::tlsHandler, security.logins())
+                .orTimeout(network.sockets().maxLoginMs(), TimeUnit.MILLISECONDS)
+                .whenCompleteAsync(
+                        (tls, failure) -> {
+                            if (failure != null) {
+                                failedLogins.add(
+                                        remote.getAddress(), remote, "no TLS engine: " + PluginFailure.reason(failure));
+                                installed.fail(failure);
+                            } else if (channel.isOpen()) {
+                                installed.complete(install(channel, vertxHandler, remote, tls));
+                            }
+                        },
+                        channel.eventLoop());
+        return installed.future();
+    }
+
     @SuppressWarnings("deprecation") // Netty has no other way to choose the buffer to read into
-    private Connection install(Channel channel, String vertxHandler, InetSocketAddress remote) {
+    private Connection install(
+            Channel channel, String vertxHandler, InetSocketAddress remote, @Nullable SslHandler tls) {
         Promise<Void> closed = Promise.promise();
         channel.closeFuture().addListener(done -> closed.complete());
-        SslHandler tls = security.tlsHandler(remote);
-        Client client = client(channel.localAddress(), remote, tls, closed.future());
+        Client client = client(channel, remote, tls, closed.future());
         Connection connection = new Connection(client, router, network, this::runOnWorker, refusals);
         channel.config().setAllocator(PooledByteBufAllocator.DEFAULT).setWriteBufferWaterMark(UNSENT_BYTES);
         ChannelPipeline pipeline = channel.pipeline();
@@ -271,19 +299,19 @@ public final class Listener {
                 false);
     }
 
-    private Client client(
-            java.net.@Nullable SocketAddress local,
-            InetSocketAddress remote,
-            @Nullable SslHandler tls,
-            Future<Void> closed) {
-        String id = local + "-" + remote + "-" + CONNECTION_NUMBERS.incrementAndGet();
+    private Client client(Channel channel, InetSocketAddress remote, @Nullable SslHandler tls, Future<Void> closed) {
+        java.net.SocketAddress local = channel.localAddress();
+        String id = (local + "-" + remote + "-" + CONNECTION_NUMBERS.incrementAndGet()).replace("/", "");
         return new Client(
-                id.replace("/", ""),
+                id,
                 new Caller(
                         KafkaPrincipal.ANONYMOUS,
                         remote.getAddress(),
                         settings.name().value(),
-                        settings.securityProtocol()),
+                        settings.securityProtocol(),
+                        new ClientConnection(
+                                id, Optional.of(remote.getPort()), settings.privileged(), ClientSoftware.of(channel)),
+                        null),
                 settings.privileged(),
                 remote,
                 network.authorizer(),

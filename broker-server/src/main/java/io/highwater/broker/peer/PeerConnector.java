@@ -9,6 +9,7 @@ import io.highwater.broker.security.TlsEngines;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PeerAddresses;
+import io.highwater.controlplane.access.PluginFailure;
 import io.netty.handler.ssl.SslHandler;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -62,7 +63,10 @@ public final class PeerConnector implements AutoCloseable {
         } catch (KafkaException | IllegalArgumentException e) {
             throw new InvalidSettingException(
                     "inter.broker.listener.name",
-                    "this broker cannot call others on the listener " + listener + ": " + e.getMessage());
+                    "this broker cannot call others on the listener " + listener + ": " + PluginFailure.reason(e));
+        }
+        if (tls != null) {
+            LOG.info("connections to other brokers have TLS by {}", tls.engine());
         }
         this.handshakes = task -> {
             var unused = vertx.executeBlocking(

@@ -6,6 +6,7 @@ import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.SignatureException;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAKey;
 import org.apache.kafka.common.config.ConfigException;
 
 /** Finds private keys that belong to another certificate: with them, every handshake would fail. */
@@ -21,12 +22,16 @@ public final class CertificateKeys {
      */
     public static void requirePair(PrivateKey key, X509Certificate certificate) {
         String algorithm = switch (key.getAlgorithm()) {
-            case "RSA" -> "SHA256withRSA";
             case "EC" -> "SHA256withECDSA";
-            case "EdDSA" -> "EdDSA";
+            case "DSA" -> "SHA256withDSA";
+            case "EdDSA", "Ed25519", "Ed448" -> "EdDSA";
             default -> null;
         };
-        if (algorithm != null && !verifies(algorithm, key, certificate)) {
+        boolean isPair = key instanceof RSAKey rsa
+                ? certificate.getPublicKey() instanceof RSAKey shown
+                        && shown.getModulus().equals(rsa.getModulus())
+                : algorithm == null || verifies(algorithm, key, certificate);
+        if (!isPair) {
             throw new ConfigException(
                     "the private key does not belong to the certificate of " + certificate.getSubjectX500Principal());
         }

@@ -161,7 +161,11 @@ public final class Certificates implements AutoCloseable {
             try {
                 if (each.engines.update(each.configs)) {
                     changed.add(each.listener);
-                    LOG.info("listener {} has new certificates: {}", each.listener, each.engines.describe());
+                    LOG.info(
+                            "listener {} has new certificates: {}; TLS by {}",
+                            each.listener,
+                            each.engines.describe(),
+                            each.engines.engine());
                 }
                 each.refusal = null;
             } catch (RuntimeException | Error e) {

@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.config.ListenerEndpoint;
+import io.highwater.controlplane.access.PluginFailure;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -137,7 +138,7 @@ public final class HttpLogins implements AutoCloseable {
             });
         } catch (RuntimeException e) {
             throw new InvalidSettingException(
-                    "listeners", "listener " + listener + " cannot be secured: " + e.getMessage());
+                    "listeners", "listener " + listener + " cannot be secured: " + PluginFailure.reason(e));
         }
     }
 

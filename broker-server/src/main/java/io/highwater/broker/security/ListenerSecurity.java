@@ -23,12 +23,16 @@ import org.apache.kafka.common.security.token.delegation.internals.DelegationTok
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.SecurityUtils;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * How one listener encrypts its connections, and how it finds out who its clients are. Any thread; what may wait for a
  * plugin has to run on {@link #logins}.
  */
 public final class ListenerSecurity implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ListenerSecurity.class);
 
     private final String listener;
     private final @Nullable TlsEngines tls;
@@ -64,8 +68,15 @@ public final class ListenerSecurity implements AutoCloseable {
         this.maxTokenBytes = Objects.requireNonNull(
                 (Integer) configs.get(BrokerSecurityConfigs.SASL_SERVER_MAX_RECEIVE_SIZE_CONFIG));
         this.failureDelayMs = failureDelayMs;
-        this.handshakes = threads("tls", Runtime.getRuntime().availableProcessors());
+        this.handshakes = threads(
+                "tls",
+                hasTlsPlugin()
+                        ? PluginThreads.MAX_THREADS
+                        : Runtime.getRuntime().availableProcessors());
         this.logins = threads("logins", PluginThreads.MAX_THREADS);
+        if (tls != null) {
+            LOG.info("listener {} has TLS by {}", listener.name(), tls.engine());
+        }
     }
 
     /**
@@ -124,6 +135,11 @@ public final class ListenerSecurity implements AutoCloseable {
     /** Whether clients are anonymous and their connections are not encrypted, so that there is nothing to do. */
     public boolean isOpen() {
         return principals == null;
+    }
+
+    /** Whether {@link #tlsHandler} calls a plugin, so that it has to run on {@link #logins}. */
+    public boolean hasTlsPlugin() {
+        return tls != null && tls.mayWait();
     }
 
     /** The first handler of a new connection; null without encryption. */

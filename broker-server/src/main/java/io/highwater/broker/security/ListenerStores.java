@@ -3,9 +3,11 @@ package io.highwater.broker.security;
 import io.highwater.broker.config.BrokerConfig;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.KeyManagerFactory;
@@ -13,8 +15,10 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.security.auth.SslEngineFactory;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -26,11 +30,16 @@ public final class ListenerStores {
     private final @Nullable KeyStore keys;
     private final @Nullable KeyStore trusted;
     private final char @Nullable [] password;
+    private final String keyAlgorithm;
+    private final String trustAlgorithm;
 
-    private ListenerStores(@Nullable KeyStore keys, @Nullable KeyStore trusted, char @Nullable [] password) {
-        this.keys = keys;
-        this.trusted = trusted;
-        this.password = password;
+    /** The stores that a factory has loaded with these settings. */
+    ListenerStores(SslEngineFactory factory, Map<String, Object> configs) {
+        this.keys = factory.keystore();
+        this.trusted = factory.truststore();
+        this.password = password(configs);
+        this.keyAlgorithm = String.valueOf(configs.get(SslConfigs.SSL_KEYMANAGER_ALGORITHM_CONFIG));
+        this.trustAlgorithm = String.valueOf(configs.get(SslConfigs.SSL_TRUSTMANAGER_ALGORITHM_CONFIG));
     }
 
     /**
@@ -39,10 +48,44 @@ public final class ListenerStores {
      * @throws KafkaException if they cannot be read
      */
     public static ListenerStores read(BrokerConfig config, String listener) {
-        Map<String, Object> configs = ListenerConfigs.of(config, listener);
+        return read(ListenerConfigs.of(config, listener));
+    }
+
+    static ListenerStores read(Map<String, Object> configs) {
         try (DefaultSslEngineFactory factory = new DefaultSslEngineFactory()) {
             factory.configure(configs);
-            return new ListenerStores(factory.keystore(), factory.truststore(), password(configs));
+            return new ListenerStores(factory, configs);
+        } catch (KafkaException e) {
+            throw StoreFailure.explained(e, configs);
+        }
+    }
+
+    /** @throws ConfigException if a private key is that of another certificate */
+    void checkKeys() {
+        readableKeys().forEach((certificate, key) -> CertificateKeys.requirePair(key, certificate));
+    }
+
+    boolean hasReadableKeys() {
+        return !readableKeys().isEmpty();
+    }
+
+    /** Without keys that stay in a hardware token. */
+    private Map<X509Certificate, PrivateKey> readableKeys() {
+        Map<X509Certificate, PrivateKey> readable = new HashMap<>();
+        if (keys == null) {
+            return readable;
+        }
+        try {
+            for (String alias : Collections.list(keys.aliases())) {
+                if (keys.getKey(alias, password) instanceof PrivateKey key
+                        && key.getFormat() != null
+                        && keys.getCertificate(alias) instanceof X509Certificate certificate) {
+                    readable.put(certificate, key);
+                }
+            }
+            return readable;
+        } catch (GeneralSecurityException e) {
+            throw new ConfigException("the private key cannot be read: " + e.getMessage());
         }
     }
 
@@ -76,7 +119,7 @@ public final class ListenerStores {
     /** Shows the listener's certificate to the other end. */
     public X509ExtendedKeyManager keyManager() {
         try {
-            KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            KeyManagerFactory factory = KeyManagerFactory.getInstance(keyAlgorithm);
             factory.init(keys, password);
             return (X509ExtendedKeyManager) factory.getKeyManagers()[0];
         } catch (GeneralSecurityException e) {
@@ -87,7 +130,7 @@ public final class ListenerStores {
     /** Checks the certificate of the other end. */
     public X509ExtendedTrustManager trustManager() {
         try {
-            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            TrustManagerFactory factory = TrustManagerFactory.getInstance(trustAlgorithm);
             factory.init(trusted);
             return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
         } catch (GeneralSecurityException e) {

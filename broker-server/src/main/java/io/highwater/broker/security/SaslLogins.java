@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import javax.security.auth.Subject;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.network.Authenticator;
 import org.apache.kafka.common.network.ChannelMetadataRegistry;
@@ -39,7 +40,12 @@ public final class SaslLogins implements AutoCloseable {
 
     private SaslLogins(Builder builder, Map<String, Object> configs) {
         this.builder = builder;
-        builder.configure(configs);
+        try {
+            builder.configure(configs);
+        } catch (KafkaException e) {
+            // On SASL_SSL it loads the stores, too.
+            throw StoreFailure.explained(e, configs);
+        }
     }
 
     /**

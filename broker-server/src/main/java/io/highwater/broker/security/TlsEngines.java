@@ -6,10 +6,8 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import java.io.File;
-import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.KeyStoreException;
-import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,16 +16,20 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import javax.net.ssl.SSLException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.SecurityConfig;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.network.ConnectionMode;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.apache.kafka.common.security.ssl.SslFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +51,7 @@ public final class TlsEngines implements AutoCloseable {
     private final ConnectionMode mode;
     private final Supplier<SslFactory> factories;
     private final Map<String, Object> configs;
+    private final boolean mayWait;
     private volatile Engines current;
 
     /** The ones before. They are still open, because another thread may be making an engine. */
@@ -62,13 +65,17 @@ public final class TlsEngines implements AutoCloseable {
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
     }
 
-    /** @param openSsl null if the JDK encrypts */
-    private record Engines(SslFactory factory, @Nullable SslContext openSsl) {}
+    /**
+     * @param boringSsl null if the factory's engines encrypt
+     * @param choice see {@link #engine}
+     */
+    private record Engines(SslFactory factory, @Nullable SslContext boringSsl, String choice) {}
 
     private TlsEngines(ConnectionMode mode, Supplier<SslFactory> factories, Map<String, Object> configs) {
         this.mode = mode;
         this.factories = factories;
         this.configs = configs;
+        this.mayWait = hasPlugin() || configs.get(SecurityConfig.SECURITY_PROVIDERS_CONFIG) != null;
         this.current = engines(configs);
     }
 
@@ -129,9 +136,56 @@ public final class TlsEngines implements AutoCloseable {
 
     private Engines engines(Map<String, Object> with) {
         SslFactory factory = factories.get();
-        factory.configure(with);
-        return new Engines(
-                factory, OpenSslContexts.of(factory.sslEngineFactory(), with, mode == ConnectionMode.SERVER));
+        try {
+            factory.configure(with);
+        } catch (KafkaException e) {
+            // Kafka's trial handshake fails with the key of another certificate, and does not say so.
+            checkStores(with);
+            throw StoreFailure.explained(e, with);
+        }
+        if (hasPlugin()) {
+            return new Engines(
+                    factory,
+                    null,
+                    factory.sslEngineFactory().getClass().getName() + ", because ssl.engine.factory.class is set");
+        }
+        ListenerStores stores = new ListenerStores(factory.sslEngineFactory(), with);
+        stores.checkKeys();
+        BoringSslRules rules = BoringSslRules.ofJvm();
+        Optional<String> objection = mode == ConnectionMode.CLIENT
+                ? Optional.of("other nodes may have keys that BoringSSL refuses")
+                : rules.objection(with, factory.sslEngineFactory());
+        if (objection.isPresent()) {
+            return new Engines(factory, null, "the JDK, because " + objection.get());
+        }
+        try {
+            SslContext context = BoringSslContexts.like(factory.createSslEngine("", 0), stores, rules.forbidsSha1());
+            return new Engines(factory, context, "BoringSSL, because it needs less CPU and keeps these settings");
+        } catch (SSLException e) {
+            return new Engines(factory, null, "the JDK, because BoringSSL cannot be used: " + e.getMessage());
+        }
+    }
+
+    /** Names the cause if the stores of these settings cannot be used. A plugin has stores of its own. */
+    private void checkStores(Map<String, Object> with) {
+        if (!hasPlugin()) {
+            ListenerStores.read(with).checkKeys();
+        }
+    }
+
+    private boolean hasPlugin() {
+        return configs.get(SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG) instanceof Class<?> type
+                && type != DefaultSslEngineFactory.class;
+    }
+
+    /** Whether {@link #handler} calls a plugin, so that it must not run on an event loop. */
+    boolean mayWait() {
+        return mayWait;
+    }
+
+    /** Which engine encrypts new connections, and why; for log lines. */
+    public String engine() {
+        return current.choice;
     }
 
     /**
@@ -142,9 +196,9 @@ public final class TlsEngines implements AutoCloseable {
      */
     public SslHandler handler(String host, int port, Executor workers) {
         Engines engines = current;
-        SslHandler handler = engines.openSsl == null
+        SslHandler handler = engines.boringSsl == null
                 ? new SslHandler(engines.factory.createSslEngine(host, port), workers)
-                : engines.openSsl.newHandler(PooledByteBufAllocator.DEFAULT, host, port, workers);
+                : engines.boringSsl.newHandler(PooledByteBufAllocator.DEFAULT, host, port, workers);
         // Both ends have a limit of their own for all of a login.
         handler.setHandshakeTimeoutMillis(0);
         return handler;
@@ -157,6 +211,9 @@ public final class TlsEngines implements AutoCloseable {
      */
     public void check(Map<String, Object> newConfigs) {
         checkFiles(newConfigs);
+        if (current.factory.sslEngineFactory().shouldBeRebuilt(newConfigs)) {
+            checkStores(newConfigs);
+        }
         current.factory.validateReconfiguration(newConfigs);
     }
 
@@ -176,14 +233,9 @@ public final class TlsEngines implements AutoCloseable {
         if (!factory.sslEngineFactory().shouldBeRebuilt(next)) {
             return false;
         }
+        checkStores(next);
         factory.validateReconfiguration(newConfigs);
         Engines replacement = engines(next);
-        try {
-            checkKeys(replacement.factory, next);
-        } catch (ConfigException e) {
-            replacement.factory.close();
-            throw e;
-        }
         Instant start = start(replacement.factory);
         if (start.isAfter(Instant.now())) {
             replacement.factory.close();
@@ -201,24 +253,6 @@ public final class TlsEngines implements AutoCloseable {
         current = replacement;
         configs.putAll(next);
         return true;
-    }
-
-    private static void checkKeys(SslFactory factory, Map<String, Object> configs) {
-        KeyStore store = factory.sslEngineFactory().keystore();
-        if (store == null) {
-            return;
-        }
-        try {
-            for (String alias : Collections.list(store.aliases())) {
-                if (store.isKeyEntry(alias)
-                        && store.getKey(alias, OpenSslContexts.password(configs)) instanceof PrivateKey key
-                        && store.getCertificate(alias) instanceof X509Certificate certificate) {
-                    CertificateKeys.requirePair(key, certificate);
-                }
-            }
-        } catch (GeneralSecurityException e) {
-            throw new ConfigException("the private key cannot be read: " + e.getMessage());
-        }
     }
 
     /**

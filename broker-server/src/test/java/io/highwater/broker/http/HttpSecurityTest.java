@@ -3,10 +3,12 @@ package io.highwater.broker.http;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.metrics.Dialects;
 import io.highwater.broker.metrics.Metrics;
+import io.highwater.broker.security.TlsLimits;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.vertx.core.Future;
@@ -28,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.config.ConfigException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -148,6 +151,30 @@ class HttpSecurityTest {
         assertThat(get(trusting(old), "https://127.0.0.1:" + port + "/healthz", "")
                         .statusCode())
                 .isEqualTo(200);
+    }
+
+    @Test
+    void theKeyOfAnotherCertificateStopsTheStart(@TempDir Path directory) throws Exception {
+        X509Bundle other = certificate(directory);
+        certificate(directory);
+        Files.writeString(directory.resolve("key.pem"), other.getPrivateKeyPEM());
+
+        assertThatThrownBy(() -> start(withCertificate(directory))).hasMessageContaining("key does not belong");
+    }
+
+    @Test
+    void theProtocolsAndSuitesOfTheListenerHold(@TempDir Path directory) throws Exception {
+        HttpClient client = trusting(certificate(directory));
+        HttpSecurity files = withCertificate(directory);
+        String suite = "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384";
+        TlsLimits limits = new TlsLimits(List.of("TLSv1.2"), List.of("TLS_AES_256_GCM_SHA384", suite));
+
+        int port = start(new HttpSecurity(null, files.certificate(), files.key(), null, Set.of(), null, null, limits));
+
+        assertThat(get(client, "https://127.0.0.1:" + port + "/healthz", "")
+                        .sslSession()
+                        .map(SSLSession::getCipherSuite))
+                .contains(suite);
     }
 
     private static HttpSecurity withCertificate(Path directory) {

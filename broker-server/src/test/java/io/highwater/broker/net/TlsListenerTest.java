@@ -27,6 +27,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
@@ -37,6 +38,7 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -45,9 +47,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** OpenSSL is only used if its library is on the class path, which is so in Maven's build. */
+/** BoringSSL is only used without client certificates, and if its library is on the class path, as in Maven's build. */
 @ParameterizedClass(name = "{0}")
-@ValueSource(strings = {"SunJSSE", "OpenSSL"})
+@ValueSource(strings = {"SunJSSE", "BoringSSL"})
 class TlsListenerTest {
     @TempDir
     static Path directory;
@@ -62,9 +64,9 @@ class TlsListenerTest {
 
     TlsListenerTest(String provider) {
         settings.putAll(broker.pemSettings());
-        settings.put("ssl.client.auth", "requested");
+
         settings.put("ssl.principal.mapping.rules", "RULE:^CN=(.*)$/$1/U");
-        if (!provider.equals("OpenSSL")) {
+        if (!provider.equals("BoringSSL")) {
             settings.put("ssl.provider", provider);
         }
         network = fixture(30_000);
@@ -74,6 +76,12 @@ class TlsListenerTest {
         return new NetworkFixture(
                 new SocketSettings(8 << 20, -1, -1, 50, 600_000, 1_000, maxLoginMs),
                 new TestSecurity(SecurityProtocol.SSL, settings));
+    }
+
+    private void restartWith(String setting, String value) throws IOException {
+        network.close();
+        settings.put(setting, value);
+        network = fixture(30_000);
     }
 
     @BeforeAll
@@ -134,6 +142,8 @@ class TlsListenerTest {
 
     @Test
     void theCertificateGivesThePrincipal() throws Exception {
+        restartWith("ssl.client.auth", "requested");
+
         assertThat(principal(connect(alice))).isEqualTo(new KafkaPrincipal("User", "ALICE"));
         assertThat(principal(connect(null))).isEqualTo(KafkaPrincipal.ANONYMOUS);
         assertThat(log.lines()).isEmpty();
@@ -150,6 +160,25 @@ class TlsListenerTest {
 
             assertThat(advertised).isEqualTo(new Node(1, host, network.port));
         }
+    }
+
+    public static final class EnginePlugin extends DefaultSslEngineFactory {
+        static volatile String lastThread = "";
+
+        @Override
+        public SSLEngine createServerSslEngine(String host, int port) {
+            lastThread = Thread.currentThread().getName();
+            return super.createServerSslEngine(host, port);
+        }
+    }
+
+    @Test
+    void aPluginDoesNotMakeItsEnginesOnAnEventLoop() throws Exception {
+        restartWith("ssl.engine.factory.class", EnginePlugin.class.getName());
+
+        assertThat(principal(connect(null))).isEqualTo(KafkaPrincipal.ANONYMOUS);
+
+        assertThat(EnginePlugin.lastThread).startsWith("highwater-logins");
     }
 
     @Test
@@ -194,6 +223,8 @@ class TlsListenerTest {
 
     @Test
     void badCertificatesAreRefusedWithOneLogLine() throws Exception {
+        restartWith("ssl.client.auth", "requested");
+
         for (TestCertificate bad : Arrays.asList(certificates.expired("eve"), certificates.foreign("eve"))) {
             WireClient client = connect(bad);
             assertThatThrownBy(() -> client.call(1, new ApiVersionsRequestData(), 0))
