@@ -6,11 +6,11 @@ import io.highwater.replication.Refusal;
 import io.highwater.replication.ReplicaLog;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.segment.AbortedTxn;
+import io.highwater.storage.segment.BatchHeader;
 import io.highwater.storage.segment.LogSlice;
 import io.highwater.storage.segment.TimestampedOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.CorruptRecordException;
@@ -23,9 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads from a partition. They need no lock. Any thread. Hot: {@link #fetch}, {@link #availableBytes}. */
 public final class PartitionReads {
-    /** The position of the first timestamp in a batch. */
-    private static final int BASE_TIMESTAMP_AT = 27;
-
     /** More than any fetch asks for, so that a waiting one reads again. */
     private static final int PLENTY = Integer.MAX_VALUE;
 
@@ -112,9 +109,7 @@ public final class PartitionReads {
         LogSlice slice = null;
         try {
             slice = log.read(offset, 1, state.highWatermark(), true);
-            return slice == null || slice.isEmpty()
-                    ? -1
-                    : slice.view().duplicate().order(ByteOrder.BIG_ENDIAN).getLong(BASE_TIMESTAMP_AT);
+            return slice == null || slice.isEmpty() ? -1 : BatchHeader.firstTimestamp(slice.view(), 0);
         } catch (IOException | RuntimeException e) {
             return -1; // a fetch fails as well, and reports it
         } finally {

@@ -22,6 +22,7 @@ final class LogTruncation {
     private final LogState state;
     private final LogWriter writer;
     private final LogFlush flush;
+    private final FutureTimestamps futureTimestamps;
 
     private final SegmentsToDelete segmentsToDelete;
 
@@ -29,6 +30,7 @@ final class LogTruncation {
         this.state = state;
         this.writer = writer;
         this.flush = flush;
+        this.futureTimestamps = new FutureTimestamps(state);
         this.segmentsToDelete = segmentsToDelete;
     }
 
@@ -167,6 +169,7 @@ final class LogTruncation {
             dropped += drop(policy(highWatermark).aboveSize(limits.bytes()), "above retention.bytes", nowMs);
             dropped += drop(policy(highWatermark).olderThan(limits.ms(), nowMs), "older than retention.ms", nowMs);
         }
+        futureTimestamps.check(nowMs);
         return dropped;
     }
 

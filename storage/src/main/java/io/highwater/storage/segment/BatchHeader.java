@@ -18,8 +18,13 @@ public final class BatchHeader {
     private static final int LEADER_EPOCH = 12;
     private static final int MAGIC = 16;
     private static final int LEGACY_TIMESTAMP = 18;
+    private static final int ATTRIBUTES = 21;
     private static final int LAST_OFFSET_DELTA = 23;
+    private static final int BASE_TIMESTAMP = 27;
     private static final int MAX_TIMESTAMP = 35;
+
+    private static final int LOG_APPEND_TIME_FLAG = 0x08;
+    private static final int DELETE_HORIZON_FLAG = 0x40;
 
     /** Smallest length field of any magic: CRC, magic and attributes, two lengths. */
     private static final int LEGACY_MIN_LENGTH = 14;
@@ -68,6 +73,16 @@ public final class BatchHeader {
         return magic == RecordBatch.MAGIC_VALUE_V1
                 ? buffer.getLong(position + LEGACY_TIMESTAMP)
                 : RecordBatch.NO_TIMESTAMP;
+    }
+
+    /**
+     * Timestamp of the first record in ms, or -1. The largest one where the header has something else in its place: the
+     * producer's time although the broker's counts, or the delete horizon of a compaction.
+     */
+    public static long firstTimestamp(ByteBuffer buffer, int position) {
+        boolean hasFirst = magic(buffer, position) >= RecordBatch.MAGIC_VALUE_V2
+                && (buffer.getShort(position + ATTRIBUTES) & (LOG_APPEND_TIME_FLAG | DELETE_HORIZON_FLAG)) == 0;
+        return hasFirst ? buffer.getLong(position + BASE_TIMESTAMP) : maxTimestamp(buffer, position);
     }
 
     /** Format version of the batch. */
