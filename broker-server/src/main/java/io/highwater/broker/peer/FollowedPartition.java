@@ -20,10 +20,13 @@ final class FollowedPartition {
     private @Nullable FetchPosition sentPosition;
 
     /**
-     * Whether the log is being truncated, or the leader is being asked for its offsets. Then the partition is not
-     * fetched.
+     * Whether the log is being flushed or truncated, or the leader is being asked for its offsets. Then the partition
+     * is not fetched.
      */
     private boolean busy;
+
+    /** How many fetches have gone without it since it became busy. */
+    private int missedFetches;
 
     /** Whether the leader has committed records that are not here yet. Also true before the first response. */
     private boolean lagging = true;
@@ -86,6 +89,15 @@ final class FollowedPartition {
 
     void setBusy() {
         busy = true;
+        missedFetches = 0;
+    }
+
+    /**
+     * A fetch goes without this busy partition; returns how many ms it may wait. A request cannot be called back, so
+     * the partition would stand still for the rest of a long poll. The time grows, so that a slow disk costs few fetches.
+     */
+    int missFetch() {
+        return ++missedFetches;
     }
 
     void setIdle() {

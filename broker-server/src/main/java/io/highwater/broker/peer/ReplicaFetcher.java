@@ -181,7 +181,11 @@ final class ReplicaFetcher {
         long nextMs = Long.MAX_VALUE;
         List<FollowedPartition> wanted = new ArrayList<>(partitions.size());
         for (FollowedPartition followed : partitions.values()) {
-            if (followed.isBusy() || !followed.updatePosition(connector.leaderId())) {
+            if (followed.isBusy()) {
+                nextMs = Math.min(nextMs, nowMs + followed.missFetch());
+                continue;
+            }
+            if (!followed.updatePosition(connector.leaderId())) {
                 continue;
             }
             if (followed.retryAtMs() > nowMs) {

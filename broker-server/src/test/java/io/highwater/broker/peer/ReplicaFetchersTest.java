@@ -9,6 +9,8 @@ import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetClient;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -74,6 +76,25 @@ class ReplicaFetchersTest extends FetchersFixture {
         assertThat(fourth.topics()).isEmpty();
         assertThat(partition.logEndOffset()).isEqualTo(2);
         assertThat(partition.highWatermark()).isEqualTo(2);
+    }
+
+    @Test
+    void noLongPollBeginsWhileAPartitionIsBeingFlushed() throws Exception {
+        node.configure("orders", Map.of("flush.messages", "1"));
+        Uuid idle = node.create("others", 1).id();
+        follow(LEADER, EPOCH);
+        leader.nextFetch();
+        followWithAnotherTopic(idle);
+        follow(LEADER, EPOCH); // returns when the fetcher knows both
+
+        CountDownLatch disk = node.keepDiskBusy();
+
+        leader.answer(answer(records(0, "a"), 0));
+        FetchRequestData duringFlush = leader.nextFetch();
+        disk.countDown();
+
+        assertThat(duringFlush.topics()).extracting(topic -> topic.topicId()).containsExactly(idle);
+        assertThat(duringFlush.maxWaitMs()).isOne();
     }
 
     @Test

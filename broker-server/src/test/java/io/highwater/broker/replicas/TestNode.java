@@ -208,7 +208,7 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
     }
 
     /** No disk work begins until the gate that this returns is opened. */
-    CountDownLatch keepDiskBusy() throws InterruptedException {
+    public CountDownLatch keepDiskBusy() throws InterruptedException {
         CountDownLatch gate = new CountDownLatch(1);
         CountDownLatch busy = new CountDownLatch(2);
         for (int worker = 0; worker < 2; worker++) {
