@@ -47,6 +47,11 @@ public final class LeaderReplica {
     /** Never decreases during a leadership; between log start and log end. */
     private long highWatermark;
 
+    /** The records from here to {@link #flushEndOffset} are not committed before this replica has flushed them. */
+    private long flushStartOffset = Long.MAX_VALUE;
+
+    private long flushEndOffset;
+
     /** A replica that becomes leader. */
     public LeaderReplica(
             int localId,
@@ -97,6 +102,20 @@ public final class LeaderReplica {
     /** The log has grown to {@code newLogEndOffset} (exclusive). */
     public void onAppended(long newLogEndOffset, long nowMs) {
         logEndOffset = newLogEndOffset;
+        advanceHighWatermark(nowMs);
+        check();
+    }
+
+    /** As {@link #onAppended}, for records that are not committed before {@link #onFlushed}. */
+    public void onAppendedToFlush(long newLogEndOffset, long nowMs) {
+        flushStartOffset = Math.min(flushStartOffset, logEndOffset);
+        flushEndOffset = newLogEndOffset;
+        onAppended(newLogEndOffset, nowMs);
+    }
+
+    /** All below {@code offset} is on this replica's disk. */
+    public void onFlushed(long offset, long nowMs) {
+        flushStartOffset = offset >= flushEndOffset ? Long.MAX_VALUE : Math.max(flushStartOffset, offset);
         advanceHighWatermark(nowMs);
         check();
     }
@@ -389,7 +408,7 @@ public final class LeaderReplica {
         if (!LeaderRules.mayCommit(inSyncReplicas.size(), minInSyncReplicas())) {
             return;
         }
-        long candidate = logEndOffset;
+        long candidate = Math.min(logEndOffset, flushStartOffset);
         for (FollowerProgress follower : followers.all()) {
             if (follower.inMaximalSet() && !LeaderRules.hasKnownBrokerEpoch(follower, membership)) {
                 return;

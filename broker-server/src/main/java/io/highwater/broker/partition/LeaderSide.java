@@ -245,7 +245,7 @@ public final class LeaderSide {
             }
             mustFlush = result.mustFlush();
             appendedRecords = result.duplicate() ? 0 : result.lastOffset() - result.firstOffset() + 1;
-            Completions left = role.onAppended(nowMs);
+            Completions left = role.onAppended(mustFlush, nowMs);
             if (acks == ACKS_ALL && expectedEpoch == ANY_EPOCH) { // a coordinator learns of the commit itself
                 committed = whenCommitted(role, outcome, timeoutMs, nowMs);
             }

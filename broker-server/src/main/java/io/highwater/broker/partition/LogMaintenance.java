@@ -1,5 +1,6 @@
 package io.highwater.broker.partition;
 
+import io.highwater.replication.LeaderReplica;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.log.PartitionLog;
 import java.io.IOException;
@@ -50,7 +51,7 @@ public final class LogMaintenance {
         });
     }
 
-    /** Flushes the log if {@code flush.ms} has passed. */
+    /** Flushes the log if {@code flush.ms} has passed, or a flush for {@code flush.messages} was not done. */
     public void flushIfDue() throws IOException {
         if (log.isFlushDue(services.clock().wallMs())) {
             flush();
@@ -59,9 +60,12 @@ public final class LogMaintenance {
 
     /** Flushes the log, and waits for the disk. */
     public void flush() throws IOException {
+        LeaderReplica leader = lock.ask(ReplicaRole::leader);
+        long endOffset = log.logEndOffset();
         long startNanos = System.nanoTime();
         log.flush();
         services.metrics().disk().flushed(System.nanoTime() - startNanos);
+        lock.change((role, nowMs) -> role.onFlushed(leader, endOffset, nowMs));
     }
 
     /** Removes producers that have been idle for {@code producer.id.expiration.ms}. */

@@ -154,13 +154,26 @@ final class ReplicaRole {
         return leader == null ? Errors.NOT_LEADER_OR_FOLLOWER : Refusals.error(leader.admit(acks));
     }
 
-    Completions onAppended(long nowMs) {
+    Completions onAppended(boolean mustFlush, long nowMs) {
         LeaderReplica leads = leader;
         if (leads == null) {
             throw new IllegalStateException(log.topicPartition() + " is not led here: " + published.role());
         }
-        leads.onAppended(log.logEndOffset(), nowMs);
+        if (mustFlush) {
+            leads.onAppendedToFlush(log.logEndOffset(), nowMs);
+        } else {
+            leads.onAppended(log.logEndOffset(), nowMs);
+        }
         return settle(leads, List.of());
+    }
+
+    /** @param before the {@link #leader} when the flush began: after another role, the offset may mean other records */
+    Completions onFlushed(@Nullable LeaderReplica before, long offset, long nowMs) {
+        if (before == null || before != leader) {
+            return Completions.NOTHING;
+        }
+        before.onFlushed(offset, nowMs);
+        return settle(before, List.of());
     }
 
     Completions onLogStartRaised() {

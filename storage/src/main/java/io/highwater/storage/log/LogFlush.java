@@ -27,13 +27,14 @@ final class LogFlush {
         }
         refuseAfterFailure();
         boolean newFiles = false;
+        long recoveryPoint = offset;
         for (Segment segment : state.segments.from(from)) {
             if (segment.baseOffset() >= offset) {
                 break;
             }
             if (segment.hasZeros()) {
-                offset = segment.baseOffset(); // only a recovery handles the zeros, and it begins at the recovery point
-                break;
+                // Only a recovery handles the zeros, and it begins at the recovery point.
+                recoveryPoint = Math.min(recoveryPoint, segment.baseOffset());
             }
             newFiles |= segment.baseOffset() >= from;
             try (SegmentLease lease = segment.lease()) {
@@ -49,7 +50,7 @@ final class LogFlush {
             DurableFiles.syncDirectory(state.files.directory());
         }
         if (flushEpochs()) {
-            state.flushed(offset, truncations, System.currentTimeMillis());
+            state.flushed(recoveryPoint, truncations, System.currentTimeMillis());
         }
     }
 

@@ -364,9 +364,9 @@ public final class PartitionLog implements AutoCloseable {
         flush.upTo(state.logEndOffset);
     }
 
-    /** Whether records have been unflushed for {@code flush.ms}. */
+    /** Whether records have been unflushed for {@code flush.ms}, or are more than {@code flush.messages}. */
     public boolean isFlushDue(long nowMs) {
-        return flush.isDue(nowMs);
+        return flush.isDue(nowMs) || flush.isOverdue();
     }
 
     /**

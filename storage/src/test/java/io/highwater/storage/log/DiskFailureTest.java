@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.highwater.storage.segment.LogSlice;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.junit.jupiter.api.BeforeEach;
@@ -203,5 +206,22 @@ class DiskFailureTest {
             });
         }
         return open;
+    }
+
+    @Test
+    void aSegmentWithTheZerosOfATruncationIsFlushedToo() throws IOException {
+        LogFixture fixture = new LogFixture(directory);
+        PartitionLog log = fixture.openClean();
+        fixture.append(log, 0, "a");
+        fixture.append(log, 0, "b".repeat(1_000));
+        LogSlice reader = Objects.requireNonNull(log.read(1, 2_000, 2, true));
+        log.truncateTo(1, LogFixture.NOW);
+        fixture.append(log, 1, "c");
+        reader.channel().close(); // so that an fsync shows
+
+        assertThatThrownBy(log::flush).isInstanceOf(ClosedChannelException.class);
+
+        reader.release();
+        log.abandon();
     }
 }
