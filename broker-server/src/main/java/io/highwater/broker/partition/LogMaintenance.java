@@ -68,6 +68,11 @@ public final class LogMaintenance {
         lock.change((role, nowMs) -> role.onFlushed(leader, endOffset, nowMs));
     }
 
+    /** {@code producer.id.expiration.ms} has changed. */
+    public void expireProducersAfter(long idleMs) {
+        log.expireProducersAfter(idleMs);
+    }
+
     /** Removes producers that have been idle for {@code producer.id.expiration.ms}. */
     public void expireProducers() {
         lock.change((role, nowMs) -> {

@@ -110,6 +110,7 @@ final class ReplicaStore {
 
     /** Sets the current settings of a partition. Any thread. */
     void refresh(Partition partition) {
+        partition.maintenance().expireProducersAfter(settings.producerExpirationMs());
         partition
                 .maintenance()
                 .updateSettings(settings.of(partition.topicPartition().topic()), settings.lagLimits());

@@ -294,6 +294,11 @@ public final class PartitionLog implements AutoCloseable {
         return state.producers.lastBatches();
     }
 
+    /** Any thread. {@code producer.id.expiration.ms} has changed. */
+    public void expireProducersAfter(long idleMs) {
+        state.producers.expireAfter(idleMs);
+    }
+
     /** Owner. Removes producers that have written nothing for {@code producer.id.expiration.ms}. */
     public void removeExpiredProducers(long nowMs) {
         state.producers.removeExpired(nowMs);

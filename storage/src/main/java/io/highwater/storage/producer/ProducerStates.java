@@ -32,7 +32,7 @@ public final class ProducerStates {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerStates.class);
 
     private final SnapshotFiles snapshots;
-    private final long expirationMs;
+    private volatile long expirationMs;
     private final Map<Long, ProducerState> producers = new HashMap<>();
     private final VerificationGuards guards = new VerificationGuards();
 
@@ -423,6 +423,11 @@ public final class ProducerStates {
         producers.values().removeIf(state -> isExpired(state, nowMs));
         guards.removeExpired(nowMs, expirationMs);
         lastFound = null;
+    }
+
+    /** {@code producer.id.expiration.ms} has changed. Any thread. */
+    public void expireAfter(long idleMs) {
+        expirationMs = idleMs;
     }
 
     // ---- private steps ----------------------------------------------------------------------------------------------
