@@ -3,6 +3,7 @@ package io.highwater.broker.http;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.inspection.InspectionRequest;
 import io.highwater.broker.inspection.InspectionResponse;
+import io.highwater.broker.peer.HostResolver;
 import io.highwater.broker.status.Peers;
 import io.highwater.controlplane.BrokerView;
 import io.vertx.core.Context;
@@ -18,6 +19,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.SocketAddress;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -52,6 +54,7 @@ public final class HttpPeers implements Peers {
     private static final Logger LOG = LoggerFactory.getLogger(HttpPeers.class);
 
     private final Vertx vertx;
+    private final HostResolver hosts;
     private final HttpSecurity security;
     private final AnswerThread thread;
     private final String clusterId;
@@ -68,6 +71,7 @@ public final class HttpPeers implements Peers {
     /** Opens no connection yet. */
     public HttpPeers(Vertx vertx, HttpSecurity security, AnswerThread thread, String clusterId) {
         this.vertx = vertx;
+        this.hosts = new HostResolver(vertx);
         this.security = security;
         this.thread = thread;
         this.clusterId = clusterId;
@@ -195,9 +199,13 @@ public final class HttpPeers implements Peers {
         return answer;
     }
 
-    private static Future<Buffer> send(HttpClient client, RequestOptions options, Buffer body, int timeoutMs) {
+    private Future<Buffer> send(HttpClient client, RequestOptions options, Buffer body, int timeoutMs) {
         long askedAtNanos = System.nanoTime();
-        return client.request(options)
+        // The name stays in the options, for the Host header and the check of the certificate.
+        return hosts.connect(
+                        options.getHost(),
+                        address -> client.request(new RequestOptions(options)
+                                .setServer(SocketAddress.inetSocketAddress(options.getPort(), address))))
                 .compose(request -> System.nanoTime() - askedAtNanos < TimeUnit.MILLISECONDS.toNanos(timeoutMs)
                         ? request.send(body)
                         : tooLate(request))

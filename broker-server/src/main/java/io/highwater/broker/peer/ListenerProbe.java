@@ -16,6 +16,7 @@ public final class ListenerProbe implements AutoCloseable {
     public static final int TIMEOUT_MS = 1_000;
 
     private final NetClient client;
+    private final HostResolver hosts;
 
     /** The result of an attempt. */
     public enum Outcome {
@@ -30,6 +31,7 @@ public final class ListenerProbe implements AutoCloseable {
     }
 
     public ListenerProbe(Vertx vertx) {
+        hosts = new HostResolver(vertx);
         client = vertx.createNetClient(new NetClientOptions().setConnectTimeout(TIMEOUT_MS));
     }
 
@@ -38,7 +40,8 @@ public final class ListenerProbe implements AutoCloseable {
      * the name.
      */
     public Future<Outcome> connect(String host, int port) {
-        return client.connect(port, host)
+        return hosts.resolve(host)
+                .compose(address -> client.connect(port, address))
                 .map(socket -> {
                     var unused = socket.close();
                     return Outcome.CONNECTED;
