@@ -43,6 +43,8 @@ final class JvmMetrics implements SeriesSource {
         areas(out.gauge("jvm_memory_init_bytes", initial), MemoryUsage::getInit);
         pools(out.gauge("jvm_memory_pool_init_bytes", initial), MemoryUsage::getInit);
         afterCollection(out, "init", initial, MemoryUsage::getInit);
+        out.counter("jvm_memory_pool_allocated_bytes_total", "Bytes allocated in the pool, up to the last collection");
+        PoolAllocations.OF_JVM.bytesByPool().forEach((pool, bytes) -> out.sample(bytes, "pool", pool));
         out.gauge("jvm_memory_objects_pending_finalization", "Objects that wait for their finalizer")
                 .sample((long) ManagementFactory.getMemoryMXBean().getObjectPendingFinalizationCount());
     }

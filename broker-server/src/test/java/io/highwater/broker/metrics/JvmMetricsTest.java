@@ -47,6 +47,15 @@ class JvmMetricsTest {
                         ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getInit());
     }
 
+    @Test
+    void onlyTheGrowthOfAPoolCountsAsAllocated() {
+        PoolAllocations allocations = new PoolAllocations();
+
+        List.of(100L, 10L, 60L, 0L).forEach(bytes -> allocations.onUsed("eden", bytes));
+
+        assertThat(allocations.bytesByPool()).containsEntry("eden", 150L);
+    }
+
     private static double value(String series) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         SeriesWriter out =
