@@ -1,0 +1,62 @@
+package io.highwater.itests.released;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A built Highwater: this one, or a release.
+ *
+ * @param home its checkout
+ * @param classPath has its broker, console and test kit
+ */
+record Build(Path home, List<Path> classPath) {
+    static Build current() {
+        return new Build(
+                Path.of("..").toAbsolutePath(),
+                Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                        .map(entry -> Path.of(entry).toAbsolutePath())
+                        .toList());
+    }
+
+    /** A checkout after {@code bin/highwater version} and the compilation of its test kit. */
+    static Build at(Path home) throws IOException {
+        Path module = home.resolve(Files.exists(home.resolve("console")) ? "console" : "broker-server");
+        try (Stream<Path> jars = Files.list(module.resolve("target/dist/lib"))) {
+            List<Path> classPath = new ArrayList<>(jars.sorted().toList());
+            classPath.add(home.resolve("testkit/target/classes").toRealPath());
+            current().classPath.stream()
+                    .filter(entry -> entry.getFileName().toString().startsWith("junit-"))
+                    .forEach(classPath::add);
+            return new Build(home, classPath);
+        }
+    }
+
+    /** The main class with these arguments. The heap begins small, so that the metrics of collections appear soon. */
+    ProcessBuilder main(List<String> arguments) {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xms8m",
+                "-Xmx512m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),
+                "io.highwater.broker.boot.HighwaterMain"));
+        command.addAll(arguments);
+        return new ProcessBuilder(command).redirectErrorStream(true);
+    }
+
+    /** {@code bin/highwater} with these arguments. */
+    ProcessBuilder launcher(List<String> arguments) {
+        List<String> command =
+                new ArrayList<>(List.of("bash", home.resolve("bin/highwater").toString()));
+        command.addAll(arguments);
+        return new ProcessBuilder(command).redirectErrorStream(true);
+    }
+}

@@ -1,0 +1,125 @@
+package io.highwater.itests.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Lists the commands and flags that a build both names in its help and accepts, its environment variables, and the API
+ * versions that it prints. Each attempt has a wrong argument or an empty cluster directory, so that nothing starts.
+ */
+final class CommandLine {
+    private static final String FLAG = "(?<![\\w-])(--?[a-zA-Z][a-z-]*)";
+    private static final String UNKNOWN = "--unknown";
+
+    private final Build build;
+    private final Path directory;
+    private final Set<String> lines = new TreeSet<>();
+
+    private CommandLine(Build build, Path directory) {
+        this.build = build;
+        this.directory = directory;
+    }
+
+    static Set<String> of(Build build, Path directory) throws IOException {
+        CommandLine commands = new CommandLine(build, directory);
+        commands.addCommands();
+        commands.addVariables();
+        commands.addApis();
+        return commands.lines;
+    }
+
+    private void addCommands() {
+        String help = java("--help");
+        addAccepted("command", find("(?m)^  ([a-z]+)  ", help), word -> java(word, "?"));
+        addAccepted("flag", find(FLAG, help), word -> java("version", word, "a=b", "?"));
+        String cluster = launcher("cluster", "help");
+        addAccepted(
+                "cluster command",
+                find("(?m)(?:^ +highwater cluster|ID \\|) ([a-z]+)", cluster),
+                word -> launcher("cluster", word, "?"));
+        addAccepted("cluster flag", find(FLAG, cluster), word -> launcher("cluster", "up", "?", word));
+    }
+
+    /** A word is accepted unless it gets the message of an unknown one. */
+    private void addAccepted(String kind, List<String> words, Function<String, String> attempt) {
+        String refusal = attempt.apply(UNKNOWN);
+        assertThat(refusal).contains(UNKNOWN);
+        for (String word : words) {
+            if (!attempt.apply(word).equals(refusal.replace(UNKNOWN, word))) {
+                lines.add(kind + " " + word);
+            }
+        }
+    }
+
+    private void addVariables() throws IOException {
+        for (String script : List.of("bin/highwater", "bin/cluster.bash")) {
+            find(
+                            "\\$\\{((?:HIGHWATER|JAVA)_\\w+)",
+                            Files.readString(build.home().resolve(script)))
+                    .forEach(name -> lines.add("variable " + name));
+        }
+    }
+
+    private void addApis() {
+        Pattern row = Pattern.compile("\\| (\\w+) \\| \\d+ \\| (\\d+)(?:-(\\d+))? ");
+        String listener = "";
+        for (String line : java("apis").lines().toList()) {
+            Matcher api = row.matcher(line);
+            if (line.startsWith("## ")) {
+                listener = line.contains("controllers") ? "controller" : "broker";
+            } else if (api.lookingAt()) {
+                int max = Integer.parseInt(Objects.requireNonNullElse(api.group(3), api.group(2)));
+                for (int version = Integer.parseInt(api.group(2)); version <= max; version++) {
+                    lines.add("api " + listener + " " + api.group(1) + " " + version);
+                }
+            }
+        }
+    }
+
+    private static List<String> find(String pattern, String text) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .distinct()
+                .toList();
+    }
+
+    private String java(String... arguments) {
+        return output(build.main(List.of(arguments)));
+    }
+
+    private String launcher(String... arguments) {
+        return output(build.launcher(List.of(arguments)));
+    }
+
+    private String output(ProcessBuilder command) {
+        Path output = directory.resolve("output");
+        command.environment().remove("HIGHWATER_CLUSTER_DIR"); // or `cluster down` would stop the developer's cluster
+        try {
+            Process process = command.directory(directory.toFile())
+                    .redirectOutput(output.toFile())
+                    .start();
+            try {
+                process.onExit().orTimeout(1, TimeUnit.MINUTES).join();
+            } finally {
+                process.destroyForcibly();
+            }
+            return Files.readString(output);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

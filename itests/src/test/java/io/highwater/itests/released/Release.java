@@ -1,0 +1,49 @@
+package io.highwater.itests.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** What {@link ReleaseRecorder} has saved of one release. */
+record Release(String name) {
+    static final Path FOLDER = Path.of("src/test/resources/released");
+
+    static List<Release> all() throws IOException {
+        try (Stream<Path> files = Files.list(FOLDER)) {
+            return files.filter(Files::isDirectory)
+                    .sorted()
+                    .map(folder -> new Release(folder.getFileName().toString()))
+                    .toList();
+        }
+    }
+
+    Path file(String file) {
+        return FOLDER.resolve(name).resolve(file);
+    }
+
+    /** The lines of a file in all releases, without those that a later release has replaced. */
+    static Set<String> promised(String file) throws IOException {
+        Set<String> promised = new TreeSet<>();
+        for (Release release : all()) {
+            Set<String> lines = new TreeSet<>(Files.readAllLines(release.file(file)));
+            Path replaced = release.file("replaced.txt");
+            if (Files.exists(replaced)) {
+                Files.readAllLines(replaced).forEach(lines::remove);
+            }
+            promised.addAll(lines);
+        }
+        assertThat(promised).as(file).isNotEmpty();
+        return promised;
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

@@ -1,0 +1,64 @@
+package io.highwater.itests.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.highwater.itests.Ports;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Saves what a built release offers and stores, see docs/hacking.md. Not part of the default build. */
+class ReleaseRecorder {
+    @TempDir
+    Path directory;
+
+    @Test
+    void record() throws Exception {
+        Path home = Path.of(Objects.requireNonNull(
+                        System.getProperty("highwater.release"), "-Dhighwater.release must name a built checkout"))
+                .toRealPath();
+        Build build = Build.at(home);
+        Release release = new Release(home.getFileName().toString());
+        Files.createDirectories(release.file(""));
+        Set<String> commands = CommandLine.of(build, directory);
+        boolean allFeatures = commands.stream().anyMatch(line -> line.startsWith("api broker EndTxn "));
+
+        Files.write(release.file("commands.txt"), commands);
+        Files.write(release.file("signatures.txt"), Signatures.of(build));
+        Files.write(release.file("running.txt"), shortened(RunningSurface.of(build, directory, allFeatures)));
+        recordData(build, release, allFeatures, false);
+        recordData(build, release, allFeatures, true);
+    }
+
+    /** A field with its type needs no line without one. */
+    private static Set<String> shortened(Set<String> lines) {
+        Set<String> kept = new TreeSet<>(lines);
+        lines.forEach(line -> kept.remove(line.substring(0, line.lastIndexOf(' '))));
+        return kept;
+    }
+
+    /** The killed node continues with the data of the stopped one. */
+    private void recordData(Build build, Release release, boolean allFeatures, boolean kill) throws Exception {
+        String name = kill ? "killed" : "stopped";
+        BuildNode node = new BuildNode(
+                build, directory.resolve("stored"), 1, Ports.free(1).get(0));
+        try (node;
+                Workload workload = new Workload(node.address(), allFeatures)) {
+            if (!kill) {
+                workload.create();
+            }
+            workload.write(kill ? 2 : 1);
+            Set<String> content = StoredContent.of(node.address(), allFeatures);
+            assertThat(content).anyMatch(line -> line.startsWith("record orders"));
+            Files.write(release.file(name + ".txt"), content);
+            if (!kill) {
+                node.stop();
+            }
+        }
+        Archives.pack(node.data(), release.file(name + ".zip"));
+    }
+}

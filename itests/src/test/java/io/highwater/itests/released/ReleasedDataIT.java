@@ -1,0 +1,76 @@
+package io.highwater.itests.released;
+
+import static io.highwater.itests.released.BuildNode.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.highwater.broker.boot.Broker;
+import io.highwater.broker.boot.StopRequest;
+import io.highwater.broker.config.BrokerConfig;
+import io.highwater.itests.Clients;
+import io.highwater.itests.Ports;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Clients read from the data directory of a release what they read from that release, and continue there. */
+class ReleasedDataIT {
+    @TempDir
+    Path directory;
+
+    static Stream<Arguments> directories() throws IOException {
+        return Release.all().stream()
+                .flatMap(release -> Stream.of("stopped", "killed").map(end -> Arguments.of(release, end)));
+    }
+
+    @ParameterizedTest(name = "{0}, {1}")
+    @MethodSource("directories")
+    void opensWhole(Release release, String end) throws Exception {
+        Archives.unpack(release.file(end + ".zip"), directory);
+        List<String> expected = Files.readAllLines(release.file(end + ".txt"));
+        List<Integer> ports = Ports.free(2);
+        String address = "127.0.0.1:" + ports.get(0);
+        Map<String, String> settings = BuildNode.settings(1, ports.get(0), ports.get(1));
+        settings.put("log.dirs", directory.toString());
+
+        Broker broker = Broker.start(BrokerConfig.of(settings), "a test", new StopRequest());
+        try {
+            assertThat(StoredContent.of(address, true)).containsExactlyInAnyOrderElementsOf(expected);
+            assertTheNextTransactionCommits(address);
+        } finally {
+            broker.stop();
+        }
+    }
+
+    /** Its producer aborts the transaction that the release has left open. */
+    private static void assertTheNextTransactionCommits(String address) throws Exception {
+        List<String> expected = new ArrayList<>(committed(address));
+        expected.add("upgraded");
+        try (KafkaProducer<String, String> producer =
+                Clients.producer(address, Map.of("transactional.id", Workload.TRANSACTIONAL_ID))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("transfers", "upgraded")).get();
+            producer.commitTransaction();
+        }
+        eventually().untilAsserted(() -> assertThat(committed(address)).isEqualTo(expected));
+    }
+
+    private static List<String> committed(String address) {
+        return Clients.readAll(
+                        address, "transfers", Map.of("isolation.level", "read_committed", "fetch.max.wait.ms", "10"))
+                .stream()
+                .map(ConsumerRecord::value)
+                .toList();
+    }
+}

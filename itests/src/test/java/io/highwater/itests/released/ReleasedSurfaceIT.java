@@ -1,0 +1,56 @@
+package io.highwater.itests.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.highwater.broker.http.Json;
+import io.highwater.broker.inspection.LeaderState;
+import io.highwater.console.view.PartitionReport;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A program that was written for a release finds all that it uses. */
+class ReleasedSurfaceIT {
+    private static final String ONLY_ON_LINUX = "metric process_(\\w*memory_|threads).*";
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void signaturesRemain() throws Exception {
+        assertNoneIsGone(Release.promised("signatures.txt"), Signatures.of(Build.current()));
+    }
+
+    @Test
+    void commandsFlagsAndApiVersionsRemain() throws Exception {
+        assertNoneIsGone(Release.promised("commands.txt"), CommandLine.of(Build.current(), directory));
+    }
+
+    @Test
+    void settingsRoutesFieldsAndMetricsRemain() throws Exception {
+        Set<String> promised = Release.promised("running.txt");
+        promised.removeIf(line -> !OS.LINUX.isCurrentOs() && line.matches(ONLY_ON_LINUX));
+
+        assertNoneIsGone(promised, RunningSurface.of(Build.current(), directory, true));
+    }
+
+    /** A running cluster shows these only for a moment. */
+    @Test
+    void theFieldsOfAPendingIsrChangeRemain() {
+        assertThat(Json.write(new PartitionReport.PendingAlterPartition(List.of(1), 5)))
+                .contains("\"isr\":[1]", "\"sinceMs\":5");
+        assertThat(Json.write(new LeaderState.PendingIsr(List.of(1), 5)))
+                .contains("\"inSyncReplicas\":[1]", "\"ageMs\":5");
+    }
+
+    private static void assertNoneIsGone(Set<String> promised, Set<String> offered) {
+        List<String> gone =
+                promised.stream().filter(line -> !offered.contains(line)).toList();
+        assertThat(gone)
+                .withFailMessage("released, but gone (deprecate and forward instead):%n%s", String.join("\n", gone))
+                .isEmpty();
+    }
+}

@@ -1,0 +1,163 @@
+package io.highwater.itests.released;
+
+import static io.highwater.itests.released.BuildNode.eventually;
+
+import io.highwater.itests.Clients;
+import io.highwater.itests.Ports;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
+
+/**
+ * Lists the settings, routes, JSON fields and metrics of two running nodes. Some fields only exist while something is
+ * wrong, so a write waits for a held follower, which then stops.
+ */
+final class RunningSurface {
+    private static final String PARTITION = "/api/partitions/copied/0";
+
+    private static final List<String> PATHS = List.of(
+            "/",
+            "/healthz",
+            "/readyz",
+            "/metrics",
+            "/api/cluster",
+            "/api/topics/orders?from=1",
+            "/api/partitions/transfers/0",
+            PARTITION,
+            "/api/events?partition=orders-0",
+            "/api/isr-changes",
+            "/api/groups",
+            "/api/transactions",
+            "/api/lint",
+            "/api/step");
+
+    /** A parameter that is no longer read is no longer refused. */
+    private static final List<String> REFUSED = List.of(
+            "topics/none",
+            "topics/orders?from=x",
+            "partitions/orders/9",
+            "events?partition=x",
+            "events?broker=x",
+            "events?kind=x",
+            "events?since=x",
+            "events?limit=x",
+            "isr-changes?partition=x",
+            "isr-changes?broker=x");
+
+    private static final String LOCAL_V1 = """
+        {"replicas":[{"topic":"copied","partitions":[0],"known":[0]}],"watermarks":[{"topic":"orders","partition":0}],
+         "step":{"verb":"look","follower":-1},""";
+
+    private static final String LOCAL_V2 = """
+        {"replicas":[{"topic":"copied","partition":0},{"topic":"transfers","partition":0},{"topic":"none","partition":0}],
+         "transactions":true,""";
+
+    private static final String LOCAL_BOTH = """
+        "positions":[{"topic":"orders","partition":0,"offset":0}],"isrChanges":{"broker":-1},"groups":true,"acks":true,
+        "events":{"partition":{"topic":"orders","partition":0},"sinceNumber":0,"limit":10}}""";
+
+    private final Set<String> lines = new TreeSet<>();
+    private final HttpSurface http = new HttpSurface(lines);
+    private final BuildNode leader;
+
+    private RunningSurface(BuildNode leader) {
+        this.leader = leader;
+    }
+
+    static Set<String> of(Build build, Path directory, boolean allFeatures) throws Exception {
+        int controllerPort = Ports.free(1).get(0);
+        try (BuildNode leader = new BuildNode(build, directory.resolve("1"), 1, controllerPort);
+                Workload workload = new Workload(leader.address(), allFeatures)) {
+            RunningSurface surface = new RunningSurface(leader);
+            surface.get("/metrics"); // some meters count from the first scrape on
+            workload.create();
+            workload.write(1);
+            Clients.writeNumbered(leader.address(), "orders", 0, 1, Map.of("acks", "1"));
+            surface.addSettings(workload.admin());
+            try (BuildNode follower = new BuildNode(build, directory.resolve("2"), 2, controllerPort)) {
+                workload.admin()
+                        .createTopics(List.of(new NewTopic("copied", Map.of(0, List.of(1, 2)))))
+                        .all()
+                        .get();
+                surface.whileAWriteWaits(follower);
+                follower.stop();
+            }
+            surface.withoutTheFollower();
+            return surface.lines;
+        }
+    }
+
+    private void addSettings(Admin admin) throws Exception {
+        List<ConfigResource> resources = List.of(
+                new ConfigResource(ConfigResource.Type.BROKER, "1"),
+                new ConfigResource(ConfigResource.Type.TOPIC, "orders"),
+                new ConfigResource(ConfigResource.Type.GROUP, "consumer-readers"));
+        admin.describeConfigs(resources)
+                .all()
+                .get()
+                .forEach((resource, config) -> config.entries()
+                        .forEach(entry ->
+                                lines.add("setting " + resource.type() + " " + entry.name() + " " + entry.type())));
+    }
+
+    private void whileAWriteWaits(BuildNode follower) throws Exception {
+        try (KafkaProducer<String, String> producer = Clients.producer(leader.address(), Map.of())) {
+            producer.send(new ProducerRecord<>("copied", "first")).get();
+            http.get(follower.http("/metrics"));
+            step("hold?broker=1&follower=2");
+            await("/api/step", "\"ageMs\"");
+            var written = producer.send(new ProducerRecord<>("copied", "second"));
+            await(PARTITION, "\"waitsFor\":[2]");
+            step("release?broker=1&follower=2");
+            await("/api/step", "\"fetchOffset\":2");
+            readAll();
+            step("local?verb=look");
+            step("end");
+            written.get();
+        }
+    }
+
+    private void withoutTheFollower() throws Exception {
+        await("/api/isr-changes", "\"lastReason\":\"");
+        await(PARTITION, "\"reason\":\"");
+        await("/metrics", "highwater_consumergroup_lag_seconds{");
+        await("/metrics", "highwater_durability_lint_findings{");
+        readAll();
+        http.stream(
+                leader.http("/api/live?partitions=orders-0&events=1&cluster=1&groups=1&hz=10"),
+                "partitions",
+                "events",
+                "cluster",
+                "groups");
+        for (String path : REFUSED) {
+            http.refusal(leader.http("/api/" + path));
+        }
+    }
+
+    private void readAll() throws Exception {
+        for (String path : PATHS) {
+            get(path);
+        }
+        http.post(leader.http("/api/local"), LOCAL_V1 + LOCAL_BOTH);
+        http.post(leader.http("/api/local"), LOCAL_V2 + LOCAL_BOTH);
+    }
+
+    private String get(String path) throws Exception {
+        return http.get(leader.http(path));
+    }
+
+    private void step(String command) throws Exception {
+        http.post(leader.http("/api/step/" + command), "");
+    }
+
+    private void await(String path, String text) {
+        eventually().alias(path + " has " + text).until(() -> get(path).contains(text));
+    }
+}
