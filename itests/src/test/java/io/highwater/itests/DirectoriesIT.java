@@ -51,6 +51,29 @@ class DirectoriesIT {
         }
     }
 
+    @Test
+    void aLeaderThatLosesItsFilesHandsOverAndIsCopiedAnew(@TempDir Path temporary) throws Exception {
+        Path data = temporary.resolve("data");
+        try (HighwaterTestCluster cluster = HighwaterTestCluster.builder()
+                .brokers(3)
+                .directory(temporary)
+                .config("auto.leader.rebalance.enable", "false")
+                .config(1, "log.dirs", data.toString())
+                .start()) {
+            cluster.createTopic("stays", List.of(List.of(1)), Map.of());
+            cluster.createTopic("goes", List.of(List.of(1, 2, 3)), Map.of("segment.ms", "1"));
+            Clients.writeNumbered(cluster.bootstrapServers(), "goes", 0, 10, Map.of());
+
+            Files.move(data.resolve("goes-0"), temporary.resolve("away"));
+            Clients.writeNumbered(cluster.bootstrapServers(), "goes", 10, 20, Map.of());
+
+            await().atMost(Duration.ofSeconds(60)).until(() -> Files.exists(data.resolve("goes-0")));
+            cluster.await("goes", 0, leader(2).and(fullyReplicated()));
+            Clients.writeNumbered(cluster.bootstrapServers(), "stays", 0, 10, Map.of());
+            assertThat(Clients.readValues(cluster.bootstrapServers(), "goes")).hasSize(20);
+        }
+    }
+
     private static void move(HighwaterTestCluster cluster, String topic, Path to)
             throws ExecutionException, InterruptedException {
         TopicPartitionReplica replica = new TopicPartitionReplica(topic, 0, 1);

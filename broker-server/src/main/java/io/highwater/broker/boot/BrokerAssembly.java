@@ -139,7 +139,7 @@ final class BrokerAssembly {
                         RoleListener.all(List.of(fetchers, coordinators)),
                         node.testHooks().events().apply(eventLog),
                         node.metrics()),
-                () -> stopRequest.byFault("no log directory can be used any more", null));
+                cause -> stopRequest.byFault("no log directory can be used any more: " + cause, null));
         node.metrics().replicas().watch(partitions::states, partitions::offlineCount);
         node.metrics()
                 .disk()

@@ -15,6 +15,7 @@ import io.highwater.storage.producer.OpenTransaction;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -152,16 +153,16 @@ final class PartitionEventLog implements PartitionEvents {
 
     @Override
     public void onStorageFailure(TopicPartition partition, Throwable cause, boolean offline) {
-        String text = "Cannot be written" + (offline ? "; it is offline now" : "");
+        String text = offline ? "The replica is offline" : "Cannot be read or written";
         journal.add(Kind.STORAGE_FAILED, partition, -1, text + ": " + cause);
-        if (!offline) {
+        if (!offline || cause instanceof ConfigException) {
             LOG.error(
                     "[{}] {}: {}",
                     partition,
                     text,
                     cause.toString()); // without a stack trace, because a full disk repeats this
         } else {
-            LOG.error("[{}] {}", partition, text, cause);
+            LOG.error("[{}] {}: {}", partition, text, cause.toString(), cause);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.highwater.broker.boot;
 
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -10,7 +11,9 @@ public final class StopRequest {
     private static final Logger LOG = LoggerFactory.getLogger(StopRequest.class);
 
     private final CountDownLatch asked = new CountDownLatch(1);
-    private boolean faulty;
+
+    /** Why the broker cannot continue; null if it can, or if a signal came first. */
+    private volatile @Nullable String fault;
 
     /** A signal requested the stop. */
     public synchronized void bySignal() {
@@ -24,7 +27,7 @@ public final class StopRequest {
     public synchronized void byFault(String sentence, @Nullable Throwable cause) {
         LOG.error("fatal: {}", sentence, cause);
         if (asked.getCount() > 0) {
-            faulty = true;
+            fault = cause == null ? sentence : sentence + ": " + cause;
             asked.countDown();
         }
     }
@@ -41,13 +44,13 @@ public final class StopRequest {
      */
     void checkWhileStarting() {
         if (isAsked()) {
-            throw new StartRefusedException("asked to stop while starting");
+            throw new StartRefusedException(Objects.requireNonNullElse(fault, "asked to stop while starting"));
         }
     }
 
     /** 1 after a fatal error, otherwise 0. */
     public synchronized int exitCode() {
-        return faulty ? 1 : 0;
+        return fault == null ? 0 : 1;
     }
 
     /** Blocks until a stop is requested. */

@@ -37,8 +37,9 @@ final class DirtyLogs {
      * The next one, which no other thread gets before {@link #release}; null if none is due.
      *
      * @param most so many may be compacted at the same time
+     * @param skipped none of these
      */
-    synchronized @Nullable DirtyLog take(int most) {
+    synchronized @Nullable DirtyLog take(int most, Set<Partition> skipped) {
         if (underWay.size() >= most) {
             return null;
         }
@@ -48,7 +49,8 @@ final class DirtyLogs {
             DirtyRange range = underWay.contains(partition) ? null : look(partition);
             if (range != null) {
                 largest = Math.max(largest, range.dirtyRatio());
-                boolean isDue = range.isDue(partition.log().settings().compaction());
+                boolean isDue = !skipped.contains(partition)
+                        && range.isDue(partition.log().settings().compaction());
                 if (isDue && (next == null || range.dirtyRatio() > next.range.dirtyRatio())) {
                     next = new DirtyLog(partition, range);
                 }

@@ -13,8 +13,10 @@ import io.highwater.storage.compaction.CleanerSettings;
 import io.highwater.storage.compaction.CleaningAbortedException;
 import io.highwater.storage.compaction.CleaningResult;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -104,11 +106,21 @@ public final class LogCleaner implements AutoCloseable {
 
     private void cleanWhatIsDue() {
         try {
-            boolean goOn = true;
-            while (goOn && !closed) {
+            // A log whose pass ends early, for example for want of room, is still the dirtiest: the others come first.
+            Set<Partition> skipped = new HashSet<>();
+            long skippedAtNanos = System.nanoTime();
+            while (!closed) {
                 lookedAtNanos = System.nanoTime();
-                DirtyLog next = dirtyLogs.take(config.current().getInt("log.cleaner.threads"));
-                goOn = next != null && clean(next);
+                DirtyLog next = dirtyLogs.take(config.current().getInt("log.cleaner.threads"), skipped);
+                if (next == null) {
+                    return;
+                }
+                if (!clean(next)) {
+                    skipped.add(next.partition());
+                    skippedAtNanos = System.nanoTime();
+                } else if (msSince(skippedAtNanos) >= config.current().getLong("log.cleaner.backoff.ms")) {
+                    skipped.clear();
+                }
             }
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.error("The log cleaner has failed, and tries again after log.cleaner.backoff.ms", e);

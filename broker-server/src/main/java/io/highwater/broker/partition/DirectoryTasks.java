@@ -2,11 +2,13 @@ package io.highwater.broker.partition;
 
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.storage.log.BackgroundTasks;
+import io.highwater.storage.log.PartitionLog;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The disk work of one log, one task at a time, until the log is closed: after {@link #end} no task touches its files
@@ -25,10 +27,17 @@ public final class DirectoryTasks implements BackgroundTasks {
 
     private volatile boolean ended;
 
+    /** Null while it is being opened. */
+    private volatile @Nullable PartitionLog log;
+
     /** For a log that is about to be opened. */
     public DirectoryTasks(DiskWorkers disk, ReplicaDirectory directory) {
         this.disk = disk;
         this.directory = directory;
+    }
+
+    void onOpened(PartitionLog opened) {
+        log = opened;
     }
 
     ReplicaDirectory directory() {
@@ -52,7 +61,13 @@ public final class DirectoryTasks implements BackgroundTasks {
 
     @Override
     public void checkpointLogStart() {
-        soon("write down the log start", directory::checkpointLogStarts);
+        soon("write down the log start", () -> {
+            try {
+                directory.checkpointLogStarts();
+            } catch (IOException e) {
+                directory.failed(e); // the regular checkpoint tries again
+            }
+        });
     }
 
     /**
@@ -106,7 +121,12 @@ public final class DirectoryTasks implements BackgroundTasks {
                 task.run();
             }
         } catch (IOException | RuntimeException e) {
-            directory.failed(e);
+            PartitionLog open = log;
+            if (open == null) {
+                directory.failed(e);
+            } else {
+                directory.failed(open, e);
+            }
         } finally {
             running.unlock();
         }

@@ -16,6 +16,7 @@ import io.highwater.storage.producer.LastBatch;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
@@ -91,8 +92,10 @@ public final class LogCleaning implements CleanableLog {
             tasks.directory().checkpointFirstDirtyOffsets();
             return result;
         } catch (IOException e) {
-            if (!DiskFull.causes(e)) { // else there is room again, now that what was written has been deleted
+            if (e instanceof ClosedChannelException || log.isBroken()) {
                 tasks.directory().failed(log, e);
+            } else if (!DiskFull.causes(e)) { // else there is room again, now that what was written has been deleted
+                tasks.directory().failed(new IOException("cannot compact " + log.topicPartition() + ": " + e, e));
             }
             throw new CleaningAbortedException(e.toString());
         } catch (RuntimeException e) {

@@ -58,6 +58,7 @@ public final class Partition {
         this.leaderSide = new LeaderSide(lock, log, services, tasks, maintenance);
         this.followerSide = new FollowerSide(lock, log, services, tasks, maintenance);
         this.traffic = services.metrics().traffic().topic(topicPartition.topic());
+        tasks.onOpened(log);
     }
 
     /** Reads that need no lock. */

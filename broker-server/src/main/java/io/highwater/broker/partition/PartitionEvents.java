@@ -51,8 +51,8 @@ public interface PartitionEvents {
     default void onLateTransaction(TopicPartition partition, int leaderEpoch, OpenTransaction transaction) {}
 
     /**
-     * Records cannot be written. {@code offline} says whether the partition goes offline; if not, the disk is only
-     * full.
+     * A log cannot be opened, read or written. {@code offline} says whether the replica goes offline; if not, only a
+     * request has failed, for example because the disk is full.
      */
     default void onStorageFailure(TopicPartition partition, Throwable cause, boolean offline) {}
 

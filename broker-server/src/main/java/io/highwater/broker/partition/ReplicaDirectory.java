@@ -14,7 +14,10 @@ public interface ReplicaDirectory {
      */
     void failed(PartitionLog log, Throwable cause);
 
-    /** A disk task has failed. The directory goes offline, unless it is only full. Must not throw an exception. */
+    /**
+     * Disk work has failed without harm to an open log. The directory goes offline if its device has failed. Waits for
+     * the disk; must not throw an exception.
+     */
     void failed(Throwable cause);
 
     /** Writes the checkpoints if they have higher offsets than one of the logs. Waits for the disk. */

@@ -1,6 +1,7 @@
 package io.highwater.broker.replicas;
 
 import io.highwater.storage.dir.LogDirectory;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
@@ -24,6 +25,7 @@ record Checkpoints(
                 logStarts.getOrDefault(partition, 0L),
                 highWatermarks.getOrDefault(partition, 0L),
                 firstDirtyOffsets.getOrDefault(partition, 0L),
-                clean);
+                clean,
+                List.of());
     }
 }

@@ -4,16 +4,17 @@ import io.highwater.broker.partition.Partition;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
 /** The log directories of this broker. Any thread. */
 final class DataDirectories {
-    private final Runnable onAllOffline;
+    private final Consumer<Throwable> onAllOffline;
     private final List<DataDirectory> all = new CopyOnWriteArrayList<>();
 
     /** @param onAllOffline called when the last log directory has failed */
-    DataDirectories(Runnable onAllOffline) {
+    DataDirectories(Consumer<Throwable> onAllOffline) {
         this.onAllOffline = onAllOffline;
     }
 
@@ -61,9 +62,9 @@ final class DataDirectories {
     }
 
     /** One of them has gone offline. */
-    void onOffline() {
+    void onOffline(Throwable cause) {
         if (all.stream().noneMatch(DataDirectory::isOnline)) {
-            onAllOffline.run();
+            onAllOffline.accept(cause);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.highwater.broker.replicas;
 
+import io.highwater.broker.disk.DiskErrors;
 import io.highwater.broker.disk.DiskFull;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionServices;
@@ -8,7 +9,6 @@ import io.highwater.storage.dir.DirectoryIdentity;
 import io.highwater.storage.dir.LogDirectory;
 import io.highwater.storage.log.PartitionLog;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,22 +16,25 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One log directory with its replicas. Decides what a failure means for them. Any thread.
+ * One log directory with its replicas. Decides what a failure means: the directory fails only if its device does, and
+ * everything else concerns one request or one log. Any thread.
  */
 final class DataDirectory implements ReplicaDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
 
-    /** The time between two log lines about requests that fail because the disk is full. */
+    /** The time between two log lines about failures that repeat, such as those of a full disk. */
     private static final long LOG_EVERY_MS = 5_000;
 
     private final LogDirectory files;
@@ -41,7 +44,8 @@ final class DataDirectory implements ReplicaDirectory {
     private final boolean clean;
 
     private final PartitionServices services;
-    private final Runnable onOffline;
+    private final Consumer<Throwable> onOffline;
+    private final Consumer<Partition> onLogFailed;
     private final Set<Partition> partitions = ConcurrentHashMap.newKeySet();
 
     /** Closed logs in this directory, because they could not be opened or removed, or are being moved. */
@@ -55,8 +59,16 @@ final class DataDirectory implements ReplicaDirectory {
     /** Null until the periodic tasks begin, and if the disk cannot be checked. */
     private volatile @Nullable DiskReserve reserve;
 
-    /** @param onOffline called once, when the directory has failed */
-    DataDirectory(LogDirectory files, boolean clean, PartitionServices services, Runnable onOffline) {
+    /**
+     * @param onOffline called once, when the directory has failed
+     * @param onLogFailed called when one replica has been stopped, because its log has failed
+     */
+    DataDirectory(
+            LogDirectory files,
+            boolean clean,
+            PartitionServices services,
+            Consumer<Throwable> onOffline,
+            Consumer<Partition> onLogFailed) {
         DirectoryIdentity identity = files.identity();
         Uuid directoryId = identity == null ? null : identity.directoryId();
         if (directoryId == null) {
@@ -67,6 +79,7 @@ final class DataDirectory implements ReplicaDirectory {
         this.clean = clean;
         this.services = services;
         this.onOffline = onOffline;
+        this.onLogFailed = onLogFailed;
         this.checkpoints = new DirectoryCheckpoints(files, partitions, closedLogs);
     }
 
@@ -193,12 +206,11 @@ final class DataDirectory implements ReplicaDirectory {
     @Override
     public void failed(PartitionLog log, Throwable cause) {
         Partition partition = partitionOf(log);
-        if (partition == null || partition.isGone()) {
-            return; // its files were closed during the request
+        if (partition == null || partition.isGone() || cause instanceof KafkaStorageException) {
+            return; // the log was closed, or had failed, before
         }
-        boolean full = DiskFull.causes(cause);
-        if (full || cause instanceof CorruptRecordException) {
-            if (full) {
+        if (concernsOneRequest(cause)) {
+            if (DiskFull.causes(cause)) {
                 onFull();
             }
             if (isTimeToLog()) {
@@ -206,33 +218,61 @@ final class DataDirectory implements ReplicaDirectory {
             }
             return;
         }
-        boolean disk = cause instanceof IOException || cause instanceof UncheckedIOException;
-        RuntimeException bug =
-                cause instanceof RuntimeException unexpected && !disk && !(cause instanceof RejectedExecutionException)
-                        ? unexpected
-                        : null;
-        services.events().onStorageFailure(partition.topicPartition(), cause, disk || bug != null);
-        if (disk) {
-            failed(cause);
-        } else if (bug != null) {
-            log.failAfterBug(bug);
-            partition.stop(Errors.KAFKA_STORAGE_ERROR);
+        services.events().onStorageFailure(partition.topicPartition(), cause, true);
+        if (DiskErrors.isOfDevice(cause)) {
+            goOffline(cause);
+            return;
         }
+        log.fail(cause);
+        partition.stop(Errors.KAFKA_STORAGE_ERROR);
+        onLogFailed.accept(partition);
+        var unused = services.disk().run(() -> checkDevice(cause));
     }
 
     @Override
     public void failed(Throwable cause) {
+        checkDevice(cause);
+        if (isOnline() && isTimeToLog()) {
+            LOG.error(
+                    "Log directory {} {}: {}",
+                    this,
+                    DiskFull.causes(cause) ? "is full" : "stays online after an error",
+                    cause.toString());
+        }
+    }
+
+    /** Finds out after an error whether the disk is full or has failed. Waits for the disk. */
+    void checkDevice(Throwable cause) {
         if (DiskFull.causes(cause)) {
             onFull();
-            if (isTimeToLog()) {
-                LOG.error("Log directory {} is full: {}", this, cause.toString());
+        } else if (DiskErrors.isOfDevice(cause)) {
+            goOffline(cause);
+        } else if (isOnline()) {
+            try {
+                files.probe();
+            } catch (IOException e) {
+                if (!concernsOneRequest(e)) {
+                    e.addSuppressed(cause);
+                    goOffline(e);
+                }
             }
-        } else if (online.compareAndSet(true, false)) {
+        }
+    }
+
+    private static boolean concernsOneRequest(Throwable cause) {
+        return DiskFull.causes(cause)
+                || DiskErrors.isLimitOfProcess(cause)
+                || cause instanceof CorruptRecordException
+                || cause instanceof RejectedExecutionException;
+    }
+
+    private void goOffline(Throwable cause) {
+        if (online.compareAndSet(true, false)) {
             checkpoints.end();
             LOG.error("Log directory {} failed and is offline from now on", this, cause);
             partitions.forEach(partition -> partition.stop(Errors.KAFKA_STORAGE_ERROR));
             services.controller().directoryFailed(id);
-            onOffline.run();
+            onOffline.accept(cause);
         }
     }
 

@@ -7,10 +7,13 @@ import io.highwater.controlplane.PartitionChange;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import io.vertx.core.Future;
+import java.io.IOException;
+import java.util.List;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,18 +64,30 @@ final class ImageApplier {
         }
         for (ConfigResource resource : change.changedConfigs()) {
             if (resource.type() == ConfigResource.Type.TOPIC) {
-                map.ofTopic(resource.name()).forEach(store::refresh);
-                store.unplaced().retry(resource.name(), this::retry);
+                applySettings(change.after().topic(resource.name()));
             }
         }
         services.roles().onRolesGiven();
     }
 
-    /** Tries again what failed because a disk was full. */
+    /** Tries again what has failed, for example because a disk was full. */
     void retryWithoutRoom() {
         reopening.recoverBroken();
         store.retryRemovals(image);
         store.unplaced().retry(this::retry);
+    }
+
+    /** New settings may close a log, or allow to open one. */
+    private void applySettings(@Nullable TopicView topic) {
+        for (PartitionView view : topic == null ? List.<PartitionView>of() : topic.partitions()) {
+            Partition partition = map.find(view.topicPartition());
+            DataDirectory directory = partition == null ? null : directories.of(partition);
+            if (partition == null) {
+                applyNewest(view.topicPartition());
+            } else if (!store.refresh(partition) && directory != null && directory.isOnline()) {
+                reopening.reopen("closing", partition, directory, known -> directory);
+            }
+        }
     }
 
     private void delete(TopicView topic) {
@@ -100,6 +115,8 @@ final class ImageApplier {
             map.remove(name, view.topicId());
         } else if (partition == null) {
             open(view, replica);
+        } else if (partition.isGone()) {
+            reopening.handOverIfFailed(partition);
         } else {
             if (placement.isInMissingDirectory(view)) {
                 report(view, partition);
@@ -109,16 +126,25 @@ final class ImageApplier {
     }
 
     private void open(PartitionView view, TopicIdPartition replica) {
-        if (placement.isElsewhere(view)) {
-            store.unplaced().add(view.topicPartition());
-            map.putOffline(view.topicPartition(), view.topicId());
-            return;
-        }
         DataDirectory directory = directories.ofClosedLog(replica);
         ClosedLog known = directory == null ? null : directory.closedLog(replica);
-        if (directory != null && known != null) {
-            reopening.openClosed(replica, directory, known);
+        if (!(known != null && placement.isHandedOver(view)) && placement.isElsewhere(view)) {
+            store.unplaced().add(view.topicPartition());
+            map.putOffline(view.topicPartition(), view.topicId(), "its log directory is missing");
             return;
+        }
+        if (directory != null && known != null) {
+            if (known.missingFile() == null || !placement.mayCopyAnew(view)) {
+                reopening.openClosed(replica, directory, known);
+                return;
+            }
+            try {
+                store.setAside(replica, directory);
+            } catch (IOException e) {
+                directory.checkDevice(e);
+                store.putOffline(view, e);
+                return;
+            }
         }
         Partition created = store.create(view);
         if (created != null) {

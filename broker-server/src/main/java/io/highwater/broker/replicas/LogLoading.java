@@ -56,7 +56,7 @@ final class LogLoading {
         this.loggedAtMs = clock.monotonicMs();
     }
 
-    /** Opens all logs. A directory that cannot be read goes offline. */
+    /** Opens all logs. One that cannot be opened stays closed: {@link ImageApplier} tries again, and reports it. */
     List<Partition> load(List<DataDirectory> directories, int threadsPerDirectory) {
         long startMs = clock.monotonicMs();
         List<ExecutorService> pools = new ArrayList<>();
@@ -86,9 +86,10 @@ final class LogLoading {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while opening logs", e);
         } catch (ExecutionException e) {
-            throw new IllegalStateException("a log could not be opened", e.getCause());
+            throw new IllegalStateException("a log could not be opened: " + e.getCause(), e.getCause());
         } finally {
-            pools.forEach(ExecutorService::shutdownNow);
+            pending.forEach(one -> one.cancel(false)); // an interrupt would close the files of the others
+            pools.forEach(ExecutorService::shutdown);
         }
     }
 
@@ -142,19 +143,38 @@ final class LogLoading {
             }
             TopicIdPartition replica = new TopicIdPartition(view.topicId(), found.partition());
             ClosedLog known = checkpoints.of(found.partition(), directory.isClean());
-            if (placement.isElsewhere(view)) {
+            if (!placement.isHandedOver(view) && placement.isElsewhere(view)) {
                 directory.addClosedLog(replica, known);
                 return null;
             }
-            Partition partition = store.open(directory, replica, known, this::logRecovering);
+            Partition partition;
+            try {
+                partition = store.open(directory, replica, known, this::logRecovering);
+            } catch (RuntimeException e) {
+                return null;
+            }
             store.host(partition);
-            // The previous process may have ended after a move, before it could tell the controller.
-            placement.report(view, directory);
+            if (!directory.id().equals(view.directoryOf(nodeId))) {
+                // The previous process may have ended after a move or a failure, before it could tell the controller.
+                placement.reportReopened(view, directory);
+            }
             logOpened(directory, found);
             return partition;
         } catch (IOException e) {
-            directory.failed(e);
+            LOG.warn("{} was not opened: {}", found.path(), e.toString());
+            directory.checkDevice(e);
+            keepClosed(directory, found, checkpoints);
             return null;
+        }
+    }
+
+    /** Its topic id may be unreadable: an empty log must not take its place all the same. */
+    private void keepClosed(DataDirectory directory, PartitionDirectory found, Checkpoints checkpoints) {
+        TopicPartition name = found.partition();
+        PartitionView view = image.partition(name.topic(), name.partition());
+        if (view != null && view.assignedTo(nodeId)) {
+            directory.addClosedLog(
+                    new TopicIdPartition(view.topicId(), name), checkpoints.of(name, directory.isClean()));
         }
     }
 

@@ -34,14 +34,17 @@ final class PartitionMap {
     }
 
     /**
-     * The entry of one partition. Without a partition, it means that there should be one, but its log directory is
-     * offline.
+     * The entry of one partition. Without a partition, it means that there should be one, but its log or its log
+     * directory is offline.
      */
     private static final class Slot {
         private final @Nullable Partition partition;
         private final PartitionLookup found;
 
-        Slot(@Nullable Partition partition) {
+        private final @Nullable String whyOffline;
+
+        Slot(@Nullable Partition partition, @Nullable String whyOffline) {
+            this.whyOffline = whyOffline;
             this.partition = partition;
             this.found = partition == null ? OFFLINE : PartitionLookup.found(partition);
         }
@@ -131,7 +134,7 @@ final class PartitionMap {
         return found;
     }
 
-    /** The number of replicas that are offline because of their log directory. */
+    /** The number of replicas that are offline. */
     int offlineCount() {
         int count = 0;
         for (Topic topic : byName.values()) {
@@ -155,13 +158,16 @@ final class PartitionMap {
     synchronized @Nullable Partition putIfAbsent(Partition partition) {
         Partition there = find(partition.topicPartition());
         if (there == null) {
-            set(partition.topicPartition(), partition.topicId(), new Slot(partition));
+            set(partition.topicPartition(), partition.topicId(), new Slot(partition, null));
         }
         return there;
     }
-
-    synchronized void putOffline(TopicPartition partition, Uuid topicId) {
-        set(partition, topicId, new Slot(null));
+    /** Returns false if it was offline for the same reason already. */
+    synchronized boolean putOffline(TopicPartition partition, Uuid topicId, String reason) {
+        Topic topic = byId.get(topicId);
+        Slot before = topic == null ? null : topic.slot(partition.partition());
+        set(partition, topicId, new Slot(null, reason));
+        return before == null || !reason.equals(before.whyOffline);
     }
 
     /** Does nothing if there is another partition now. */

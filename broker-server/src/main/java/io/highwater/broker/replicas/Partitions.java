@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -43,6 +44,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
     private final DataDirectories directories;
     private final ReplicaServices shared;
     private final ReplicaStore store;
+    private final ReplicaReopening reopening;
     private final ReplicaMoves moves;
     private final ImageApplier images;
     private final PeriodicTasks periodicTasks;
@@ -66,7 +68,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
             LiveConfig config,
             Supplier<ClusterImage> image,
             PartitionServices services,
-            Runnable onAllDirectoriesFailed) {
+            Consumer<Throwable> onAllDirectoriesFailed) {
         this.config = config;
         this.map = new PartitionMap(image);
         this.directories = new DataDirectories(onAllDirectoriesFailed);
@@ -81,7 +83,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
                 services);
         this.store = new ReplicaStore(shared);
         ReplicaRoles roles = new ReplicaRoles(shared, applier);
-        ReplicaReopening reopening = new ReplicaReopening(shared, store, roles);
+        this.reopening = new ReplicaReopening(shared, store, roles);
         this.moves = new ReplicaMoves(shared, store, reopening, applier);
         this.images = new ImageApplier(shared, store, roles, reopening);
         this.periodicTasks = new PeriodicTasks(shared);
@@ -103,7 +105,8 @@ public final class Partitions implements ImageListener, AutoCloseable {
             CleanShutdown marker = directory.takeCleanShutdown();
             allClean &= marker != null && (epoch == -1 || epoch == marker.brokerEpoch());
             epoch = marker == null ? epoch : marker.brokerEpoch();
-            all.add(new DataDirectory(directory, marker != null, shared.partitions(), directories::onOffline));
+            all.add(new DataDirectory(
+                    directory, marker != null, shared.partitions(), directories::onOffline, this::onLogFailed));
         }
         directories.use(all);
         cordon(config.current());
@@ -112,6 +115,14 @@ public final class Partitions implements ImageListener, AutoCloseable {
             applier.execute(() -> map.all().forEach(store::refresh));
         });
         return allClean ? epoch : -1;
+    }
+
+    private void onLogFailed(Partition partition) {
+        try {
+            applier.execute(() -> reopening.handOverIfFailed(partition));
+        } catch (RejectedExecutionException e) {
+            LOG.debug("{} is not handed over, because the broker stops", partition.topicPartition());
+        }
     }
 
     private void cordon(BrokerConfig now) {
@@ -222,7 +233,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
         return states;
     }
 
-    /** How many replicas should be here and do not work because of their disk. */
+    /** How many replicas should be here and are offline. */
     public int offlineCount() {
         return map.offlineCount();
     }

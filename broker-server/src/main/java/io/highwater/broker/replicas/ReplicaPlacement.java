@@ -21,6 +21,9 @@ final class ReplicaPlacement {
      */
     private static final Set<Uuid> UNASSIGNED = Set.of(Uuid.ZERO_UUID, new Uuid(0, 1));
 
+    /** The reserved id for a replica that is offline. The controller does not let it lead. */
+    static final Uuid LOST = new Uuid(0, 2);
+
     private final DataDirectories directories;
     private final CurrentSettings settings;
     private final PartitionServices services;
@@ -95,6 +98,42 @@ final class ReplicaPlacement {
         }
     }
 
+    /** As {@link #report}, for a log that was opened with its records. Takes back a {@link #handOver}, also one under way. */
+    void reportReopened(PartitionView view, DataDirectory directory) {
+        if (isHandedOver(view) || !isInMissingDirectory(view)) {
+            services.controller().assignDirectory(view.topicId(), view.index(), directory.id());
+        } else {
+            report(view, directory);
+        }
+    }
+
+    /**
+     * Lets another in-sync replica lead in place of this one, which is offline. Followers and the last in-sync replica do
+     * nothing, so that a partition still has a leader if all its replicas fail for one reason.
+     *
+     * @return whether the controller was asked
+     */
+    boolean handOver(PartitionView view) {
+        boolean isNeeded =
+                view.leader() == services.nodeId() && view.inSyncReplicas().size() > 1;
+        if (isNeeded) {
+            services.controller().assignDirectory(view.topicId(), view.index(), LOST);
+        }
+        return isNeeded;
+    }
+
+    boolean isHandedOver(PartitionView view) {
+        return view.directoryOf(services.nodeId()).equals(LOST);
+    }
+
+    /** Whether others have all committed records, and this replica cannot be elected before it is in sync again. */
+    boolean mayCopyAnew(PartitionView view) {
+        Integer own = services.nodeId();
+        return view.leader() >= 0
+                && !view.inSyncReplicas().contains(own)
+                && !view.eligibleLeaderReplicas().contains(own);
+    }
+
     /** Whether the metadata have the replica in a directory that this broker does not have. */
     boolean isInMissingDirectory(PartitionView view) {
         Uuid wanted = view.directoryOf(services.nodeId());
@@ -115,6 +154,6 @@ final class ReplicaPlacement {
     }
 
     private boolean allowsLoss(PartitionView view) {
-        return settings.of(view.topic()).replication().uncleanLeaderElection();
+        return settings.allowsUncleanElection(view.topic());
     }
 }

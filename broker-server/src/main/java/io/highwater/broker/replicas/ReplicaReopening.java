@@ -1,6 +1,5 @@
 package io.highwater.broker.replicas;
 
-import io.highwater.broker.disk.DiskFull;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionServices;
 import io.highwater.controlplane.PartitionView;
@@ -60,14 +59,24 @@ final class ReplicaReopening {
         work.begin("recovery", replica.topicPartition(), () -> open(replica, directory, known));
     }
 
-    /** Recovers the logs whose last change has failed, because of a full disk or a damaged batch. */
+    /** Recovers the logs that have failed. A stopped leader hands over first, because the recovery may cut its log. */
     void recoverBroken() {
         for (Partition partition : map.all()) {
             DataDirectory directory = partition.log().isBroken() ? directories.of(partition) : null;
-            if (directory != null && !partition.isGone()) {
+            if (directory != null && directory.isOnline() && !handOverIfFailed(partition)) {
                 reopen("recovery", partition, directory, known -> directory);
             }
         }
+    }
+
+    /** If its log has failed while it leads, lets another replica lead; returns whether the controller was asked. */
+    boolean handOverIfFailed(Partition partition) {
+        PartitionView view = map.view(partition);
+        return partition.isGone()
+                && partition.log().isBroken()
+                && map.find(partition.topicPartition()) == partition
+                && view != null
+                && placement.handOver(view);
     }
 
     /** The checkpoints use the offsets of the open log until the offsets of the closed one are stored. */
@@ -76,7 +85,10 @@ final class ReplicaReopening {
         try {
             partition.maintenance().close();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("{} was not closed cleanly, its log will be recovered", partition.topicPartition(), e);
+            LOG.warn(
+                    "{} was not closed cleanly, its log will be recovered: {}",
+                    partition.topicPartition(),
+                    e.toString());
             clean = false;
         }
         ClosedLog known = ClosedLog.of(partition, clean);
@@ -85,18 +97,17 @@ final class ReplicaReopening {
         return known;
     }
 
-    /** If that fails, the replica is offline. If the disk is full, it is tried again later. */
+    /** If that fails, the replica is offline.  */
     private Runnable open(TopicIdPartition replica, DataDirectory directory, ClosedLog known) {
         try {
             Partition opened = store.open(directory, replica, known, RecoveryProgress.NONE);
             LOG.info("{} is open in {}, log end {}", replica.topicPartition(), directory, opened.logEndOffset());
             return () -> host(opened, directory);
         } catch (IOException e) {
-            directory.failed(e);
-            return () -> notOpened(replica, DiskFull.causes(e));
+            directory.checkDevice(e);
+            return () -> notOpened(replica, e);
         } catch (RuntimeException e) {
-            LOG.error("{} is offline: its log could not be opened", replica.topicPartition(), e);
-            return () -> notOpened(replica, false);
+            return () -> notOpened(replica, e);
         }
     }
 
@@ -108,17 +119,15 @@ final class ReplicaReopening {
         }
         store.host(opened);
         roles.giveNewest(opened.topicPartition());
-        placement.report(view, directory);
+        placement.reportReopened(view, directory);
     }
 
-    private void notOpened(TopicIdPartition replica, boolean full) {
-        if (!image.isWanted(replica)) {
+    private void notOpened(TopicIdPartition replica, Exception cause) {
+        PartitionView view = image.wanted(replica.topicPartition());
+        if (view != null && image.isWanted(replica)) {
+            store.putOffline(view, cause);
+        } else {
             store.removeClosed(replica);
-            return;
-        }
-        map.putOffline(replica.topicPartition(), replica.topicId());
-        if (full) {
-            store.unplaced().add(replica.topicPartition());
         }
     }
 

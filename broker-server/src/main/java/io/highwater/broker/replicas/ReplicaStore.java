@@ -1,5 +1,6 @@
 package io.highwater.broker.replicas;
 
+import io.highwater.broker.disk.DiskErrors;
 import io.highwater.broker.disk.DiskFull;
 import io.highwater.broker.partition.DirectoryTasks;
 import io.highwater.broker.partition.Partition;
@@ -7,11 +8,14 @@ import io.highwater.broker.partition.PartitionServices;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.storage.dir.FileTree;
 import io.highwater.storage.dir.PartitionDirectory.Kind;
+import io.highwater.storage.dir.PartitionMetadata;
 import io.highwater.storage.log.LogOpenOptions;
 import io.highwater.storage.log.LogOpenOptions.RecoveryProgress;
+import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.log.PartitionLog;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,6 +23,7 @@ import java.util.Set;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,7 +56,7 @@ final class ReplicaStore {
         this.work = shared.work();
     }
 
-    /** Replicas that are offline because a disk was full, or because a log directory is missing. */
+    /** Replicas that are offline for a reason that may pass. */
     UnplacedReplicas unplaced() {
         return unplaced;
     }
@@ -71,7 +76,7 @@ final class ReplicaStore {
                 opened.stop(Errors.KAFKA_STORAGE_ERROR); // it has failed meanwhile, without stopping this one
             }
             return opened;
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             directory.addClosedLog(replica, known);
             throw e;
         }
@@ -91,6 +96,11 @@ final class ReplicaStore {
                 known.clean(),
                 settings.producerExpirationMs(),
                 progress);
+        Path missing = known.missingFile();
+        if (missing != null) {
+            throw new NoSuchFileException(missing.toString(), null, "something else has removed this segment");
+        }
+        PartitionMetadata.confirm(options.directory(), replica.topicId());
         DirectoryTasks tasks = new DirectoryTasks(services.disk(), directory);
         PartitionLog log = PartitionLog.open(options, tasks, services.clock().wallMs());
         return new Partition(replica.topicId(), log, known.highWatermark(), settings.lagLimits(), services, tasks);
@@ -108,44 +118,71 @@ final class ReplicaStore {
         refresh(opened);
     }
 
-    /** Sets the current settings of a partition. Any thread. */
-    void refresh(Partition partition) {
+    /** Sets the current settings of a partition; false if its log may not be open with them. Any thread. */
+    boolean refresh(Partition partition) {
         partition.maintenance().expireProducersAfter(settings.producerExpirationMs());
-        partition
-                .maintenance()
-                .updateSettings(settings.of(partition.topicPartition().topic()), settings.lagLimits());
+        LogSettings usable = settings.ifUsable(partition.topicPartition().topic());
+        if (usable != null) {
+            partition.maintenance().updateSettings(usable, settings.lagLimits());
+        }
+        return usable != null;
     }
 
-    /**
-     * Creates a new replica. If no directory can have it, it is offline, and the result is null; if the reason is a
-     * full disk, it is added to {@link #unplaced}.
-     */
+    /** The log of a replica could not be opened or created. Says why, once, and lets another replica lead. */
+    void putOffline(PartitionView view, Exception cause) {
+        if (map.putOffline(view.topicPartition(), view.topicId(), cause.toString())) {
+            services.events().onStorageFailure(view.topicPartition(), cause, true);
+        }
+        if (DiskErrors.mayPass(cause)) {
+            unplaced.add(view.topicPartition());
+        } else {
+            unplaced.remove(view.topicPartition());
+        }
+        if (!DiskFull.causes(cause)) { // see FullDiskHandover
+            placement.handOver(view);
+        }
+    }
+
+    /** Keeps what is left of a closed log under another name, so that the replica can be created anew. */
+    void setAside(TopicIdPartition replica, DataDirectory directory) throws IOException {
+        TopicPartition name = replica.topicPartition();
+        Path path = directory.files().pathOf(name);
+        Object left = Files.exists(path) ? directory.files().rename(path, name, Kind.STRAY) : "nothing";
+        directory.removeClosedLog(replica);
+        LOG.warn("{} has lost files, and is copied anew from its leader; {} is left of it", name, left);
+    }
+
+    /** Creates a new replica. If its settings are refused or no directory can have it, it is offline, and the result null. */
     @Nullable
     Partition create(PartitionView view) {
-        TopicPartition name = view.topicPartition();
-        boolean full = false;
+        Exception failure = null;
         for (DataDirectory directory : placement.candidates(view)) {
             try {
                 Partition created = create(view, directory);
                 placement.report(view, directory);
                 return created;
             } catch (IOException e) {
-                full |= DiskFull.causes(e);
-                directory.failed(e);
+                directory.checkDevice(e);
+                failure = failure == null || directory.isOnline() ? e : failure;
+            } catch (ConfigException e) {
+                failure = e;
             }
         }
-        if (!full) {
-            LOG.error("no usable log directory for replica {} (it belongs in {})", name, wantedDirectory(view));
-        } else if (unplaced.add(name)) {
-            LOG.error("{} cannot be created as long as the disk is full", name);
+        if (failure != null) {
+            putOffline(view, failure);
+        } else if (map.putOffline(view.topicPartition(), view.topicId(), "no usable log directory")) {
+            LOG.error(
+                    "no usable log directory for replica {} (it belongs in {})",
+                    view.topicPartition(),
+                    wantedDirectory(view));
         }
-        map.putOffline(name, view.topicId());
         return null;
     }
 
     private Partition create(PartitionView view, DataDirectory directory) throws IOException {
         TopicPartition name = view.topicPartition();
         TopicIdPartition replica = new TopicIdPartition(view.topicId(), name);
+        var unused = settings.of(name.topic()); // refuses before any file is touched
         boolean fresh = !Files.exists(directory.files().pathOf(name));
         try {
             directory.clearCheckpoints(name);
@@ -210,7 +247,7 @@ final class ReplicaStore {
         TopicPartition name = replica.topicPartition();
         Path renamed = directory.files().rename(directory.files().pathOf(name), name, Kind.DELETED);
         directory.removeClosedLog(replica);
-        deleteLater(renamed, settings.of(name.topic()).retention().fileDeleteDelayMs());
+        deleteLater(renamed, settings.fileDeleteDelayMs(name.topic()));
     }
 
     /** Removes a replica whose log is closed. A running task does that itself. */
@@ -222,6 +259,8 @@ final class ReplicaStore {
             if (directory.isOnline() && directory.closedLog(replica) != null) {
                 try {
                     removeFiles(replica, directory);
+                } catch (NoSuchFileException e) {
+                    directory.removeClosedLog(replica); // something else has removed it
                 } catch (IOException e) {
                     notRemoved.add(replica);
                     directory.failed(e);

@@ -9,8 +9,8 @@ import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Replicas that are offline because the disk was full when they should be created, or because their log directory is
- * missing. They are tried again regularly, because an administrator may free space, or accept the loss of the records.
+ * Replicas that are offline for a reason that may pass: a full disk, a missing file or log directory, a lack of rights.
+ * They are tried again regularly, because an administrator may mend that, or accept the loss of the records.
  * For the thread that applies images.
  */
 final class UnplacedReplicas {
@@ -28,18 +28,8 @@ final class UnplacedReplicas {
         return waiting.add(replica);
     }
 
-    /**
-     * Like {@link #retry(Function)}, for the replicas of one topic whose settings have changed: it may accept the loss
-     * of records now.
-     */
-    void retry(String topic, Function<TopicPartition, Future<Boolean>> attempt) {
-        if (!waiting.isEmpty()) {
-            Iterator<TopicPartition> ofTopic = waiting.stream()
-                    .filter(replica -> replica.topic().equals(topic))
-                    .toList()
-                    .iterator();
-            retry(ofTopic, 0, attempt);
-        }
+    void remove(TopicPartition replica) {
+        waiting.remove(replica);
     }
 
     /**

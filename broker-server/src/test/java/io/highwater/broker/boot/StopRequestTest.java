@@ -1,7 +1,9 @@
 package io.highwater.broker.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -33,5 +35,13 @@ class StopRequestTest {
 
         assertThat(request.isAsked()).isTrue();
         assertThat(request.exitCode()).isZero();
+    }
+
+    @Test
+    void aStartEndsWithTheCauseOfAFatalError() {
+        request.byFault("the metadata log cannot be written", new IOException("Input/output error"));
+
+        assertThatThrownBy(request::checkWhileStarting)
+                .hasMessageContainingAll("the metadata log cannot be written", "Input/output error");
     }
 }

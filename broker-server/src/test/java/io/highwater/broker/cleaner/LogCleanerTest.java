@@ -14,6 +14,7 @@ import io.highwater.storage.producer.VerificationGuards;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LogCleanerTest {
     private static final int RECORDS = 40;
@@ -83,6 +86,18 @@ class LogCleanerTest {
                 .contains("kafka_log_logcleanermanager_uncleanable_partitions_count{logDirectory=\"" + directory
                         + "\"} 1")
                 .contains("kafka_log_logcleaner_deadthreadcount 0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"orders,prices", "prices,orders"})
+    void aLogWhosePassAlwaysEndsEarlyHoldsUpNoOther(String blocked, String other) throws IOException {
+        Files.createDirectories(directory.resolve(blocked + "-0/00000000000000000000.log.cleaned/in-the-way"));
+
+        cleaner.start();
+
+        await().until(() -> isCompacted(other));
+        produce(blocked);
+        assertThat(isCompacted(blocked)).isFalse();
     }
 
     @Test

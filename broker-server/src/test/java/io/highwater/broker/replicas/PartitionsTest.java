@@ -67,7 +67,7 @@ class PartitionsTest {
 
             node.create("orders", 3);
 
-            assertThat(node.roles).containsExactly("orders-0 leads", "all given");
+            assertThat(node.roles).containsExactly("orders-0 leads", "orders-2 leads", "all given");
         }
     }
 

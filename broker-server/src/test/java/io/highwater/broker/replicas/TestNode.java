@@ -58,6 +58,9 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
     /** What leaders here have asked of the controller; never answered. */
     public final List<InSyncReplicasProposal> proposals = new CopyOnWriteArrayList<>();
 
+    /** Replicas that went offline, with the cause. */
+    final List<String> offline = new CopyOnWriteArrayList<>();
+
     /** The transactions that were found to be late. */
     final List<OpenTransaction> lateTransactions = new CopyOnWriteArrayList<>();
 
@@ -82,6 +85,12 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
 
     /** Opens the directories and applies a first image with {@code topics}. */
     public TestNode(Map<String, TopicView> topics, Path... paths) throws Exception {
+        this(topics, Map.of(), paths);
+    }
+
+    /** As above, with settings by topic. */
+    TestNode(Map<String, TopicView> topics, Map<String, Map<String, String>> settings, Path... paths) throws Exception {
+        configs.putAll(settings);
         this.topics = new LinkedHashMap<>(topics);
         directories = LogDirectory.openAll(List.of(paths), ID, null);
         for (LogDirectory directory : directories) {
@@ -116,7 +125,7 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
                         new Listener(),
                         this,
                         new Metrics(1, Dialects.usual())),
-                () -> {});
+                cause -> {});
         previousEpoch = partitions.use(directories);
         apply(List.of(), Set.of());
         partitions.loaded().await();
@@ -312,6 +321,13 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
     @Override
     public void onLeading(TopicPartition partition, int leaderEpoch, long logEndOffset, long highWatermark) {
         roles.add(partition + " leads");
+    }
+
+    @Override
+    public void onStorageFailure(TopicPartition partition, Throwable cause, boolean isOffline) {
+        if (isOffline) {
+            offline.add(partition + ": " + cause);
+        }
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.highwater.storage.dir;
 
 import io.highwater.storage.dir.DirectoryRefusedException.Reason;
 import io.highwater.storage.dir.PartitionDirectory.Kind;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -252,6 +253,22 @@ public final class LogDirectory implements AutoCloseable {
      */
     public long totalBytes() throws IOException {
         return DiskSpace.of(path).totalBytes();
+    }
+
+    /**
+     * Tries the device with a small file. Uses no channel, which an interrupt would close.
+     *
+     * @throws IOException if it cannot be written, or is not mounted any more
+     */
+    public void probe() throws IOException {
+        Files.size(path.resolve(DirectoryIdentity.FILE_NAME));
+        Path file = path.resolve(".highwater-probe");
+        try (FileOutputStream out = new FileOutputStream(file.toFile())) {
+            out.write(0);
+            out.getFD().sync();
+        } finally {
+            Files.deleteIfExists(file);
+        }
     }
 
     /** Releases the lock, so that other processes can use the directory. May be called twice. */

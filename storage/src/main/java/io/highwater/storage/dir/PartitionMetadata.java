@@ -56,4 +56,18 @@ public final class PartitionMetadata {
     public static void write(Path partitionDirectory, Uuid topicId) throws IOException {
         DurableFiles.replace(partitionDirectory.resolve(FILE_NAME), "version: 0\ntopic_id: " + topicId);
     }
+
+    /**
+     * Checks that a directory belongs to a topic, before its log is opened again. Writes the file if it is missing.
+     *
+     * @throws IOException if the directory is missing, or the file is damaged or names another topic
+     */
+    public static void confirm(Path partitionDirectory, Uuid topicId) throws IOException {
+        Uuid present = readTopicId(partitionDirectory);
+        if (present == null) {
+            write(partitionDirectory, topicId);
+        } else if (!present.equals(topicId)) {
+            throw new IOException(partitionDirectory + " has the topic id " + present + ", not " + topicId);
+        }
+    }
 }

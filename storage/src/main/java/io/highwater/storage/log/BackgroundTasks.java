@@ -7,7 +7,7 @@ public interface BackgroundTasks {
     /** Work for a disk worker, done without the partition's lock. */
     @FunctionalInterface
     interface Task {
-        /** Does the work; an exception takes the log directory offline. */
+        /** Does the work; an exception is a failure of the log. */
         void run() throws IOException;
     }
 

@@ -65,14 +65,13 @@ final class LogFlush {
 
     /**
      * After a failed fsync the operating system may mark the lost pages as clean, so that the next fsync succeeds. The
-     * recovery point therefore stays where it is until the log is recovered at the next start.
+     * recovery point therefore stays where it is until the log is recovered.
      */
     private void refuseAfterFailure() throws IOException {
         IOException failure = state.flushFailure();
         if (failure != null) {
             throw new IOException(
-                    "an earlier flush of " + state.topicPartition + " failed; the log is recovered at the next start",
-                    failure);
+                    "an earlier flush of " + state.topicPartition + " failed; the log has to be recovered", failure);
         }
     }
 

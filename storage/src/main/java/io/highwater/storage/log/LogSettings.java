@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param messages limits and format of batches
  * @param flush when appends are forced to disk
  * @param replication settings that leader and controller use
- * @param tiering remote storage; can be set and shown, but has no effect
+ * @param tiering remote storage; a broker opens no log that uses it
  */
 public record LogSettings(
         Map<String, String> raw,

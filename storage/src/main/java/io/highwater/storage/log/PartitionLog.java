@@ -110,14 +110,22 @@ public final class PartitionLog implements AutoCloseable {
         return state.recoveryPoint();
     }
 
-    /** Called after an unexpected exception in a change: the log refuses everything until the next open recovers it. */
-    public void failAfterBug(RuntimeException bug) {
-        state.fail(new IOException(bug));
+    /** Called after an unexpected exception: the log refuses everything until the next open recovers it. */
+    public void fail(Throwable cause) {
+        state.broken = new IOException(cause);
     }
 
-    /** Whether a change was interrupted: the log refuses everything until it is closed and recovered. */
+    /** For the owner of a closed log: the files of its records that something else has removed. */
+    public List<Path> missingFiles() {
+        return state.segments.all().stream()
+                .map(Segment::path)
+                .filter(Files::notExists)
+                .toList();
+    }
+
+    /** Whether a change was interrupted, or a flush has failed: the log has to be closed and recovered. */
     public boolean isBroken() {
-        return state.broken != null;
+        return state.broken != null || state.flushFailure() != null;
     }
 
     /** Bytes of batches in all segments. */

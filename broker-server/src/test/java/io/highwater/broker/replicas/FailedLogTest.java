@@ -1,0 +1,222 @@
+package io.highwater.broker.replicas;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.partition.AppendOutcome;
+import io.highwater.broker.partition.Batches;
+import io.highwater.broker.partition.Partition;
+import io.highwater.storage.log.ValidationBudget;
+import io.highwater.storage.producer.VerificationGuards;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A directory fails only when its device does. Everything else concerns one log, and is reported with its name. */
+class FailedLogTest {
+    private static final Map<String, String> ONE_BATCH_A_SEGMENT = Map.of("internal.segment.bytes", "100");
+    private static final Map<String, String> TIERED = Map.of("remote.storage.enable", "true");
+
+    @TempDir
+    Path base;
+
+    private Path data;
+    private Path files;
+    private TestNode node;
+
+    @BeforeEach
+    void twoTopics() throws Exception {
+        data = base.resolve("data");
+        files = data.resolve("orders-0");
+        node = new TestNode(data);
+        node.create("orders", 1);
+        node.create("other", 1);
+        produce("orders");
+        produce("orders");
+        restart(ONE_BATCH_A_SEGMENT, () -> {});
+    }
+
+    @AfterEach
+    void theOtherTopicWorks() throws IOException {
+        try {
+            assertThat(node.failed).isEmpty();
+            assertThat(produce("other").error()).isEqualTo(Errors.NONE);
+        } finally {
+            node.close();
+        }
+    }
+
+    @Test
+    void aLogThatAnInterruptHasClosedIsOpenedAgain() throws Exception {
+        node.configure("orders", Map.of());
+        Thread.currentThread().interrupt();
+        AppendOutcome interrupted = produce("orders");
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(interrupted.error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+        assertThat(node.offline).singleElement().asString().contains("orders-0", "ClosedByInterrupt");
+
+        node.retryWithRoom();
+
+        assertThat(produce("orders").baseOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void tooManyOpenFilesFailOneRequest() {
+        node.fail(hosted(), new FileSystemException(files.toString(), null, "Too many open files"));
+
+        assertThat(produce("orders").baseOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void theOnlyReplicaWaitsForItsMissingFiles() throws Exception {
+        loseFiles();
+        node.retryWithRoom();
+        node.retryWithRoom();
+        assertThat(files).doesNotExist();
+        assertThat(node.partitions.offlineCount()).isOne();
+        assertThat(node.assigned).doesNotContain(ReplicaPlacement.LOST);
+
+        Files.move(base.resolve("away"), files);
+        node.retryWithRoom();
+
+        assertThat(produce("orders").baseOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void aTopicWithoutItsFilesCanBeDeletedAndCreatedAgain() throws Exception {
+        loseFiles();
+        node.retryWithRoom();
+
+        node.delete("orders");
+        node.create("orders", 1);
+
+        assertThat(produce("orders").baseOffset()).isZero();
+    }
+
+    @Test
+    void aLeaderHandsOverAndIsBackAfterARestart() throws Exception {
+        Uuid topicId = hosted().topicId();
+        Uuid directoryId = node.directories().get(0).id();
+        node.change(TestNode.view("orders", topicId, 0, 1, 1, 1, List.of(1, 2), directoryId));
+        node.fail(hosted(), new ClosedChannelException());
+        node.retryWithRoom();
+        assertThat(node.assigned).endsWith(ReplicaPlacement.LOST);
+        assertThat(node.partitions.offlineCount()).isOne();
+        node.change(TestNode.view("orders", topicId, 0, 2, 2, 2, List.of(1, 2), ReplicaPlacement.LOST));
+
+        restart(Map.of(), () -> {});
+
+        assertThat(hosted().logEndOffset()).isEqualTo(2);
+        assertThat(node.assigned).containsOnly(directoryId);
+    }
+
+    @Test
+    void aSettingOfAnOlderKafkaKeepsItsLogClosedUntilItIsChanged() throws Exception {
+        restart(Map.of("segment.bytes", "100000"), () -> {});
+        assertThat(produce("orders").error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+        assertThat(node.offline).singleElement().asString().contains("orders-0", "segment.bytes", "100000");
+
+        node.configure("orders", Map.of());
+        node.awaitWork();
+
+        assertThat(produce("orders").baseOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void anUnreadableTopicIdLeavesTheRecordsWhereTheyAre() throws Exception {
+        Path file = files.resolve("partition.metadata");
+        String content = Files.readString(file);
+        restart(Map.of(), () -> Files.writeString(file, "garbage"));
+        assertThat(node.offline).singleElement().asString().contains("orders-0", "partition.metadata is damaged");
+
+        restart(Map.of(), () -> Files.writeString(file, content));
+
+        assertThat(produce("orders").baseOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void theFilesAndOffsetsOfATieredTopicStayAsTheyAre() throws Exception {
+        produce("orders");
+        Path starts = data.resolve("log-start-offset-checkpoint");
+        List<String> before = new ArrayList<>();
+        restart(TIERED, () -> {
+            Files.delete(files.resolve("00000000000000000000.log")); // only in the remote store
+            Files.writeString(starts, "0\n1\norders 0 1\n");
+            before.addAll(listing());
+        });
+
+        restart(TIERED, () -> {});
+
+        assertThat(produce("orders").error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+        assertThat(node.offline).singleElement().asString().contains("orders-0", "remote.storage.enable=true");
+        assertThat(listing()).isEqualTo(before);
+        assertThat(starts).content().contains("orders 0 1");
+    }
+
+    @Test
+    void noReplicaOfATieredTopicIsCreatedOrStaysOpen() {
+        node.configure("new", TIERED);
+        node.create("new", 1);
+        node.configure("orders", TIERED);
+        node.awaitWork();
+
+        assertThat(data.resolve("new-0")).doesNotExist();
+        assertThat(node.partitions.offlineCount()).isEqualTo(2);
+        node.delete("orders");
+        assertThat(files).doesNotExist();
+    }
+
+    private void loseFiles() throws IOException {
+        Files.move(files, base.resolve("away"));
+        assertThat(produce("orders").error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+    }
+
+    private void restart(Map<String, String> settings, DiskWorkers.Task meanwhile) throws Exception {
+        node.close();
+        meanwhile.run();
+        node = new TestNode(node.topics(), Map.of("orders", settings), data);
+        node.awaitWork();
+    }
+
+    private List<String> listing() throws IOException {
+        try (Stream<Path> all = Files.list(files)) {
+            return all.sorted()
+                    .map(Path::toFile)
+                    .map(file -> file.getName() + " " + file.length() + " " + file.lastModified())
+                    .toList();
+        }
+    }
+
+    private Partition hosted() {
+        return Objects.requireNonNull(node.partitions.lookup("orders", 0).partition());
+    }
+
+    private AppendOutcome produce(String topic) {
+        PartitionLookup found = node.partitions.lookup(topic, 0);
+        Partition partition = found.partition();
+        return partition == null
+                ? AppendOutcome.refused(found.error(), null)
+                : partition
+                        .leaderSide()
+                        .produce(
+                                Batches.of(node.clock.wallMs(), "x"),
+                                VerificationGuards.NONE,
+                                (short) 1,
+                                0,
+                                ValidationBudget.unbounded())
+                        .result();
+    }
+}
