@@ -347,6 +347,22 @@ tests:
         eval_time: 3m
         exp_samples: []
 
+  - name: a replica is offline
+    interval: 15s
+    input_series:
+      - {series: 'kafka_server_replicamanager_offlinereplicacount{job="hw",instance="b1"}', values: '0 1x8 0x8'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="OfflineReplicas",alertstate="firing"}
+        eval_time: 15s
+        exp_samples: []
+      - expr: ALERTS{alertname="OfflineReplicas",alertstate="firing"}
+        eval_time: 90s
+        exp_samples:
+          - {labels: 'ALERTS{alertname="OfflineReplicas",alertstate="firing",job="hw",instance="b1",severity="page"}', value: 1}
+      - expr: ALERTS{alertname="OfflineReplicas",alertstate="firing"}
+        eval_time: 3m
+        exp_samples: []
+
   - name: little room
     interval: 15s
     input_series:

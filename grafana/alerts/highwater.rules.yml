@@ -164,6 +164,14 @@ groups:
           summary: "{{ $value }} log directories of {{ $labels.instance }} have failed"
           description: "Their replicas are offline until the broker is restarted with a working disk."
           runbook: "The broker's log has the error; kafka_log_logmanager_logdirectoryoffline names the directory. If the disk is full, free space. If it is broken, replace it by an empty one: the broker copies its replicas from other brokers. Then restart the broker."
+      - alert: OfflineReplicas
+        expr: kafka_server_replicamanager_offlinereplicacount > 0
+        for: 30s
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $value }} replicas of {{ $labels.instance }} are offline"
+          description: "Their logs cannot be used. A partition without another in-sync replica serves nobody."
+          runbook: "The broker's log names each replica and the cause after `The replica is offline`. A replica comes back by itself when its setting is corrected or its files can be used; after a damaged file, restart the broker."
       - alert: DiskSpaceLow
         expr: highwater_log_directory_free_ratio < 0.15
         for: 5m

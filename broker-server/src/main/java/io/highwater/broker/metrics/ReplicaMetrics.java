@@ -123,7 +123,7 @@ public final class ReplicaMetrics implements SeriesSource {
                 "atminisrpartitioncount",
                 "Partitions led here with exactly min.insync.replicas in sync: one failure more refuses writes",
                 count(now, ReplicaState::isAtMinIsr));
-        total(out, "offlinereplicacount", "Replicas whose log directory does not work", offline.getAsInt());
+        total(out, "offlinereplicacount", "Replicas whose log or log directory cannot be used", offline.getAsInt());
         total(
                 out,
                 "reassigningpartitions",
