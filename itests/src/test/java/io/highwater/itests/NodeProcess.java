@@ -14,10 +14,12 @@ public final class NodeProcess implements AutoCloseable {
     private static final int TIMEOUT_SECONDS = 90;
 
     private final Path console;
+    private final List<String> javaOptions;
     private Process process;
 
     /** @param directory for the output of the process */
-    public NodeProcess(Path directory) {
+    public NodeProcess(Path directory, String... javaOptions) {
+        this.javaOptions = List.of(javaOptions);
         this.console = directory.resolve("console.log");
     }
 
@@ -87,6 +89,7 @@ public final class NodeProcess implements AutoCloseable {
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 classPath));
+        command.addAll(javaOptions);
         command.addAll(List.of(mainAndArguments));
         try {
             process = new ProcessBuilder(command)

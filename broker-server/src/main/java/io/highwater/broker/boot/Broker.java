@@ -37,8 +37,6 @@ import io.highwater.storage.dir.LogDirectory;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
-import io.vertx.core.file.FileSystemOptions;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -322,11 +320,7 @@ public final class Broker {
     }
 
     private Vertx startVertx() {
-        // We use no files of Vert.x.
-        Vertx vertx = Vertx.vertx(new VertxOptions()
-                .setEventLoopPoolSize(Runtime.getRuntime().availableProcessors())
-                .setFileSystemOptions(
-                        new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
+        Vertx vertx = EventLoops.start();
         steps.done("the event loops", () -> awaitClosed("the event loops", vertx.close()));
         return vertx;
     }

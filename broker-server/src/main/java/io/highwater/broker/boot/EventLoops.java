@@ -2,6 +2,8 @@ package io.highwater.broker.boot;
 
 import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.internal.VertxInternal;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +11,9 @@ import java.util.concurrent.Executor;
 
 /** All event loops of a broker. Any thread. */
 final class EventLoops {
+    /** The only way to keep Vert.x from creating Netty's DNS client. It is read when a Vert.x is created. */
+    private static final String NO_DNS_CLIENT = "vertx.disableDnsResolver";
+
     private final List<EventExecutor> loops = new ArrayList<>();
 
     EventLoops(Vertx vertx) {
@@ -33,5 +38,23 @@ final class EventLoops {
             }
         }
         return loops.get(0);
+    }
+
+    /** Starts them. Restores the system property: a program that embeds a node may have a Vert.x of its own. */
+    static synchronized Vertx start() {
+        String before = System.setProperty(NO_DNS_CLIENT, "true");
+        try {
+            // We use no files of Vert.x.
+            return Vertx.vertx(new VertxOptions()
+                    .setEventLoopPoolSize(Runtime.getRuntime().availableProcessors())
+                    .setFileSystemOptions(
+                            new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
+        } finally {
+            if (before == null) {
+                System.clearProperty(NO_DNS_CLIENT);
+            } else {
+                System.setProperty(NO_DNS_CLIENT, before);
+            }
+        }
     }
 }

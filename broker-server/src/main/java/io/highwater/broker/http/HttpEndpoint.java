@@ -1,6 +1,7 @@
 package io.highwater.broker.http;
 
 import io.highwater.broker.metrics.Metrics;
+import io.highwater.broker.peer.HostResolver;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
@@ -114,8 +115,6 @@ public final class HttpEndpoint {
      */
     public Future<Integer> start(String host, int port) {
         HttpServerOptions options = new HttpServerOptions()
-                .setHost(host)
-                .setPort(port)
                 .setMaxInitialLineLength(LONGEST_REQUEST_LINE)
                 // No client needs it, and with it a connection object would be replaced while it is in use.
                 .setHttp2ClearTextEnabled(false);
@@ -131,10 +130,10 @@ public final class HttpEndpoint {
         HttpServer newServer = vertx.createHttpServer(options);
         server = newServer;
         connections.watch(vertx);
-        return newServer
-                .connectionHandler(connections::opened)
-                .requestHandler(this::handleReadable)
-                .listen()
+        newServer.connectionHandler(connections::opened).requestHandler(this::handleReadable);
+        return new HostResolver(vertx)
+                .resolve(host)
+                .compose(address -> newServer.listen(port, address))
                 .map(HttpServer::actualPort)
                 .recover(cause -> Future.failedFuture(new IOException(
                         "highwater.http.port: cannot listen on " + host + ":" + port + ": " + cause.getMessage(),

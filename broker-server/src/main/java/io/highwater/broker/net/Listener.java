@@ -2,6 +2,7 @@ package io.highwater.broker.net;
 
 import io.highwater.broker.api.Client;
 import io.highwater.broker.api.RequestRouter;
+import io.highwater.broker.peer.HostResolver;
 import io.highwater.broker.security.ListenerSecurity;
 import io.highwater.broker.security.RefusedClientLog;
 import io.highwater.broker.watch.ThreadActivity;
@@ -111,6 +112,13 @@ public final class Listener {
      */
     public Future<Integer> start() {
         String host = settings.host().isEmpty() ? ALL_ADDRESSES : settings.host();
+        return new HostResolver(vertx)
+                .resolve(host)
+                .compose(this::startAt)
+                .recover(cause -> close().transform(ignored -> Future.failedFuture(explain(cause))));
+    }
+
+    private Future<Integer> startAt(String host) {
         // In Vert.x several servers can share a port: by its number, or, for a free port, by the same id.
         SocketAddress address = settings.port() == 0
                 ? SocketAddress.sharedRandomPort(FREE_PORT_IDS.incrementAndGet(), host)
@@ -119,8 +127,7 @@ public final class Listener {
         for (EventExecutor loop : vertx.nettyEventLoopGroup()) {
             started = started.compose(previous -> startOn((EventLoop) loop, address));
         }
-        return started.map(last -> port = last.actualPort())
-                .recover(cause -> close().transform(ignored -> Future.failedFuture(explain(cause))));
+        return started.map(last -> port = last.actualPort());
     }
 
     private Future<NetServer> startOn(EventLoop loop, SocketAddress address) {

@@ -40,6 +40,7 @@ public final class PeerConnector implements AutoCloseable {
     private final @Nullable TlsEngines tls;
     private final @Nullable SaslLogins sasl;
     private final Executor handshakes;
+    private final HostResolver hosts;
 
     /**
      * Connects to nobody yet.
@@ -51,6 +52,7 @@ public final class PeerConnector implements AutoCloseable {
     public PeerConnector(Vertx vertx, LiveConfig config, Supplier<ClusterImage> image, PeerAddresses addresses) {
         this.config = config;
         this.image = image;
+        this.hosts = new HostResolver(vertx);
         this.addresses = addresses;
         BrokerConfig atStart = config.current();
         this.listener = atStart.interBrokerListenerName();
@@ -96,7 +98,7 @@ public final class PeerConnector implements AutoCloseable {
      */
     Future<PeerConnection> connect(NetClient client, Context context, Node broker, PeerConnection.Limits limits) {
         return prepare(context, broker)
-                .compose(handlers -> client.connect(broker.port(), broker.host())
+                .compose(handlers -> hosts.connect(broker.host(), address -> client.connect(broker.port(), address))
                         .map(socket -> new PeerConnection(socket, handlers, limits)));
     }
 
