@@ -87,6 +87,8 @@ public final class LogCleaning implements CleanableLog {
             long nowMs = clock.wallMs();
             DirtyRange range = DirtyRange.of(this, compaction, nowMs);
             storeRecoveryPoint(range);
+            // After a crash, an older high watermark would hide the records that have replaced those below it.
+            tasks.directory().checkpointHighWatermarks();
             CleaningResult result =
                     Cleaner.clean(settings, this, compaction, range, bytes -> takeTurn(pace, bytes), nowMs);
             tasks.directory().checkpointFirstDirtyOffsets();

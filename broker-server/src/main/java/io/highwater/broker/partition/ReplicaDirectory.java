@@ -26,6 +26,9 @@ public interface ReplicaDirectory {
     /** Writes the recovery points. Waits for the disk. */
     void checkpointRecoveryPoints() throws IOException;
 
+    /** Writes the high watermarks. Waits for the disk. */
+    void checkpointHighWatermarks() throws IOException;
+
     /** Writes the log start offsets. Waits for the disk. */
     void checkpointLogStarts() throws IOException;
 

@@ -287,6 +287,11 @@ final class DataDirectory implements ReplicaDirectory {
     }
 
     @Override
+    public void checkpointHighWatermarks() throws IOException {
+        checkpoints.writeHighWatermarks();
+    }
+
+    @Override
     public void checkpointLogStarts() throws IOException {
         checkpoints.writeLogStarts();
     }

@@ -205,6 +205,9 @@ final class PartitionRoom implements AutoCloseable, ControllerRequests, Partitio
     }
 
     @Override
+    public void checkpointHighWatermarks() {}
+
+    @Override
     public void checkpointLogStarts() {}
 
     @Override

@@ -76,6 +76,22 @@ class CompactionTest {
     }
 
     @Test
+    void theHighWatermarkIsStoredBeforeAnythingBelowItIsCompacted() throws Exception {
+        try (TestNode node = compactedTopic(dir("a"))) {
+            fill(node, 40);
+            Path checkpoint = dir("a").resolve("replication-offset-checkpoint");
+            String stored = "0\n1\norders 0 " + hosted(node).highWatermark();
+
+            long clean = hosted(node)
+                    .cleaning()
+                    .clean(SETTINGS, bytes -> assertThat(checkpoint).hasContent(stored))
+                    .endOffset();
+
+            assertThat(clean).isPositive();
+        }
+    }
+
+    @Test
     void aTopicThatIsDeletedAndMadeAgainStartsEmpty() throws Exception {
         try (TestNode node = compactedTopic(dir("a"))) {
             fill(node, 40);
