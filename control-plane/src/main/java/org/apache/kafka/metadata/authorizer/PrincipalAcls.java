@@ -106,8 +106,10 @@ public final class PrincipalAcls {
         if (own.count() == 0 || principal.equals(StandardAuthorizerData.WILDCARD_PRINCIPAL)) {
             return ofAll;
         }
-        AclCache both = own;
-        for (StandardAcl acl : ofAll.aclsByResource()) {
+        // The result shares the memory of the larger set, so a user costs no more than its own ACLs.
+        boolean hasMore = own.count() > ofAll.count();
+        AclCache both = hasMore ? own : ofAll;
+        for (StandardAcl acl : (hasMore ? ofAll : own).aclsByResource()) {
             both = both.addAcl(Uuid.randomUuid(), acl);
         }
         return both;
