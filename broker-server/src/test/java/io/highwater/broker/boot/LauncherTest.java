@@ -13,6 +13,8 @@ import java.security.KeyStore;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests single functions of {@code bin/highwater} and {@code bin/cluster.bash}. */
 class LauncherTest {
@@ -44,6 +46,41 @@ class LauncherTest {
         bash("echo 2 > built; " + use.formatted(21));
 
         assertThat(bash("ls *.jsa")).startsWith("classes-2-").doesNotContain("classes-1-");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', -Xmx1g -XX:+UseSerialGC, G1",
+        "-XX:+UseG1GC, -Xmx1g, Serial",
+        "-XX:+UseZGC, -Xmx1g, Serial",
+        "-Xmx8g, -XX:+UseG1GC, Serial",
+        "-XX:MaxRAMPercentage=75, -XX:MaxRAMPercentage=75, -Xmx",
+        "-Xms2g, -Xmx2g, -Xms8m",
+        "-XX:MinHeapFreeRatio=40, -XX:+UseSerialGC, MaxHeapFreeRatio"
+    })
+    void theOptionsOfTheUserWin(String given, String present, String absent) throws Exception {
+        String options = bash("unset HIGHWATER_HEAP; JAVA_OPTS='" + given + "'; flags; echo \"${jvm[@]}\"");
+
+        assertThat(options).contains(present).doesNotContain(absent);
+    }
+
+    @Test
+    void pluginsComeBehindTheBrokersOwnJars() throws Exception {
+        assertThat(bash("CLASSPATH='/my plugins/*'; flags; printf '%s\\n' \"${jvm[@]}\""))
+                .contains(".jar:/my plugins/*");
+    }
+
+    @Test
+    void toolsGetKafkaOptsWithoutTheAgentsOfTheBroker() throws Exception {
+        Path tool = LAUNCHER.resolveSibling("../packaging/kafka-tool");
+        Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"17\"\n");
+        bash("mkdir bin; echo 1 > built; cp " + LAUNCHER + " bin; cp " + tool + " bin/kafka-topics.sh;"
+                + " printf '#!/bin/sh\\necho \"$@\"' > bin/java; chmod +x bin/*");
+
+        String options =
+                bash("JAVA_HOME=$PWD KAFKA_OPTS='-Dlogin=jaas.conf -javaagent:exporter.jar' bin/kafka-topics.sh");
+
+        assertThat(options).contains("-Dlogin=jaas.conf").doesNotContain("javaagent");
     }
 
     @Test
