@@ -5,11 +5,11 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the requests of one API. Called on the event loop of the connection, so it must not block; several requests
- * of one connection can be handled at the same time.
+ * Answers the requests of one API. Called on the event loop of the connection, so it must not block. With an authorizer
+ * that may wait, it is called on {@link ApiRequest#authorizerThreads}, and must return there to ask it later.
  *
- * <p>The requests of one connection come in their order, but without waiting for the response to the previous one. What
- * must happen in this order (appending records) must be done when {@code handle} returns.
+ * <p>The requests of one connection come one at a time. Only Produce behind Produce comes earlier, as soon as the
+ * handler is {@link ApiRequest#doneWithRecords}.
  *
  * @param <Q> the message that requests of this API carry
  */

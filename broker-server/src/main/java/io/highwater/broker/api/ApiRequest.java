@@ -3,9 +3,13 @@ package io.highwater.broker.api;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
 import io.highwater.controlplane.access.ClientRequest;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.FetchRequest;
 
 /**
  * A request for a handler.
@@ -28,10 +32,24 @@ public record ApiRequest(
         long arrivalNanos,
         Runnable onDoneWithRecords)
         implements ClientRequest {
+    /** From this version on, only brokers send AddPartitionsToTxn. */
+    private static final int VERIFIES_FROM = 4;
 
     @Override
     public short version() {
         return header.requestApiVersion();
+    }
+
+    @Override
+    public boolean isBetweenNodes() {
+        return switch (api) {
+            case FETCH -> FetchRequest.isValidBrokerId(FetchRequest.replicaId((FetchRequestData) body));
+            case LIST_OFFSETS -> FetchRequest.isValidBrokerId(((ListOffsetsRequestData) body).replicaId());
+            case OFFSET_FOR_LEADER_EPOCH ->
+                FetchRequest.isValidBrokerId(((OffsetForLeaderEpochRequestData) body).replicaId());
+            case ADD_PARTITIONS_TO_TXN -> version() >= VERIFIES_FROM;
+            default -> ClientRequest.super.isBetweenNodes();
+        };
     }
 
     @Override

@@ -54,12 +54,17 @@ public final class LongAnswers implements AutoCloseable {
      *     reached
      */
     public Future<@Nullable ApiMessage> make(ApiRequest request, Supplier<ApiMessage> answer) {
+        Promise<@Nullable ApiMessage> promise = Promise.promise();
+        if (request.authorizer().mayWait()) {
+            // It must not occupy the few threads here, which all listeners share.
+            request.authorizerThreads().execute(() -> complete(promise, request, answer));
+            return promise.future();
+        }
         if (waitingCount.incrementAndGet() > MAX_WAITING) {
             waitingCount.decrementAndGet();
             return Future.failedFuture(new UnanswerableException(
                     Errors.THROTTLING_QUOTA_EXCEEDED, MAX_WAITING + " large answers are waiting to be made"));
         }
-        Promise<@Nullable ApiMessage> promise = Promise.promise();
         try {
             submit(request.client().connectionId(), () -> {
                 waitingCount.decrementAndGet();
@@ -78,7 +83,7 @@ public final class LongAnswers implements AutoCloseable {
                     request.client().closed().isComplete()
                             ? null
                             : PreEncodedMessage.of(answer.get(), request.version()));
-        } catch (RuntimeException failed) {
+        } catch (Exception | LinkageError failed) {
             promise.tryFail(failed);
         }
     }

@@ -1,15 +1,18 @@
 package io.highwater.broker.api;
 
 import io.highwater.controlplane.access.AccessRule;
+import io.highwater.controlplane.access.PluginFailure;
 import io.highwater.controlplane.access.Rejection;
 import io.highwater.wire.api.ApiSupport;
 import io.highwater.wire.api.ListenerRole;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -86,11 +89,34 @@ public final class RequestRouter {
                     Errors.UNSUPPORTED_VERSION,
                     request.api().name + " v" + request.version() + " is not answered on this listener"));
         }
+        if (request.authorizer().mayWait() && request.api() != ApiKeys.API_VERSIONS) {
+            return onAuthorizerThread(route, request);
+        }
         try {
             return route.handle(request);
         } catch (RuntimeException e) {
             return Future.failedFuture(e);
         }
+    }
+
+    /**
+     * The handler runs there too, because many ask the authorizer themselves. Appends keep their order: a connection
+     * hands over no request while the records of the last one are in use.
+     */
+    private static Future<@Nullable ApiMessage> onAuthorizerThread(Route<?> route, ApiRequest request) {
+        Promise<@Nullable ApiMessage> response = Promise.promise();
+        try {
+            request.authorizerThreads().execute(() -> {
+                try {
+                    route.handle(request).onComplete(response);
+                } catch (Exception | Error e) {
+                    response.tryFail(e);
+                }
+            });
+        } catch (RejectedExecutionException full) {
+            response.fail(new UnanswerableException(Errors.THROTTLING_QUOTA_EXCEEDED, PluginFailure.reason(full)));
+        }
+        return response.future();
     }
 
     /**

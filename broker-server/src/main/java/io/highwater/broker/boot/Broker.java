@@ -30,6 +30,7 @@ import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.SupportedFeatures;
 import io.highwater.controlplane.access.Credentials;
+import io.highwater.controlplane.access.PluginFailure;
 import io.highwater.controlplane.boot.KRaftControlPlane;
 import io.highwater.controlplane.format.NodeFormat;
 import io.highwater.storage.dir.DirectoryRefusedException;
@@ -117,7 +118,12 @@ public final class Broker {
             started = true;
             return broker;
         } catch (ControlPlaneException | InvalidSettingException | DirectoryRefusedException | IOException e) {
-            throw new StartRefusedException(Reason.of(e), e);
+            throw StartRefusedException.of(e);
+        } catch (RuntimeException | LinkageError e) {
+            if (PluginFailure.missingClass(e) != null) {
+                throw StartRefusedException.of(e);
+            }
+            throw e;
         } finally {
             if (!started) {
                 broker.readiness.setNotReady("it is stopping");

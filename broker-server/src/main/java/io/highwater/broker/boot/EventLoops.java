@@ -8,6 +8,7 @@ import io.vertx.core.internal.VertxInternal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** All event loops of a broker. Any thread. */
 final class EventLoops {
@@ -37,7 +38,7 @@ final class EventLoops {
                 return loop;
             }
         }
-        return loops.get(0);
+        return loops.get(ThreadLocalRandom.current().nextInt(loops.size()));
     }
 
     /** Starts them. Restores the system property: a program that embeds a node may have a Vert.x of its own. */

@@ -15,6 +15,13 @@ public final class StartRefusedException extends RuntimeException {
         super(sentence, cause);
     }
 
+    /** With the reason of a failure. If a plugin or one of its classes is missing, also with the remedy. */
+    static StartRefusedException of(Throwable failure) {
+        String reason = Reason.of(failure);
+        String remedy = PluginFailure.missingClass(failure) == null ? "" : PluginFailure.reason(failure);
+        return new StartRefusedException(reason.contains(remedy) ? reason : reason + " (" + remedy + ")", failure);
+    }
+
     /** Secures a listener, or a part of the node that uses its settings. */
     static <T> T unlessSecured(String listener, Supplier<T> secure) {
         try {

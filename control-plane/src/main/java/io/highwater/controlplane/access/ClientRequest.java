@@ -30,7 +30,12 @@ public interface ClientRequest {
 
     /** Whether only nodes send such a request, for their own needs. The sender has not been checked. */
     default boolean isBetweenNodes() {
-        return api().clusterAction && api() != ApiKeys.ENVELOPE && !forwarded();
+        return !forwarded()
+                && switch (api()) {
+                    case ENVELOPE -> false;
+                    case FETCH_SNAPSHOT, CONTROLLER_REGISTRATION, UPDATE_RAFT_VOTER, ASSIGN_REPLICAS_TO_DIRS -> true;
+                    default -> api().clusterAction;
+                };
     }
 
     /** The client. If a broker has forwarded the request, the client of that broker. */

@@ -53,33 +53,37 @@ final class TopicDeletion {
         duplicateIds.forEach(id -> refuse(null, id, "Duplicate topic id."));
         return controller
                 .findTopicNames(context, ids)
-                .thenCompose(foundNames -> {
-                    foundNames.forEach((id, nameOrError) -> {
-                        if (nameOrError.isError()) {
-                            add(null, id, nameOrError.error());
-                        } else if (may(AclOperation.DELETE, nameOrError.result())) {
-                            found.put(id, nameOrError.result());
-                        } else {
-                            boolean visible = may(AclOperation.DESCRIBE, nameOrError.result());
-                            add(visible ? nameOrError.result() : null, id, DENIED);
-                        }
-                    });
-                    return controller.findTopicIds(context, names);
-                })
-                .thenCompose(foundIds -> {
-                    foundIds.forEach((name, idOrError) -> {
-                        if (!may(AclOperation.DESCRIBE, name)) {
-                            add(name, Uuid.ZERO_UUID, DENIED);
-                        } else if (idOrError.isError()) {
-                            add(name, Uuid.ZERO_UUID, idOrError.error());
-                        } else if (!may(AclOperation.DELETE, name)) {
-                            add(name, Uuid.ZERO_UUID, DENIED);
-                        } else {
-                            addFoundByName(name, idOrError.result());
-                        }
-                    });
-                    return controller.deleteTopics(context, found.keySet());
-                })
+                .thenComposeAsync(
+                        foundNames -> {
+                            foundNames.forEach((id, nameOrError) -> {
+                                if (nameOrError.isError()) {
+                                    add(null, id, nameOrError.error());
+                                } else if (may(AclOperation.DELETE, nameOrError.result())) {
+                                    found.put(id, nameOrError.result());
+                                } else {
+                                    boolean visible = may(AclOperation.DESCRIBE, nameOrError.result());
+                                    add(visible ? nameOrError.result() : null, id, DENIED);
+                                }
+                            });
+                            return controller.findTopicIds(context, names);
+                        },
+                        client.authorizerThreads())
+                .thenComposeAsync(
+                        foundIds -> {
+                            foundIds.forEach((name, idOrError) -> {
+                                if (!may(AclOperation.DESCRIBE, name)) {
+                                    add(name, Uuid.ZERO_UUID, DENIED);
+                                } else if (idOrError.isError()) {
+                                    add(name, Uuid.ZERO_UUID, idOrError.error());
+                                } else if (!may(AclOperation.DELETE, name)) {
+                                    add(name, Uuid.ZERO_UUID, DENIED);
+                                } else {
+                                    addFoundByName(name, idOrError.result());
+                                }
+                            });
+                            return controller.deleteTopics(context, found.keySet());
+                        },
+                        client.authorizerThreads())
                 .thenApply(outcomes -> {
                     outcomes.forEach((id, error) -> add(found.get(id), id, error));
                     return results;

@@ -43,7 +43,7 @@ public final class AclRequests {
                 valid.add(CreateAclsRequest.aclBinding(creation));
             }
         }
-        return all(configured().createAcls(new PluginRequest(request), valid)).thenApply(created -> {
+        return all(configured().createAcls(PluginRequests.of(request), valid)).thenApply(created -> {
             CreateAclsResponseData answer = new CreateAclsResponseData();
             int next = 0;
             for (AclCreateResult refusal : refused) {
@@ -75,7 +75,7 @@ public final class AclRequests {
     /** Deletes the ACLs that match each filter. */
     public CompletionStage<DeleteAclsResponseData> delete(ClientRequest request, DeleteAclsRequestData body) {
         DeleteAclsRequest filters = new DeleteAclsRequest.Builder(body).build(request.version());
-        return all(configured().deleteAcls(new PluginRequest(request), filters.filters()))
+        return all(configured().deleteAcls(PluginRequests.of(request), filters.filters()))
                 .thenApply(deleted -> new DeleteAclsResponseData()
                         .setFilterResults(deleted.stream()
                                 .map(DeleteAclsResponse::filterResult)

@@ -5,6 +5,7 @@ import io.highwater.controlplane.ControlPlaneException.Reason;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.access.Authorizer;
+import io.highwater.controlplane.access.PluginFailure;
 import io.highwater.controlplane.quorum.Faults;
 import io.highwater.controlplane.quorum.StaticConfig;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ public final class Authorization implements AutoCloseable {
                     settings.get(StandardAuthorizer.SUPER_USERS_CONFIG));
             this.principalAcls = acls;
         } else {
-            this.decisions = new PluginAuthorizer(principal -> plugin.get());
+            this.decisions = new WaitingAuthorizer(new PluginAuthorizer(principal -> plugin.get()));
             this.principalAcls = null;
         }
     }
@@ -73,10 +74,10 @@ public final class Authorization implements AutoCloseable {
                     .start(new ServerInfo(settings, identity, config))
                     .forEach((endpoint, done) -> created.loaded.put(endpoint.listener(), done.thenApply(v -> null)));
             return created;
-        } catch (ReflectiveOperationException | RuntimeException failed) {
+        } catch (ReflectiveOperationException | RuntimeException | LinkageError failed) {
             throw new ControlPlaneException(
                     Reason.BAD_SETTING,
-                    StaticConfig.AUTHORIZER + "=" + name + " cannot be used: " + failed.getMessage(),
+                    StaticConfig.AUTHORIZER + "=" + name + " cannot be used: " + PluginFailure.reason(failed),
                     failed);
         }
     }

@@ -14,7 +14,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
 
-/** Asks a class with Kafka's public interface for each decision. Such a class must not wait, as in Kafka. */
+/** Asks a class with Kafka's public interface for each decision.  */
 final class PluginAuthorizer implements Authorizer {
     private final Function<KafkaPrincipal, org.apache.kafka.server.authorizer.Authorizer> plugins;
 
@@ -33,7 +33,7 @@ final class PluginAuthorizer implements Authorizer {
         ResourcePattern resource = new ResourcePattern(access.type(), access.name(), PatternType.LITERAL);
         Action action = new Action(access.operation(), resource, 1, isAudited, isAudited);
         return plugins.apply(request.caller().principal())
-                        .authorize(new PluginRequest(request), List.of(action))
+                        .authorize(PluginRequests.of(request), List.of(action))
                         .get(0)
                 == AuthorizationResult.ALLOWED;
     }
@@ -41,7 +41,7 @@ final class PluginAuthorizer implements Authorizer {
     @Override
     public boolean allowsSome(ClientRequest request, AclOperation operation, ResourceType type) {
         return plugins.apply(request.caller().principal())
-                        .authorizeByResourceType(new PluginRequest(request), operation, type)
+                        .authorizeByResourceType(PluginRequests.of(request), operation, type)
                 == AuthorizationResult.ALLOWED;
     }
 }

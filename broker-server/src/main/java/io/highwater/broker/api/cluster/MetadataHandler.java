@@ -92,7 +92,11 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
         List<String> opening = all ? List.of() : opening(request, body.topics());
         return opening.isEmpty()
                 ? Future.succeededFuture(answer(request, body))
-                : leaderWait.untilServing(opening, LONGEST_WAIT_MS).map(nothing -> answer(request, body));
+                : Future.fromCompletionStage(leaderWait
+                                .untilServing(opening, LONGEST_WAIT_MS)
+                                .toCompletionStage()
+                                .thenApplyAsync(nothing -> answer(request, body), request.authorizerThreads()))
+                        .map(response -> response);
     }
 
     /** The topics with leaders on this broker that do not accept records yet. */

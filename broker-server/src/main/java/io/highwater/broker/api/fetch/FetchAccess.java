@@ -60,13 +60,20 @@ public final class FetchAccess implements AccessRule<FetchRequestData> {
      */
     static PartitionLookup visible(
             PartitionLookup found, RequestedPartition wanted, ClientRequest request, Supplier<ClusterImage> image) {
+        PartitionLookup refusal = refusal(wanted, request, image);
+        return refusal == null ? found : refusal;
+    }
+
+    /** The error that a consumer gets for all partitions of this topic; null if it may read it. Hot. */
+    static @Nullable PartitionLookup refusal(
+            RequestedPartition wanted, ClientRequest request, Supplier<ClusterImage> image) {
         if (request.mayDoEverything()) {
-            return found;
+            return null;
         }
         String topic = image.get().topicName(wanted.topic(), wanted.topicId());
         if (topic == null) {
             return UNKNOWN;
         }
-        return request.allows(Access.toTopic(AclOperation.READ, topic)) ? found : DENIED;
+        return request.allows(Access.toTopic(AclOperation.READ, topic)) ? null : DENIED;
     }
 }

@@ -12,6 +12,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.kafka.common.IsolationLevel;
@@ -55,6 +56,9 @@ final class FetchOperation {
     /** Partitions that get nothing, because their follower is throttled. */
     private final boolean[] heldBack;
 
+    /** Null without plugins. */
+    private @Nullable PluginDecisions plugins;
+
     private int bytesRead;
 
     /** Whether there is a result that must be returned at once. */
@@ -89,8 +93,30 @@ final class FetchOperation {
     }
 
     Future<@Nullable ApiMessage> start() {
-        turn(false);
+        if (request.authorizer().mayWait() || (services.readReplicas().mayWait() && mayReadFromFollower())) {
+            askPlugins();
+        } else {
+            turn(false);
+        }
         return promise.future();
+    }
+
+    private void askPlugins() {
+        PluginDecisions decisions = new PluginDecisions(services, request, wanted);
+        plugins = decisions;
+        if (!FetchRequest.isValidBrokerId(replicaId)) {
+            decisions.authorize();
+        }
+        CompletableFuture<Void> chosen = mayReadFromFollower()
+                ? CompletableFuture.runAsync(
+                        () -> decisions.chooseReplicas(body.rackId()),
+                        services.readReplicas().threadsFor(request))
+                : CompletableFuture.completedFuture(null);
+        Future.fromCompletionStage(chosen.thenRunAsync(() -> turn(false), loop)).onFailure(promise::tryFail);
+    }
+
+    private boolean mayReadFromFollower() {
+        return FetchRequest.isConsumer(replicaId) && request.version() >= FOLLOWER_READS_FROM;
     }
 
     /** Reads all partitions, and continues with the results; {@code again} after a wait. On the event loop. */
@@ -126,6 +152,9 @@ final class FetchOperation {
 
     /** What a consumer gets. If it may not read a topic, that is decided and logged once for all its partitions. */
     private PartitionLookup visible(int i, PartitionLookup found) {
+        if (plugins != null) {
+            return plugins.visible(i, found);
+        }
         RequestedPartition one = wanted.get(i);
         boolean isDecided = i > 0 && FetchAccess.isDenied(lookups[i - 1]) && one.isOfTopicOf(wanted.get(i - 1));
         return isDecided ? lookups[i - 1] : FetchAccess.visible(found, one, request, services.image());
@@ -197,8 +226,10 @@ final class FetchOperation {
         FetchSpec.Follower follower = FetchRequest.isValidBrokerId(replicaId)
                 ? new FetchSpec.Follower(replicaId, body.replicaState().replicaEpoch(), one.logStartOffset(), again)
                 : null;
-        if (FetchRequest.isConsumer(replicaId) && request.version() >= FOLLOWER_READS_FROM) {
-            int better = services.readReplicas().choose(request, body.rackId(), partition, one.fetchOffset());
+        if (mayReadFromFollower()) {
+            int better = plugins != null
+                    ? plugins.replica(at)
+                    : services.readReplicas().choose(request, body.rackId(), partition, one.fetchOffset());
             if (better != ReadReplicas.LEADER) {
                 return partition.reads().elsewhere(one.currentLeaderEpoch(), better);
             }

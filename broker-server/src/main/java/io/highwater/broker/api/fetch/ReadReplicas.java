@@ -4,17 +4,21 @@ import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.partition.Partition;
 import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.access.PluginFailure;
+import io.highwater.controlplane.access.PluginThreads;
 import io.highwater.replication.FollowerView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.replica.ClientMetadata;
 import org.apache.kafka.common.replica.PartitionView;
+import org.apache.kafka.common.replica.RackAwareReplicaSelector;
 import org.apache.kafka.common.replica.ReplicaSelector;
 import org.apache.kafka.common.replica.ReplicaView;
 import org.apache.kafka.common.utils.Utils;
@@ -32,6 +36,7 @@ public final class ReadReplicas implements AutoCloseable {
     private static final String SETTING = "replica.selector.class";
 
     private final @Nullable ReplicaSelector selector;
+    private final PluginThreads threads = new PluginThreads("selector");
     private final int nodeId;
     private final Supplier<ClusterImage> image;
 
@@ -63,12 +68,21 @@ public final class ReadReplicas implements AutoCloseable {
             ReplicaSelector selector = Utils.newInstance(className, ReplicaSelector.class);
             selector.configure(settings);
             return new ReadReplicas(selector, nodeId, image);
-        } catch (ClassNotFoundException | ClassCastException | KafkaException e) {
+        } catch (ClassNotFoundException | ClassCastException | KafkaException | LinkageError e) {
             throw new InvalidSettingException(
                     SETTING,
-                    SETTING + "=" + className + " cannot be used: " + e.getMessage()
-                            + "; take org.apache.kafka.common.replica.RackAwareReplicaSelector or leave it out");
+                    SETTING + "=" + className + " cannot be used: " + PluginFailure.reason(e)
+                            + "; or take org.apache.kafka.common.replica.RackAwareReplicaSelector or leave it out");
         }
+    }
+
+    /** Whether the selector is a plugin, so that {@link #choose} must run on {@link #threadsFor}. Hot. */
+    boolean mayWait() {
+        return selector != null && selector.getClass() != RackAwareReplicaSelector.class;
+    }
+
+    Executor threadsFor(ApiRequest request) {
+        return mayWait() ? threads.of(request) : Runnable::run;
     }
 
     /**

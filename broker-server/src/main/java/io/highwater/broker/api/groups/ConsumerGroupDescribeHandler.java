@@ -42,14 +42,16 @@ final class ConsumerGroupDescribeHandler implements ApiHandler<ConsumerGroupDesc
                             ConsumerGroupDescribeRequest.getErrorDescribedGroupList(ids, Errors.UNSUPPORTED_VERSION)));
         }
         return GroupApi.answer(groups.consumerGroupDescribe(GroupApi.caller(request), ids)
-                .thenApply(described -> {
-                    if (body.includeAuthorizedOperations()) {
-                        described.forEach(group -> tellOperations(request, group));
-                    }
-                    List<DescribedGroup> visible = new ArrayList<>(described);
-                    visible.replaceAll(group -> maySeeTopics(request, group) ? group : hidden(group));
-                    return new ConsumerGroupDescribeResponseData().setGroups(visible);
-                }));
+                .thenApplyAsync(
+                        described -> {
+                            if (body.includeAuthorizedOperations()) {
+                                described.forEach(group -> tellOperations(request, group));
+                            }
+                            List<DescribedGroup> visible = new ArrayList<>(described);
+                            visible.replaceAll(group -> maySeeTopics(request, group) ? group : hidden(group));
+                            return new ConsumerGroupDescribeResponseData().setGroups(visible);
+                        },
+                        request.authorizerThreads()));
     }
 
     private static boolean maySeeTopics(ApiRequest request, DescribedGroup group) {

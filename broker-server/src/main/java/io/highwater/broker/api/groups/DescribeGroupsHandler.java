@@ -26,12 +26,14 @@ final class DescribeGroupsHandler implements ApiHandler<DescribeGroupsRequestDat
     @Override
     public Future<@Nullable ApiMessage> handle(ApiRequest request, DescribeGroupsRequestData body) {
         return GroupApi.answer(groups.describeGroups(GroupApi.caller(request), body.groups())
-                .thenApply(described -> {
-                    if (body.includeAuthorizedOperations()) {
-                        described.forEach(group -> tellOperations(request, group));
-                    }
-                    return new DescribeGroupsResponseData().setGroups(described);
-                }));
+                .thenApplyAsync(
+                        described -> {
+                            if (body.includeAuthorizedOperations()) {
+                                described.forEach(group -> tellOperations(request, group));
+                            }
+                            return new DescribeGroupsResponseData().setGroups(described);
+                        },
+                        request.authorizerThreads()));
     }
 
     private static void tellOperations(ApiRequest request, DescribedGroup group) {

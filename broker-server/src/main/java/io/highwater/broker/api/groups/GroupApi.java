@@ -184,6 +184,11 @@ public final class GroupApi {
         }
 
         @Override
+        public String clientId() {
+            return member.clientId();
+        }
+
+        @Override
         public Caller caller() {
             return new Caller(member.principal(), member.clientAddress(), member.listener(), member.securityProtocol());
         }

@@ -25,11 +25,13 @@ final class ListGroupsHandler implements ApiHandler<ListGroupsRequestData> {
     public Future<@Nullable ApiMessage> handle(ApiRequest request, ListGroupsRequestData body) {
         boolean all = request.wouldAllow(Access.toCluster(AclOperation.DESCRIBE));
         return GroupApi.answer(groups.listGroups(GroupApi.caller(request), body)
-                .thenApply(answer -> all
-                        ? answer
-                        : answer.setGroups(answer.groups().stream()
-                                .filter(group ->
-                                        request.wouldAllow(Access.toGroup(AclOperation.DESCRIBE, group.groupId())))
-                                .toList())));
+                .thenApplyAsync(
+                        answer -> all
+                                ? answer
+                                : answer.setGroups(answer.groups().stream()
+                                        .filter(group -> request.wouldAllow(
+                                                Access.toGroup(AclOperation.DESCRIBE, group.groupId())))
+                                        .toList()),
+                        request.authorizerThreads()));
     }
 }

@@ -101,7 +101,9 @@ final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestData> {
         boolean byId = OffsetFetchRequest.useTopicIds(request.version());
         if (group.topics() == null) {
             return groups.fetchOffsets(GroupApi.caller(request), group, requireStable)
-                    .thenApply(answer -> answer.setTopics(visible(request, answer.topics(), byId)));
+                    .thenApplyAsync(
+                            answer -> answer.setTopics(visible(request, answer.topics(), byId)),
+                            request.authorizerThreads());
         }
         List<OffsetFetchResponseTopics> refused = new ArrayList<>();
         List<OffsetFetchRequestTopics> allowed = new ArrayList<>(group.topics().size());

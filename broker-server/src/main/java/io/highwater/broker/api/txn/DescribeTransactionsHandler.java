@@ -28,11 +28,13 @@ final class DescribeTransactionsHandler implements ApiHandler<DescribeTransactio
         List<CompletableFuture<TransactionState>> states = new ArrayList<>();
         body.transactionalIds().forEach(id -> states.add(describe(request, id)));
         return TransactionApis.answer(CompletableFuture.allOf(states.toArray(new CompletableFuture<?>[0]))
-                .thenApply(all -> {
-                    DescribeTransactionsResponseData response = new DescribeTransactionsResponseData();
-                    states.forEach(state -> response.transactionStates().add(state.join()));
-                    return response;
-                }));
+                .thenApplyAsync(
+                        all -> {
+                            DescribeTransactionsResponseData response = new DescribeTransactionsResponseData();
+                            states.forEach(state -> response.transactionStates().add(visible(request, state.join())));
+                            return response;
+                        },
+                        request.authorizerThreads()));
     }
 
     private CompletableFuture<TransactionState> describe(ApiRequest request, String id) {
@@ -42,9 +44,11 @@ final class DescribeTransactionsHandler implements ApiHandler<DescribeTransactio
                     .setTransactionalId(id)
                     .setErrorCode(access.errorIfDenied().code()));
         }
-        return transactions.describe(id).thenApply(state -> {
-            state.topics().removeIf(topic -> !request.wouldAllow(Access.toTopic(AclOperation.DESCRIBE, topic.topic())));
-            return state;
-        });
+        return transactions.describe(id);
+    }
+
+    private static TransactionState visible(ApiRequest request, TransactionState state) {
+        state.topics().removeIf(topic -> !request.wouldAllow(Access.toTopic(AclOperation.DESCRIBE, topic.topic())));
+        return state;
     }
 }

@@ -74,10 +74,15 @@ public final class TransactionApis {
                         ApiKeys.LIST_TRANSACTIONS,
                         ListTransactionsRequestData.class,
                         AccessRule.handlerAsks(),
-                        (request, body) -> answer(transactions.list(body).thenApply(all -> {
-                            all.transactionStates().removeIf(state -> !mayDescribe(request, state.transactionalId()));
-                            return all;
-                        })))
+                        (request, body) -> answer(transactions
+                                .list(body)
+                                .thenApplyAsync(
+                                        all -> {
+                                            all.transactionStates()
+                                                    .removeIf(state -> !mayDescribe(request, state.transactionalId()));
+                                            return all;
+                                        },
+                                        request.authorizerThreads())))
                 .handle(
                         ApiKeys.DESCRIBE_TRANSACTIONS,
                         DescribeTransactionsRequestData.class,
