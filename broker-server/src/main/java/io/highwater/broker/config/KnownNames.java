@@ -45,7 +45,9 @@ final class KnownNames {
             "num.io.threads",
             "num.network.threads",
             "queued.max.requests",
-            "telemetry.max.bytes");
+            "telemetry.max.bytes",
+            "unstable.api.versions.enable",
+            "unstable.feature.versions.enable");
 
     private static final List<String> PREFIXES_WITHOUT_EFFECT = List.of("log.remote.", "remote.");
 

@@ -27,6 +27,7 @@ class WarningsTest {
                 arguments("com.example.unheard.of=1", "com.example.unheard.of is ignored; there is no such setting"),
                 arguments("zookeeper.connect=h:2181", "Kafka 4 no longer has this setting"),
                 arguments("num.io.threads=8", "without effect in Highwater: num.io.threads"),
+                arguments("unstable.feature.versions.enable=true", "without effect in Highwater: unstable.feature"),
                 arguments("unclean.leader.election.enable=true", "are lost"),
                 arguments("default.replication.factor=3", "when a single replica holds the record"),
                 arguments("min.insync.replicas=2", "acks=all waits for no more copies"),

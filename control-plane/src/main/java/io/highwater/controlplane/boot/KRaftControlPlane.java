@@ -143,7 +143,8 @@ public final class KRaftControlPlane implements ControlPlane {
                 images,
                 quorum,
                 this::onLeaderChange,
-                faults);
+                faults,
+                controllerMetrics);
         ControllerNode controller = settings.isController()
                 ? new ControllerNode(
                         settings,

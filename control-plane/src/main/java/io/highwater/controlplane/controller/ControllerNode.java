@@ -98,7 +98,7 @@ public final class ControllerNode {
                 .<AutoCloseable>map(policy -> policy)
                 .toList();
         this.controller =
-                build(settings, identity, config, quorum, security, faults, measured, createTopic, alterConfig);
+                build(settings, identity, config, quorum, feed, security, faults, measured, createTopic, alterConfig);
         this.sessionTimeoutNs = config.sessionTimeoutNs();
         ControllerMetadataMetrics seen = new ControllerMetadataMetrics(Optional.of(metrics));
         faults.onSurvived(seen::incrementMetadataErrorCount);
@@ -121,6 +121,7 @@ public final class ControllerNode {
             NodeIdentity identity,
             StaticConfig config,
             QuorumNode quorum,
+            MetadataFeed feed,
             NodeSecurity security,
             Faults faults,
             QuorumControllerMetrics metrics,
@@ -145,6 +146,9 @@ public final class ControllerNode {
                     .setCreateTopicPolicy(createTopicPolicy)
                     .setAlterConfigPolicy(alterConfigPolicy)
                     .setConfigurationValidator(new ConfigValidation(config))
+                    .setSupportedConfigChecker(feed.supportedSettings())
+                    .setControllerPerformanceSamplePeriodMs(config.performanceSamplePeriodMs())
+                    .setControllerPerformanceAlwaysLogThresholdMs(config.slowEventMs())
                     .setStaticConfig(new HashMap<>(config.given()))
                     .setBootstrapMetadata(bootstrap(settings))
                     .setDelegationTokenCache(security.credentials().tokens())

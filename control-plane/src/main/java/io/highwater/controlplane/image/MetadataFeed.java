@@ -1,5 +1,6 @@
 package io.highwater.controlplane.image;
 
+import com.yammer.metrics.core.MetricsRegistry;
 import io.highwater.controlplane.ImageListener;
 import io.highwater.controlplane.MetadataProgress;
 import io.highwater.controlplane.NodeSettings;
@@ -7,15 +8,21 @@ import io.highwater.controlplane.quorum.Faults;
 import io.highwater.controlplane.quorum.QuorumNode;
 import io.highwater.controlplane.quorum.StaticConfig;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.image.MetadataProvenance;
 import org.apache.kafka.image.loader.MetadataLoader;
+import org.apache.kafka.image.loader.metrics.MetadataLoaderMetrics;
 import org.apache.kafka.image.publisher.MetadataPublisher;
 import org.apache.kafka.image.publisher.SnapshotEmitter;
 import org.apache.kafka.image.publisher.SnapshotGenerator;
+import org.apache.kafka.image.publisher.metrics.SnapshotEmitterMetrics;
+import org.apache.kafka.metadata.SupportedConfigChecker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class MetadataFeed {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataFeed.class);
 
+    private final SupportedConfigChecker supportedSettings = new SupportedSettings();
     private final MetadataLoader loader;
     private final SnapshotGenerator snapshots;
     private final ImagePublisher images;
@@ -45,7 +53,8 @@ public final class MetadataFeed {
             ImagePublisher images,
             QuorumNode quorum,
             Runnable onLeaderChange,
-            Faults faults) {
+            Faults faults,
+            MetricsRegistry metrics) {
         String prefix = "highwater-" + settings.nodeId() + "-";
         this.images = images;
         this.quorum = quorum;
@@ -57,10 +66,17 @@ public final class MetadataFeed {
                                 ? faults.fatal("metadata loader")
                                 : faults.survivable("metadata loader"))
                 .setHighWaterMarkAccessor(quorum::highWatermark)
+                .setSupportedConfigChecker(supportedSettings)
+                .setMetrics(new MetadataLoaderMetrics(
+                        Optional.of(metrics),
+                        batchNanos -> {},
+                        batchSize -> {},
+                        new AtomicReference<>(MetadataProvenance.EMPTY)))
                 .build();
         SnapshotEmitter emitter = new SnapshotEmitter.Builder()
                 .setNodeId(settings.nodeId())
                 .setRaftClient(quorum.client())
+                .setMetrics(new SnapshotEmitterMetrics(Optional.of(metrics), Time.SYSTEM))
                 .build();
         snapshots = new SnapshotGenerator.Builder(emitter)
                 .setNodeId(settings.nodeId())
@@ -73,6 +89,11 @@ public final class MetadataFeed {
         install(first.toArray(MetadataPublisher[]::new));
         install(images, snapshots);
         quorum.register(new LeaderWatch(loader, onLeaderChange));
+    }
+
+    /** Which settings the images have. The controller must keep the same ones. */
+    public SupportedConfigChecker supportedSettings() {
+        return supportedSettings;
     }
 
     /** Adds publishers of the library. They are called for the first time when the node has caught up. */

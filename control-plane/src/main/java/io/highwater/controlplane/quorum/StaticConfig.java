@@ -88,6 +88,8 @@ public final class StaticConfig {
                 KRaftConfigs.INITIAL_BROKER_REGISTRATION_TIMEOUT_MS_CONFIG,
                 KRaftConfigs.BROKER_HEARTBEAT_INTERVAL_MS_CONFIG,
                 KRaftConfigs.BROKER_SESSION_TIMEOUT_MS_CONFIG,
+                KRaftConfigs.CONTROLLER_PERFORMANCE_SAMPLE_PERIOD_MS,
+                KRaftConfigs.CONTROLLER_PERFORMANCE_ALWAYS_LOG_THRESHOLD_MS,
                 KRaftConfigs.SASL_MECHANISM_CONTROLLER_PROTOCOL_CONFIG)) {
             all.define(KRaftConfigs.CONFIG_DEF.configKeys().get(name));
         }
@@ -182,6 +184,16 @@ public final class StaticConfig {
     public OptionalLong maxIdleNs() {
         int maxIdleMs = values.getInt(MetadataLogConfig.METADATA_MAX_IDLE_INTERVAL_MS_CONFIG);
         return maxIdleMs > 0 ? OptionalLong.of(TimeUnit.MILLISECONDS.toNanos(maxIdleMs)) : OptionalLong.empty();
+    }
+
+    /** How often the controller logs a summary of its events. */
+    public long performanceSamplePeriodMs() {
+        return values.getLong(KRaftConfigs.CONTROLLER_PERFORMANCE_SAMPLE_PERIOD_MS);
+    }
+
+    /** The controller logs each event that takes this long. */
+    public long slowEventMs() {
+        return values.getLong(KRaftConfigs.CONTROLLER_PERFORMANCE_ALWAYS_LOG_THRESHOLD_MS);
     }
 
     public long snapshotMaxNewBytes() {
