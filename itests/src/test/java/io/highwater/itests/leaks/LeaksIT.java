@@ -1,0 +1,137 @@
+package io.highwater.itests.leaks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.highwater.itests.Background;
+import io.highwater.itests.soak.SoakCluster;
+import io.vertx.core.VertxOptions;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.config.ConfigResource;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Rounds of {@link Tenant}s come and go on three brokers. Pools and caches grow at first, and then stop; a leak grows
+ * in every round. So each resource must get through one round without growing by one for every second tenant.
+ */
+@EnabledOnOs(OS.LINUX)
+class LeaksIT {
+    /** A topic that all tenants write to. It also keeps the connections between the brokers open. */
+    static final String LASTING = "lasting";
+
+    private static final String PREFIX = "tenant-";
+    private static final int TENANTS = 12;
+    private static final int MAX_ROUNDS = 10;
+    private static final String SETTINGS = """
+        offsets.topic.num.partitions=1
+        transaction.state.log.num.partitions=1
+        group.initial.rebalance.delay.ms=0
+        group.consumer.min.heartbeat.interval.ms=200
+        group.consumer.heartbeat.interval.ms=200
+        auto.create.topics.enable=false
+        log.initial.task.delay.ms=0
+        log.segment.delete.delay.ms=0
+        log.cleaner.backoff.ms=100
+        producer.id.expiration.check.interval.ms=100
+        transactional.id.expiration.ms=3000
+        transaction.remove.expired.transaction.cleanup.interval.ms=100
+        """;
+
+    /** Classes in structures that have a limit, but do not reach it in this test. Their bytes still count as heap. */
+    private static final Pattern BOUNDED = Pattern.compile(String.join(
+            "|",
+            // The journal keeps its newest events, those of deleted topics too.
+            ".*[.](JournalEntry|TopicPartition|String)|\\[B",
+            // Each histogram of Kafka's controller keeps a sample of its values.
+            "java.lang.(Double|Long)|java.util.concurrent.ConcurrentSkipListMap[$].*",
+            // Kafka's SnapshotRegistry drops cleared references only after thousands of new ones.
+            "java.lang.ref.WeakReference",
+            // Netty's pools, and what the JVM generates for code that runs often.
+            "io.netty.*(Recycler|PoolThreadCache).*|.*[.](reflect|invoke)[.].*"));
+
+    @Test
+    void everyResourceReturnsToItsLevel(@TempDir Path directory) throws Exception {
+        try (SoakCluster cluster = SoakCluster.direct(directory, SETTINGS);
+                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
+            cluster.awaitBrokers(admin);
+            admin.createTopics(List.of(new NewTopic(LASTING, SoakCluster.SIZE, (short) SoakCluster.SIZE)))
+                    .all()
+                    .get();
+            set(admin, "leader.replication.throttled.rate", "1000000000");
+            for (int i = 0; i < VertxOptions.DEFAULT_WORKER_POOL_SIZE; i++) {
+                new Resources(cluster).names(); // each scrape starts a worker, until the pool is full
+            }
+            Map<String, Long> before = round(0, cluster, admin);
+            Map<String, Long> growing = new TreeMap<>();
+
+            for (int round = 1; round == 1 || (round <= MAX_ROUNDS && !growing.isEmpty()); round++) {
+                Map<String, Long> after = round(round, cluster, admin);
+                Map<String, Long> grown = growth(before, after);
+                if (round > 1) {
+                    grown.keySet().retainAll(growing.keySet());
+                }
+                System.out.printf(
+                        "leaks: %d of %d resources have grown in each of %d rounds%n",
+                        grown.size(), after.size(), round);
+                growing = grown;
+                before = after;
+            }
+
+            assertThat(growing)
+                    .as("what grew in every round, and by how much with the last %d tenants", TENANTS)
+                    .isEmpty();
+        }
+    }
+
+    private static Map<String, Long> growth(Map<String, Long> before, Map<String, Long> after) {
+        Map<String, Long> growth = new TreeMap<>(after);
+        growth.replaceAll((resource, count) -> count - before.getOrDefault(resource, 0L));
+        growth.values().removeIf(more -> more < TENANTS / 2);
+        growth.keySet().removeIf(BOUNDED.asMatchPredicate());
+        return growth;
+    }
+
+    /** Returns the counts when all tenants of this round are gone. */
+    private static Map<String, Long> round(int round, SoakCluster cluster, Admin admin) throws Exception {
+        set(admin, "producer.id.expiration.ms", "86400000");
+        List<Background<Tenant>> running = new ArrayList<>();
+        for (int i = 0; i < TENANTS; i++) {
+            Tenant tenant = new Tenant(PREFIX + round + "-" + i, cluster.bootstrapServers(), admin);
+            running.add(new Background<>(() -> {
+                tenant.comeAndGo();
+                return tenant;
+            }));
+        }
+        for (Background<Tenant> tenant : running) {
+            tenant.result();
+        }
+        set(admin, "producer.id.expiration.ms", "1");
+        Resources resources = new Resources(cluster);
+        Awaitility.await().atMost(Tenant.TIMEOUT).untilAsserted(() -> {
+            assertThat(admin.listTransactions().all().get()).isEmpty();
+            assertThat(resources.names())
+                    .filteredOn(name -> name.contains(PREFIX))
+                    .isEmpty();
+        });
+        return resources.counts();
+    }
+
+    private static void set(Admin admin, String name, String value) throws Exception {
+        var change = new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(change)))
+                .all()
+                .get();
+    }
+}

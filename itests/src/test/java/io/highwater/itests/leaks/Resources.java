@@ -1,0 +1,109 @@
+package io.highwater.itests.leaks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.highwater.itests.Scrape;
+import io.highwater.itests.soak.SoakCluster;
+import io.highwater.itests.soak.SoakNode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** What the processes of a cluster hold, seen from outside: by jcmd, /proc and /metrics. */
+final class Resources {
+    private static final Pattern HISTOGRAM_LINE = Pattern.compile("(?m)^ *\\d+: +(\\d+) +(\\d+) +(\\S+)");
+
+    private static final String HEAP = "heap in units of 64 KiB";
+
+    private final SoakCluster cluster;
+
+    Resources(SoakCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Each open file, mapped file and metric series. */
+    List<String> names() throws IOException {
+        List<String> names = new ArrayList<>();
+        for (SoakNode node : cluster.nodes()) {
+            names.addAll(openFiles(node));
+            names.addAll(mappedFiles(node));
+            names.addAll(series(node));
+        }
+        return names;
+    }
+
+    /** The number of each resource on all nodes together. Objects are counted by class, after a full collection. */
+    Map<String, Long> counts() throws IOException {
+        Map<String, Long> counts = new HashMap<>();
+        long heapBytes = 0;
+        for (SoakNode node : cluster.nodes()) {
+            // Before the collection, which would close what was merely forgotten.
+            counts.merge("open files", (long) openFiles(node).size(), Long::sum);
+            counts.merge("mappings", (long) mappedFiles(node).size(), Long::sum);
+            counts.merge("threads", (long) list(proc(node, "task")).size(), Long::sum);
+            counts.merge("metric series", (long) series(node).size(), Long::sum);
+            Matcher line = HISTOGRAM_LINE.matcher(histogram(node));
+            while (line.find()) {
+                counts.merge(
+                        line.group(3).replaceFirst("\\$\\$Lambda.*", " lambdas"),
+                        Long.valueOf(line.group(1)),
+                        Long::sum);
+                heapBytes += Long.parseLong(line.group(2));
+            }
+        }
+        counts.put(HEAP, heapBytes >> 16);
+        return counts;
+    }
+
+    private Set<String> series(SoakNode node) {
+        return Scrape.at(cluster.httpPort(node.id())).series().keySet();
+    }
+
+    private static String histogram(SoakNode node) throws IOException {
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        Process process = new ProcessBuilder(jcmd, Long.toString(node.pid()), "GC.class_histogram")
+                .redirectErrorStream(true)
+                .start();
+        String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(text).as("the output of jcmd").containsPattern(HISTOGRAM_LINE);
+        return text;
+    }
+
+    private static List<String> openFiles(SoakNode node) throws IOException {
+        List<String> files = new ArrayList<>();
+        for (Path descriptor : list(proc(node, "fd"))) {
+            try {
+                files.add(Files.readSymbolicLink(descriptor).toString());
+            } catch (NoSuchFileException closed) {
+                // It was closed after the listing.
+            }
+        }
+        return files;
+    }
+
+    private static List<String> mappedFiles(SoakNode node) throws IOException {
+        return Files.readAllLines(proc(node, "maps")).stream()
+                .filter(line -> line.contains("/"))
+                .toList();
+    }
+
+    private static Path proc(SoakNode node, String entry) {
+        return Path.of("/proc", Long.toString(node.pid()), entry);
+    }
+
+    private static List<Path> list(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.toList();
+        }
+    }
+}
