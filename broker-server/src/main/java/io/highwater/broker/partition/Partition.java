@@ -219,6 +219,11 @@ public final class Partition {
         return lock.ask(role -> StateReader.read(log, role, followerSide.fetcherLag(), nowMs, wallMs));
     }
 
+    /** Whether the producer is among the {@link #activeProducers}. */
+    public boolean knowsProducer(long producerId) {
+        return lock.ask(role -> !role.isLogLent() && log.knowsProducer(producerId));
+    }
+
     /** What this replica knows of the idempotent and transactional producers that write to the partition. */
     public List<ActiveProducer> activeProducers() {
         return lock.ask(role -> role.isLogLent() ? List.of() : log.activeProducers());

@@ -282,6 +282,11 @@ public final class PartitionLog implements AutoCloseable {
 
     // ---- producers ----
 
+    /** Owner. Whether the producer is among the {@link #activeProducers}. */
+    public boolean knowsProducer(long producerId) {
+        return state.producers.knows(producerId);
+    }
+
     /** Owner. The known producers of this partition. */
     public List<ActiveProducer> activeProducers() {
         return state.producers.producers();

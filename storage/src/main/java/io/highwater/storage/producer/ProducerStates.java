@@ -261,6 +261,11 @@ public final class ProducerStates {
                 state.producerId, state.epoch, state.transactionFirstOffset, Math.max(0, nowMs - state.idleSinceMs));
     }
 
+    /** Whether the next batch of this producer is checked against its last one. */
+    public boolean knows(long producerId) {
+        return find(producerId) != null;
+    }
+
     /** Number of known producers. */
     public int producerCount() {
         return producers.size();
