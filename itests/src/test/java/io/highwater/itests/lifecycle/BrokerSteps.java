@@ -1,10 +1,17 @@
 package io.highwater.itests.lifecycle;
 
 import io.highwater.testkit.TestBroker;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
+import org.awaitility.Awaitility;
 
-/** Steps that stop, kill or pause brokers. */
+/** Steps that stop, kill, pause or slow down brokers. */
 final class BrokerSteps {
     private BrokerSteps() {}
 
@@ -95,6 +102,67 @@ final class BrokerSteps {
         public void run(TestedCluster tested) throws Exception {
             new PowerCutWithMissingDisks(tested, withoutDisks, late).run();
             tested.check();
+        }
+    }
+
+    /** Runs a fault while no client writes and all replicas are equal, so that none of them misses a record. */
+    record AtRest(Step fault) implements Step {
+        @Override
+        public void run(TestedCluster tested) throws Exception {
+            tested.awaitAllReplicas();
+            fault.run(tested);
+            tested.awaitAllReplicas();
+        }
+    }
+
+    /** Makes a broker leader, and reads its replicas. */
+    record Elect(int broker) implements Step {
+        @Override
+        public void run(TestedCluster tested) throws Exception {
+            tested.startAll();
+            new Leaders(tested).elect(broker);
+            tested.check();
+        }
+    }
+
+    /** With a low limit, a pass over a small log takes as long as one over a large log. */
+    record ThrottleCleaner(long bytesPerSecond) implements Step {
+        @Override
+        public void run(TestedCluster tested) throws Exception {
+            ConfigEntry limit = new ConfigEntry("log.cleaner.io.max.bytes.per.second", Long.toString(bytesPerSecond));
+            ClientFutures.of(tested.admin()
+                    .incrementalAlterConfigs(Map.of(
+                            new ConfigResource(ConfigResource.Type.BROKER, ""),
+                            List.of(new AlterConfigOp(limit, AlterConfigOp.OpType.SET))))
+                    .all());
+        }
+    }
+
+    /**
+     * A broker is away until the others have deleted the metadata that it lacks, so that it needs their snapshot. The quorum
+     * applies its retention once a minute.
+     */
+    record MissMetadata(int broker, Step meanwhile) implements Step {
+        @Override
+        public void run(TestedCluster tested) throws Exception {
+            new Leave(broker, false).run(tested);
+            long lastSegment = tested.disks().metadataSegments(broker).getMax();
+            for (TestBroker other : tested.cluster().brokers()) {
+                if (other.isRunning()) {
+                    Awaitility.await("retention of the metadata log")
+                            .pollInSameThread()
+                            .atMost(Duration.ofMinutes(3))
+                            .until(() -> {
+                                meanwhile.run(tested);
+                                return tested.disks()
+                                                .metadataSegments(other.id())
+                                                .getMin()
+                                        > lastSegment;
+                            });
+                }
+            }
+            new Return().run(tested);
+            tested.coverage().add(Coverage.Event.METADATA_DELETED);
         }
     }
 }

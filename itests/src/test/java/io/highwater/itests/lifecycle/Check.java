@@ -1,13 +1,16 @@
 package io.highwater.itests.lifecycle;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
@@ -21,7 +24,7 @@ import org.awaitility.Awaitility;
 
 /** Reads all topics and compares them with the model. */
 final class Check {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
     private static final int EVENTS = 20;
 
@@ -32,6 +35,7 @@ final class Check {
     }
 
     void run() throws Exception {
+        tested.transactions().awaitMarkers();
         topics();
         logs();
         offsets();
@@ -62,14 +66,51 @@ final class Check {
     }
 
     private void log(KafkaConsumer<String, byte[]> consumer, ExpectedLog log) {
+        awaitStableOffsets(log);
         try {
-            log.check(read(consumer, log.name()));
+            compare(consumer, log);
         } catch (AssertionError e) {
             throw new AssertionError(
                     "%s; read once more: %s%nfiles: %s%nevents:%n%s"
                             .formatted(e.getMessage(), onceMore(consumer, log), files(log), events(log)),
                     e);
         }
+    }
+
+    /** Followers too: a transaction that stays open there would stop consumers after the next election. */
+    private void awaitStableOffsets(ExpectedLog log) {
+        if (log.hasTransactions()) {
+            long stableEnd = log.stableEnd();
+            ClientFutures.await(
+                    "%s has no open transaction below %d, so no last stable offset is lower"
+                            .formatted(log.name(), stableEnd),
+                    () -> tested.state(log).replicas().values().stream()
+                            .map(replica -> replica.lastStableOffset())
+                            .toList(),
+                    offsets -> offsets.stream().allMatch(offset -> offset >= stableEnd));
+        }
+    }
+
+    private void compare(KafkaConsumer<String, byte[]> consumer, ExpectedLog log) {
+        Set<Long> deleted = new TreeSet<>(readAndCheck(consumer, log));
+        if (!deleted.isEmpty()) {
+            deleted.retainAll(readAndCheck(consumer, log));
+        }
+        if (!deleted.isEmpty()) {
+            throw new AssertionError("%s has lost the tombstones for the records at %s".formatted(log.name(), deleted));
+        }
+    }
+
+    private Set<Long> readAndCheck(KafkaConsumer<String, byte[]> consumer, ExpectedLog log) {
+        ReadLog read = read(consumer, log);
+        tested.onTimePassed();
+        if (read.start() > 0) {
+            tested.coverage().add(Coverage.Event.LOG_START_RAISED);
+        }
+        if (read.end() > Integer.MAX_VALUE) {
+            tested.coverage().add(Coverage.Event.OFFSET_LIMIT);
+        }
+        return log.check(read, tested.coverage());
     }
 
     private String events(ExpectedLog log) {
@@ -82,16 +123,16 @@ final class Check {
     private String files(ExpectedLog log) {
         try {
             return tested.disks().filesOf(log.name().toString());
-        } catch (IOException e) {
+        } catch (IOException | UncheckedIOException e) {
             return e.toString(); // files are deleted while they are listed
         }
     }
 
     /** Reads again, to see whether records are lost or only could not be read at that moment. */
-    private static String onceMore(KafkaConsumer<String, byte[]> consumer, ExpectedLog log) {
+    private String onceMore(KafkaConsumer<String, byte[]> consumer, ExpectedLog log) {
         try {
             LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
-            log.check(read(consumer, log.name()));
+            compare(consumer, log);
             return "all records were read";
         } catch (AssertionError | RuntimeException e) {
             return String.valueOf(e.getMessage());
@@ -99,19 +140,14 @@ final class Check {
     }
 
     private KafkaConsumer<String, byte[]> consumer() {
-        return new KafkaConsumer<>(
-                Map.of(
-                        "bootstrap.servers", tested.cluster().bootstrapServers(),
-                        "auto.offset.reset", "none",
-                        "fetch.max.wait.ms", 10,
-                        "retry.backoff.ms", 10,
-                        "reconnect.backoff.ms", 10,
-                        "reconnect.backoff.max.ms", 100),
-                new StringDeserializer(),
-                new ByteArrayDeserializer());
+        Map<String, Object> settings = new HashMap<>(tested.connection());
+        settings.putAll(
+                Map.of("auto.offset.reset", "none", "fetch.max.wait.ms", 10, "isolation.level", "read_committed"));
+        return new KafkaConsumer<>(settings, new StringDeserializer(), new ByteArrayDeserializer());
     }
 
-    private static ReadLog read(KafkaConsumer<String, byte[]> consumer, TopicPartition partition) {
+    private static ReadLog read(KafkaConsumer<String, byte[]> consumer, ExpectedLog log) {
+        TopicPartition partition = log.name();
         long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         List<TopicPartition> one = List.of(partition);
         consumer.assign(one);
@@ -119,9 +155,10 @@ final class Check {
             long start = Objects.requireNonNull(consumer.beginningOffsets(one).get(partition));
             long end = Objects.requireNonNull(consumer.endOffsets(one).get(partition));
             List<ConsumerRecord<String, byte[]>> records = new ArrayList<>();
+            long reachable = log.reachableEnd(end);
             consumer.seek(partition, start);
             try {
-                while (consumer.position(partition) < end) {
+                while (consumer.position(partition) < reachable) {
                     if (System.nanoTime() > deadlineNanos) {
                         throw new AssertionError("%s: %d records were read within %d s, from %d of a log %d..%d"
                                 .formatted(
@@ -134,7 +171,7 @@ final class Check {
                     }
                     records.addAll(consumer.poll(Duration.ofMillis(100)).records(partition));
                 }
-                return new ReadLog(start, end, records);
+                return new ReadLog(start, end, consumer.position(partition), records);
             } catch (OffsetOutOfRangeException e) {
                 // Retention has deleted the first records: read again from the new log start.
                 if (System.nanoTime() > deadlineNanos) {

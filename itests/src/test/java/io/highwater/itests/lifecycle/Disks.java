@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.internals.Topic;
 
 /** The log directories of all brokers. Each broker has two, and each of them can be missing at a start, like a disk. */
 final class Disks {
@@ -75,6 +78,36 @@ final class Disks {
 
     private Path away(int broker, int disk) {
         return directory.resolve("away-" + broker + "-" + disk);
+    }
+
+    /** The directories of a partition's replicas. */
+    List<Path> replicasOf(String partition) {
+        return IntStream.rangeClosed(1, brokers)
+                .boxed()
+                .flatMap(broker -> IntStream.range(0, PER_BROKER)
+                        .mapToObj(disk -> path(broker, disk).resolve(partition)))
+                .filter(Files::isDirectory)
+                .toList();
+    }
+
+    /** Whether a node has a snapshot of its metadata, other than the one at offset 0 that it was formatted with. */
+    boolean hasMetadataSnapshot(int broker) throws IOException {
+        return metadataOffsets(broker, ".checkpoint").getMax() > 0;
+    }
+
+    /** The base offsets of the segments of a node's metadata log. */
+    LongSummaryStatistics metadataSegments(int broker) throws IOException {
+        return metadataOffsets(broker, ".log");
+    }
+
+    private LongSummaryStatistics metadataOffsets(int broker, String suffix) throws IOException {
+        try (Stream<Path> files =
+                Files.list(path(broker, 0).resolve(Topic.CLUSTER_METADATA_TOPIC_PARTITION.toString()))) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.endsWith(suffix))
+                    .mapToLong(name -> Long.parseLong(name.replaceFirst("\\D.*", "")))
+                    .summaryStatistics();
+        }
     }
 
     /** All files of a partition's replicas, including deleted ones, with their sizes. */

@@ -38,17 +38,30 @@ final class ExpectedTopic {
         settings.putAll(changed);
     }
 
-    /** Retention may have run. Called after each change, before the next one. */
+    /** Whether retention and DeleteRecords apply. */
+    boolean deletes() {
+        return policy().contains("delete");
+    }
+
+    private String policy() {
+        return settings.getOrDefault("cleanup.policy", "delete");
+    }
+
+    /** Retention and compaction may have run. Called after each change, before the next one. */
     void onTimePassed() {
-        boolean byTime = !settings.getOrDefault("retention.ms", NEVER).equals(NEVER);
+        long ms = Long.parseLong(settings.getOrDefault("retention.ms", NEVER));
         long bytes = Long.parseLong(settings.getOrDefault("retention.bytes", NEVER));
         for (ExpectedLog log : logs) {
-            if (bytes >= 0) {
+            if (policy().contains("compact")) {
+                // The default of delete.retention.ms is longer than any history.
+                log.onCompaction(settings.containsKey("delete.retention.ms"));
+            }
+            if (deletes() && bytes >= 0) {
                 log.onSizeRetention(bytes);
             }
             // Last, because the records that remain after the others may be expired.
-            if (byTime) {
-                log.onTimeRetention();
+            if (deletes() && ms >= 0) {
+                log.onTimeRetention(System.currentTimeMillis() - ms);
             }
         }
     }

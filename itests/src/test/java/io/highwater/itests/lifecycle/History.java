@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Steps that a new cluster goes through, one after the other.
@@ -14,17 +16,27 @@ import org.jspecify.annotations.Nullable;
  * @param settings of all brokers
  */
 record History(int brokers, Map<String, String> settings, List<Step> steps) {
-    /** Partitions of {@code __consumer_offsets}. */
-    static final int OFFSETS_PARTITIONS = 2;
+    /** Partitions of {@code __consumer_offsets} and of {@code __transaction_state}. */
+    static final int STATE_PARTITIONS = 2;
+
+    private static final Logger LOG = LoggerFactory.getLogger(History.class);
 
     /** Short intervals, so that steps need not wait for periodic tasks. */
     private static final Map<String, String> QUICK = Map.of(
-            "auto.create.topics.enable", "false",
-            "offsets.topic.num.partitions", Integer.toString(OFFSETS_PARTITIONS),
-            "log.initial.task.delay.ms", "50",
-            "log.index.size.max.bytes", "65536",
-            "log.retention.check.interval.ms", "50",
-            "min.insync.replicas", "2");
+            "auto.create.topics.enable",
+            "false",
+            "offsets.topic.num.partitions",
+            Integer.toString(STATE_PARTITIONS),
+            "transaction.state.log.num.partitions",
+            Integer.toString(STATE_PARTITIONS),
+            "log.initial.task.delay.ms",
+            "50",
+            "log.index.size.max.bytes",
+            "65536",
+            "log.retention.check.interval.ms",
+            "50",
+            "min.insync.replicas",
+            "2");
 
     /** Settings for a single broker. */
     private static final Map<String, String> ALONE = Map.of(
@@ -36,16 +48,24 @@ record History(int brokers, Map<String, String> settings, List<Step> steps) {
     /** Runs all steps. Returns null if the model matched in the end and after each restart. */
     @Nullable
     Failure run() {
+        return run(new Coverage());
+    }
+
+    @Nullable
+    Failure run(Coverage coverage) {
+        coverage.onNewHistory();
         int index = 0;
         try {
             Path directory = Files.createTempDirectory("highwater-lifecycle-");
-            try (TestedCluster tested = new TestedCluster(directory, brokers, allSettings())) {
+            try (TestedCluster tested = new TestedCluster(directory, brokers, allSettings(), coverage);
+                    LoggedFailures logged = new LoggedFailures()) {
                 for (Step step : steps) {
-                    step.run(tested);
+                    LOG.info("step {}: {}", index, step);
+                    logged.watch(step, tested);
                     tested.onTimePassed();
                     index++;
                 }
-                tested.checkEachReplica();
+                logged.watch(TestedCluster::checkEachReplica, tested);
             } finally {
                 Disks.delete(directory);
             }

@@ -6,15 +6,21 @@ import static org.assertj.core.api.Assertions.fail;
 import io.highwater.itests.lifecycle.History.Failure;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
  * Random histories: topics are created and deleted, logs truncated and moved, brokers stopped and killed. After each
  * restart all acknowledged records must be there, and deleted ones must not. Every build runs the same seeds; the
  * profile {@code lifecycle} runs new ones for a given time. {@code -Dseed=N} runs one seed, {@code -Dbrokers=3} uses
- * three brokers for all.
+ * three brokers for all. With a time, {@code -Dseed} is the first seed.
+ *
+ * <p>Histories of old clusters add compaction, transactions, repeated logins, expiry and counters at their limits. In
+ * none of them does a replica miss records for longer than {@code delete.retention.ms}: see {@link OldHistoryGenerator}.
  */
 class LifecycleIT {
     private static final long SEED = Long.getLong("seed", -1);
@@ -24,28 +30,43 @@ class LifecycleIT {
     /** Without {@code -Dbrokers}, every fourth seed has three brokers, which takes longer; the others have one. */
     private static final int SEEDS_PER_CLUSTER = 4;
 
+    /** Odd, so that both kinds of old histories get three brokers. */
+    private static final int SEEDS_PER_OLD_CLUSTER = 3;
+
     private static final int BROKERS = Integer.getInteger("brokers", 0);
 
-    private static final Duration PROGRESS_EVERY = Duration.ofMinutes(1);
+    /** A run with a time ends early after so many. */
+    private static final int MAX_FAILURES = Integer.getInteger("maxFailures", 5);
 
     /** Time limit for finding a shorter history that fails. */
-    private static final Duration SHRINK_AT_MOST = Duration.ofMinutes(3);
+    private static final Duration SHRINK_AT_MOST = Duration.ofSeconds(Integer.getInteger("shrinkSeconds", 180));
+
+    /** Length of the history of an old cluster. */
+    private static final int STEPS =
+            Integer.getInteger("steps", DURATION.isZero() ? 60 : OldHistoryGenerator.LONG_HISTORY);
 
     private final List<String> failures = new ArrayList<>();
 
+    private final Coverage coverage = new Coverage();
+
     @Test
     void acknowledgedRecordsAreKeptAndDeletedOnesAreNot() {
-        if (SEED >= 0) {
-            runSeed(SEED);
-        } else if (DURATION.isZero()) {
-            for (long seed = 1; seed <= SEEDS_OF_A_BUILD; seed++) {
-                runSeed(seed);
-            }
-        } else {
-            runNewSeeds();
-        }
-        if (!failures.isEmpty()) {
-            fail(String.join("\n\n", failures));
+        run(
+                LongStream.rangeClosed(1, SEEDS_OF_A_BUILD),
+                seed -> HistoryGenerator.generate(seed, brokers(seed, SEEDS_PER_CLUSTER)));
+    }
+
+    @Test
+    void oldClustersKeepTheirRecordsAndClients() {
+        run(
+                LongStream.of(1, 6),
+                seed -> OldHistoryGenerator.generate(seed, brokers(seed, SEEDS_PER_OLD_CLUSTER), STEPS));
+
+        if (SEED < 0 && DURATION.isZero()) {
+            // The first of these two depends on the speed of the cleaner, the second needs a long history.
+            assertThat(coverage.seen())
+                    .containsAll(EnumSet.complementOf(
+                            EnumSet.of(Coverage.Event.TOMBSTONE_EXPIRED, Coverage.Event.METADATA_DELETED)));
         }
     }
 
@@ -59,35 +80,42 @@ class LifecycleIT {
         assertThat(KnownHistories.powerCutAndMissingDisk().run()).isNull();
     }
 
-    private void runNewSeeds() {
+    private static int brokers(long seed, int seedsPerCluster) {
+        return BROKERS > 0 ? BROKERS : seed % seedsPerCluster == 0 ? 3 : 1;
+    }
+
+    private void run(LongStream seedsOfABuild, LongFunction<History> generator) {
         long startNanos = System.nanoTime();
-        long saidNanos = startNanos;
-        long first = System.currentTimeMillis();
-        long seed = first;
-        while (System.nanoTime() - startNanos < DURATION.toNanos()) {
-            runSeed(seed++);
-            if (System.nanoTime() - saidNanos > PROGRESS_EVERY.toNanos()) {
-                saidNanos = System.nanoTime();
-                System.out.printf(
-                        "%d min: %d histories, %d failed%n",
-                        TimeUnit.NANOSECONDS.toMinutes(saidNanos - startNanos), seed - first, failures.size());
-            }
+        LongStream seeds = SEED >= 0 ? LongStream.of(SEED) : seedsOfABuild;
+        if (!DURATION.isZero()) {
+            seeds = LongStream.iterate(
+                    SEED >= 0 ? SEED : System.currentTimeMillis(),
+                    seed -> System.nanoTime() - startNanos < DURATION.toNanos() && failures.size() < MAX_FAILURES,
+                    seed -> seed + 1);
+        }
+        seeds.forEach(seed -> runSeed(seed, generator.apply(seed)));
+        System.out.printf("%d histories failed; histories with each event: %s%n", failures.size(), coverage);
+        if (!failures.isEmpty()) {
+            fail(String.join("\n\n", failures));
         }
     }
 
-    private void runSeed(long seed) {
-        int brokers = BROKERS > 0 ? BROKERS : seed % SEEDS_PER_CLUSTER == 0 ? 3 : 1;
-        History history = HistoryGenerator.generate(seed, brokers);
-        Failure failure = history.run();
-        if (failure != null) {
-            System.out.printf("seed %d fails (%s); looking for a shorter history%n", seed, failure.cause());
-            Shrinker shrinker = new Shrinker(history, failure, SHRINK_AT_MOST);
-            shrinker.run();
-            String found =
-                    "The shortest history from seed %d that fails (-Dseed=%d -Dbrokers=%d runs the whole history):%n%s"
-                            .formatted(seed, seed, brokers, shrinker);
-            System.out.println(found);
-            failures.add(found);
+    private void runSeed(long seed, History history) {
+        long startNanos = System.nanoTime();
+        Failure failure = history.run(coverage);
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
+        if (failure == null) {
+            System.out.printf("seed %d passes in %d s%n", seed, seconds);
+            return;
         }
+        System.out.printf(
+                "seed %d fails after %d s in step %d (%s); looking for a shorter history%n",
+                seed, seconds, failure.step(), failure.cause());
+        Shrinker shrinker = new Shrinker(history, failure, SHRINK_AT_MOST);
+        shrinker.run();
+        String found = "The shortest history that fails (-Dseed=%d -Dbrokers=%d -Dsteps=%d runs the whole history):%n%s"
+                .formatted(seed, history.brokers(), STEPS, shrinker);
+        System.out.println(found);
+        failures.add(found);
     }
 }

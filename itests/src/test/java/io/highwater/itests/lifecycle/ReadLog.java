@@ -4,10 +4,11 @@ import java.util.List;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
- * The records that a consumer has read of one partition.
+ * The records that a consumer with {@code read_committed} has read of one partition.
  *
  * @param start log start offset
- * @param end log end offset, exclusive
+ * @param end last stable offset, exclusive
+ * @param position up to where it has read, exclusive
  * @param records all records, in order
  */
-record ReadLog(long start, long end, List<ConsumerRecord<String, byte[]>> records) {}
+record ReadLog(long start, long end, long position, List<ConsumerRecord<String, byte[]>> records) {}

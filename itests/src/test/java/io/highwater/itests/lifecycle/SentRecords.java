@@ -34,12 +34,12 @@ final class SentRecords {
                 log.onAcknowledged(offset, record);
                 if (offset <= last && !record.mayRepeat()) {
                     throw new AssertionError("%s: %s was acknowledged at %d, behind one at %d"
-                            .formatted(log.name(), record.key(), offset, last));
+                            .formatted(log.name(), record.id(), offset, last));
                 }
                 last = offset;
             } catch (ExecutionException e) {
                 throw new AssertionError(
-                        "%s: %s was not acknowledged".formatted(log.name(), record.key()), e.getCause());
+                        "%s: %s was not acknowledged".formatted(log.name(), record.id()), e.getCause());
             }
         }
     }

@@ -41,7 +41,10 @@ final class Shrinker {
 
     private void tryWithout(int from, int to) {
         List<Step> fewer = new ArrayList<>(shortest.steps());
-        fewer.subList(from, Math.min(to, fewer.size())).clear();
+        // Later steps need the state topics that AgedLogs creates.
+        if (!fewer.subList(from, Math.min(to, fewer.size())).removeIf(step -> !(step instanceof AgedLogs))) {
+            return;
+        }
         History candidate = shortest.with(fewer);
         for (int i = 0; i < ATTEMPTS; i++) {
             Failure again = candidate.run();

@@ -2,6 +2,7 @@ package io.highwater.itests.lifecycle;
 
 import io.highwater.testkit.HighwaterTestCluster;
 import io.highwater.testkit.PartitionCondition;
+import io.highwater.testkit.PartitionState;
 import io.highwater.testkit.TestBroker;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
@@ -21,34 +23,85 @@ import org.jspecify.annotations.Nullable;
 
 /** The brokers of a history, their clients, and the model of what they must contain. For one thread. */
 final class TestedCluster implements AutoCloseable {
-    private static final String OFFSETS = Topic.GROUP_METADATA_TOPIC_NAME;
+    private static final List<String> STATE_TOPICS =
+            List.of(Topic.GROUP_METADATA_TOPIC_NAME, Topic.TRANSACTION_STATE_TOPIC_NAME);
 
+    private final Map<String, String> settings;
+    private final Coverage coverage;
+    private final Logins logins;
     private final HighwaterTestCluster cluster;
     private final Disks disks;
     private final Admin admin;
     private final Producers producers;
+    private final Transactions transactions = new Transactions(this);
+    private final OldProducer oldProducer = new OldProducer(this);
     private final List<SentRecords> inFlight = new ArrayList<>();
     private final Map<String, ExpectedTopic> topics = new TreeMap<>();
     private final Map<String, Map<TopicPartition, Long>> committed = new TreeMap<>();
 
     /** @param directory for the brokers' data; the caller deletes it */
-    TestedCluster(Path directory, int brokers, Map<String, String> settings) throws IOException {
+    TestedCluster(Path directory, int brokers, Map<String, String> settings, Coverage coverage) throws IOException {
+        this.settings = settings;
+        this.coverage = coverage;
+        this.logins = new Logins(settings);
         this.disks = new Disks(directory, brokers);
         HighwaterTestCluster.Builder builder =
                 HighwaterTestCluster.builder().brokers(brokers).directory(directory);
         settings.forEach(builder::config);
+        logins.brokerSettings().forEach(builder::config);
         for (int id = 1; id <= brokers; id++) {
             builder.config(id, "log.dirs", disks.setting(id));
         }
         this.cluster = builder.start();
-        this.admin = Admin.create(Map.of(
+        Map<String, Object> ofAdmin = new HashMap<>(connection());
+        ofAdmin.putAll(Map.of("default.api.timeout.ms", 40_000, "request.timeout.ms", 10_000));
+        this.admin = Admin.create(ofAdmin);
+        this.producers = new Producers(connection());
+    }
+
+    /** The settings that all clients have. */
+    Map<String, Object> connection() {
+        Map<String, Object> all = new HashMap<>(logins.clientSettings());
+        all.putAll(Map.of(
                 "bootstrap.servers", cluster.bootstrapServers(),
                 "retry.backoff.ms", 10,
                 "reconnect.backoff.ms", 10,
-                "reconnect.backoff.max.ms", 100,
-                "default.api.timeout.ms", 40_000,
-                "request.timeout.ms", 10_000));
-        this.producers = new Producers(cluster.bootstrapServers());
+                "reconnect.backoff.max.ms", 100));
+        return all;
+    }
+
+    /** A broker setting whose default is longer than any history; {@link Long#MAX_VALUE} if it is not set. */
+    long expirationMs(String setting) {
+        String value = settings.get(setting);
+        return value == null ? Long.MAX_VALUE : Long.parseLong(value);
+    }
+
+    Coverage coverage() {
+        return coverage;
+    }
+
+    Logins logins() {
+        return logins;
+    }
+
+    Producers producers() {
+        return producers;
+    }
+
+    Transactions transactions() {
+        return transactions;
+    }
+
+    OldProducer oldProducer() {
+        return oldProducer;
+    }
+
+    PartitionState state(ExpectedLog log) {
+        return cluster.state(log.name().topic(), log.name().partition());
+    }
+
+    TestBroker leaderOf(ExpectedLog log) {
+        return cluster.leaderOf(log.name().topic(), log.name().partition());
     }
 
     HighwaterTestCluster cluster() {
@@ -173,18 +226,19 @@ final class TestedCluster implements AutoCloseable {
     void awaitAllReplicas() throws InterruptedException, ExecutionException, IOException {
         startAll();
         awaitAcknowledgements();
+        transactions.awaitMarkers();
         forEachLog(
                 log -> cluster.await(log.name().topic(), log.name().partition(), PartitionCondition.fullyReplicated()));
-        if (ClientFutures.of(admin.listTopics(new ListTopicsOptions().listInternal(true))
-                        .names())
-                .contains(OFFSETS)) {
-            for (int partition = 0; partition < History.OFFSETS_PARTITIONS; partition++) {
-                cluster.await(OFFSETS, partition, PartitionCondition.fullyReplicated());
+        Set<String> names = ClientFutures.of(
+                admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
+        for (String topic : STATE_TOPICS.stream().filter(names::contains).toList()) {
+            for (int partition = 0; partition < History.STATE_PARTITIONS; partition++) {
+                cluster.await(topic, partition, PartitionCondition.fullyReplicated());
             }
         }
     }
 
-    /** Retention may have run. */
+    /** Retention and compaction may have run. */
     void onTimePassed() {
         topics.values().forEach(ExpectedTopic::onTimePassed);
     }
@@ -194,6 +248,10 @@ final class TestedCluster implements AutoCloseable {
         awaitAcknowledgements();
         onTimePassed();
         new Check(this).run();
+        Logins.count(admin.metrics(), coverage);
+        if (disks.hasMetadataSnapshot(1)) {
+            coverage.add(Coverage.Event.METADATA_SNAPSHOT);
+        }
     }
 
     /** As {@link #check}, once with each broker as leader. */
@@ -208,6 +266,7 @@ final class TestedCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        transactions.close();
         producers.close();
         admin.close(Duration.ZERO);
         cluster.brokers().forEach(TestBroker::kill);

@@ -1,5 +1,6 @@
 package io.highwater.itests.lifecycle;
 
+import io.highwater.testkit.PartitionCondition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +28,11 @@ final class TopicSteps {
                 ClientFutures.ofOnce(
                         tested.admin().createTopics(List.of(wanted)).all(), TopicExistsException.class);
                 tested.cluster().awaitSameMetadata();
-                tested.topics().put(topic, new ExpectedTopic(topic, partitions, settings));
+                ExpectedTopic expected = new ExpectedTopic(topic, partitions, settings);
+                if (!tested.transactions().openIds().isEmpty()) {
+                    expected.logs().forEach(ExpectedLog::onForeignMarker);
+                }
+                tested.topics().put(topic, expected);
             }
         }
     }
@@ -37,6 +42,7 @@ final class TopicSteps {
         public void run(TestedCluster tested) throws Exception {
             if (tested.topics().containsKey(topic)) {
                 tested.awaitAcknowledgements();
+                tested.transactions().awaitMarkers();
                 ClientFutures.ofOnce(
                         tested.admin().deleteTopics(List.of(topic)).all(),
                         UnknownTopicOrPartitionException.class,
@@ -72,6 +78,7 @@ final class TopicSteps {
                 ClientFutures.of(tested.admin()
                         .incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), changes))
                         .all());
+                tested.cluster().awaitSameMetadata();
                 tested.awaitAcknowledgements();
                 expected.onTimePassed(); // retention may have run with the old settings
                 expected.configure(settings);
@@ -89,6 +96,29 @@ final class TopicSteps {
                         .alterPartitionReassignments(
                                 Map.of(log.name(), Optional.of(new NewPartitionReassignment(brokers))))
                         .all());
+            }
+        }
+    }
+
+    /** Takes a replica away from a broker and gives it back. Does not wait for the new copy. */
+    record CopyAnew(String topic, int partition, int broker) implements Step {
+        @Override
+        public void run(TestedCluster tested) throws Exception {
+            ExpectedLog log = tested.log(topic, partition);
+            if (log != null) {
+                tested.awaitAllReplicas();
+                List<Integer> all = tested.state(log).assignedReplicas();
+                List<Integer> others = all.stream().filter(id -> id != broker).toList();
+                for (List<Integer> wanted : List.of(others, all)) {
+                    new MoveToBrokers(topic, partition, wanted).run(tested);
+                    tested.cluster()
+                            .await(
+                                    topic,
+                                    log.name().partition(),
+                                    PartitionCondition.of(
+                                            "replicas " + wanted,
+                                            state -> state.assignedReplicas().size() == wanted.size()));
+                }
             }
         }
     }

@@ -1,0 +1,69 @@
+package io.highwater.itests.lifecycle;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxy;
+import ch.qos.logback.core.AppenderBase;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fails a history in which a broker logs an exception of a log, a log directory or the cleaner. No history damages a
+ * disk, and clients would not notice such a failure while other replicas work, or if a restart ends it.
+ */
+final class LoggedFailures extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+    private static final List<String> PACKAGES = List.of(
+            "io.highwater.storage",
+            "io.highwater.broker.replicas",
+            "io.highwater.broker.partition",
+            "io.highwater.broker.cleaner");
+
+    private final AtomicReference<@Nullable AssertionError> first = new AtomicReference<>();
+
+    LoggedFailures() {
+        start();
+        loggers().forEach(logger -> logger.addAppender(this));
+    }
+
+    /** Runs a step. If it fails too, the logged failure is reported, as the likely cause. */
+    void watch(Step step, TestedCluster tested) throws Exception {
+        try {
+            step.run(tested);
+        } catch (Exception | AssertionError e) {
+            AssertionError logged = first.get();
+            if (logged == null) {
+                throw e;
+            }
+            logged.addSuppressed(e);
+        }
+        AssertionError logged = first.get();
+        if (logged != null) {
+            throw logged;
+        }
+    }
+
+    @Override
+    protected void append(ILoggingEvent event) {
+        if (event.getLevel().isGreaterOrEqual(Level.WARN)
+                && event.getThrowableProxy() instanceof ThrowableProxy cause) {
+            first.compareAndSet(
+                    null,
+                    new AssertionError(
+                            "a broker has logged: %s (%s)".formatted(event.getFormattedMessage(), cause.getThrowable()),
+                            cause.getThrowable()));
+        }
+    }
+
+    @Override
+    public void close() {
+        loggers().forEach(logger -> logger.detachAppender(this));
+    }
+
+    private static Stream<Logger> loggers() {
+        return PACKAGES.stream().map(name -> (Logger) LoggerFactory.getLogger(name));
+    }
+}
