@@ -86,7 +86,7 @@ public final class LogCleaning implements CleanableLog {
             }
             long nowMs = clock.wallMs();
             DirtyRange range = DirtyRange.of(this, compaction, nowMs);
-            storeRecoveryPoint(range);
+            flush(range);
             // After a crash, an older high watermark would hide the records that have replaced those below it.
             tasks.directory().checkpointHighWatermarks();
             CleaningResult result =
@@ -112,15 +112,18 @@ public final class LogCleaning implements CleanableLog {
         return tasks.isEnded() || state.gone() != Errors.NONE;
     }
 
-    /** A recovery, also Kafka's, must not read compacted segments: they lack offsets and markers. */
-    private void storeRecoveryPoint(DirtyRange range) throws IOException, CleaningAbortedException {
+    /** A recovery does not read what has been compacted. */
+    private void flush(DirtyRange range) throws IOException, CleaningAbortedException {
         if (log.recoveryPoint() < range.endOffset()) {
             log.flush();
         }
         if (log.recoveryPoint() < range.endOffset()) {
             throw new CleaningAbortedException("the log is not flushed up to offset " + range.endOffset());
         }
-        tasks.directory().checkpointRecoveryPoints();
+        if (log.firstDirtyOffset() == 0) {
+            // If the first pass ends early, no cleaner offset would tell a recovery that its gaps are no losses.
+            tasks.directory().checkpointRecoveryPoints();
+        }
     }
 
     private void takeTurn(CleaningPace pace, int bytes) throws CleaningAbortedException {

@@ -67,7 +67,7 @@ class LogCleaningTest {
     }
 
     @Test
-    void theRecoveryPointIsStoredBeforeAnythingBelowItIsCompacted() throws Exception {
+    void theRecoveryPointIsStoredBeforeTheFirstPass() throws Exception {
         List<Long> stored = new ArrayList<>();
 
         partition.cleaning().clean(SETTINGS, bytes -> stored.add(room.storedRecoveryPoint));

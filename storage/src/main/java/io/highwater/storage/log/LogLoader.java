@@ -125,9 +125,7 @@ final class LogLoader {
     /** Checks the indexes of all segments that a recovery will not read. */
     private void checkIndexes(Set<String> names) throws IOException {
         List<Segment> all = segments.all();
-        int toRecover = options.cleanShutdown() || all.isEmpty()
-                ? 0
-                : segments.from(options.recoveryPoint()).size();
+        int toRecover = options.cleanShutdown() ? 0 : unflushed().size();
         for (int i = 0; i < all.size() - toRecover; i++) {
             Segment segment = all.get(i);
             String index = SegmentFiles.file(options.directory(), segment.baseOffset(), SegmentFiles.OFFSET_INDEX)
@@ -142,13 +140,22 @@ final class LogLoader {
         }
     }
 
+    /** What a compaction has written is flushed, although the stored recovery point may be older. */
+    private List<Segment> unflushed() {
+        if (segments.isEmpty()) {
+            return List.of();
+        }
+        long compactedTo =
+                options.firstDirtyOffset() <= segments.active().baseOffset() ? options.firstDirtyOffset() : 0;
+        return segments.from(Math.max(options.recoveryPoint(), compactedTo));
+    }
+
     private void recover() throws IOException {
-        List<Segment> unflushed = segments.isEmpty() ? List.of() : segments.from(options.recoveryPoint());
+        List<Segment> unflushed = unflushed();
         for (int i = 0; i < unflushed.size(); i++) {
             Segment segment = unflushed.get(i);
             List<Segment> behind = unflushed.subList(i + 1, unflushed.size());
-            boolean mayHaveLost = !behind.isEmpty()
-                    && behind.get(0).baseOffset() > Math.max(options.logStartOffset(), options.firstDirtyOffset());
+            boolean mayHaveLost = !behind.isEmpty() && behind.get(0).baseOffset() > options.logStartOffset();
             SegmentGap gap = mayHaveLost ? new SegmentGap(segment, behind) : null;
             Cut cut = recover(segment);
             options.progress().onSegment(options.topicPartition(), i + 1, unflushed.size());
@@ -163,7 +170,7 @@ final class LogLoader {
                 drop(behind);
                 return;
             }
-            if (gap != null && gap.isLoss(options.isCompacted())) {
+            if (gap != null && gap.isLoss(options.isCompacted(), options.recoveryPoint() > 0)) {
                 log.warn(
                         "{}: the offsets {} to {} are missing behind {}; the log ends there, and {} later segments are deleted",
                         options.topicPartition(),

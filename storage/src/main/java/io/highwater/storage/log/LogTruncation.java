@@ -163,6 +163,9 @@ final class LogTruncation {
 
     /** See {@link PartitionLog#retain}. */
     int retain(long nowMs, long highWatermark) throws IOException {
+        if (!segmentsToDelete.isEmpty()) {
+            deleteFilesSoon(); // the last attempt may have failed
+        }
         LogSettings.Retention limits = state.settings.retention();
         int dropped = drop(policy(highWatermark).beforeStart(state.logStartOffset), "before the log start", nowMs);
         if (limits.delete()) {
@@ -198,7 +201,11 @@ final class LogTruncation {
         raiseStart(firstKept.baseOffset());
         state.segments.removeAll(head);
         segmentsToDelete.add(head);
-        state.files.tasks().soon("delete segments of " + state.topicPartition, segmentsToDelete::deleteFiles);
+        deleteFilesSoon();
         return head.size();
+    }
+
+    private void deleteFilesSoon() {
+        state.files.tasks().soon("delete segments of " + state.topicPartition, segmentsToDelete::deleteFiles);
     }
 }

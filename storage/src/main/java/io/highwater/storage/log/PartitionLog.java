@@ -115,11 +115,12 @@ public final class PartitionLog implements AutoCloseable {
         state.broken = new IOException(cause);
     }
 
-    /** For the owner of a closed log: the files of its records that something else has removed. */
+    /** For the owner of a closed log: the names of its segments that something else has removed. */
     public List<Path> missingFiles() {
         return state.segments.all().stream()
                 .map(Segment::path)
                 .filter(Files::notExists)
+                .map(Path::getFileName)
                 .toList();
     }
 
@@ -382,9 +383,9 @@ public final class PartitionLog implements AutoCloseable {
         flush.upTo(state.logEndOffset);
     }
 
-    /** Whether records have been unflushed for {@code flush.ms}, or are more than {@code flush.messages}. */
+    /** Whether records have been unflushed for {@code flush.ms}. */
     public boolean isFlushDue(long nowMs) {
-        return flush.isDue(nowMs) || flush.isOverdue();
+        return flush.isDue(nowMs);
     }
 
     /**
@@ -402,8 +403,7 @@ public final class PartitionLog implements AutoCloseable {
         IOException failure = state.broken;
         if (failure != null) {
             abandon();
-            throw new IOException(
-                    "the log of " + topicPartition() + " has failed; it is recovered at the next start", failure);
+            throw new IOException("the log of " + topicPartition() + " has failed, and has to be recovered", failure);
         }
         try {
             segmentsToDelete.deleteFiles();

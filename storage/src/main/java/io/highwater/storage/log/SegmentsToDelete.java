@@ -5,9 +5,9 @@ import io.highwater.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentsToDelete {
     private final LogState state;
-    private final Queue<Removal> removals = new ConcurrentLinkedQueue<>();
+    private final Deque<Removal> removals = new ConcurrentLinkedDeque<>();
 
     /**
      * @param replacement the compacted segment, whose files still have the suffix {@code .cleaned}; null after
@@ -31,7 +31,11 @@ final class SegmentsToDelete {
 
     /** Owner. Retention has removed them. */
     void add(List<Segment> segments) {
-        add(segments, null);
+        segments.forEach(segment -> add(List.of(segment), null));
+    }
+
+    boolean isEmpty() {
+        return removals.isEmpty();
     }
 
     /** Owner. A compacted segment has replaced them. */
@@ -43,8 +47,11 @@ final class SegmentsToDelete {
     synchronized void deleteFiles() throws IOException {
         for (Removal next = removals.poll(); next != null; next = removals.poll()) {
             if (next.replacement == null) {
-                for (Segment segment : next.segments) {
-                    deleteFiles(segment, true);
+                try {
+                    deleteFiles(next.segments.get(0), true);
+                } catch (IOException e) {
+                    removals.addFirst(next); // or the next start would find it, with a gap behind it
+                    throw e;
                 }
             } else {
                 try {

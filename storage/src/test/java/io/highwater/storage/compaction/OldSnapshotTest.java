@@ -70,7 +70,16 @@ class OldSnapshotTest {
     }
 
     @Test
-    void norDoesATruncation() throws IOException {
+    void aRecoveryBeginsBehindWhatIsKnownToBeCompacted() throws IOException {
+        log.firstDirtyOffset = log.log().firstDirtyOffset();
+
+        log.reopenAfterCrash();
+
+        assertThat(log.log().activeProducers()).isEmpty();
+    }
+
+    @Test
+    void aTruncationDoesNotOpenItAgain() throws IOException {
         log.log().truncateTo(4, TestLog.NOW);
 
         assertThat(log.lastStableOffset()).isEqualTo(4);

@@ -58,6 +58,8 @@ final class TestLog implements CleanableLog, BackgroundTasks {
     /** As the next open finds it in the checkpoint. */
     long recoveryPoint;
 
+    long firstDirtyOffset;
+
     /** Opens it, with some settings of the topic by name and value. */
     TestLog(Path directory, String... settings) throws IOException {
         this.directory = directory;
@@ -75,7 +77,7 @@ final class TestLog implements CleanableLog, BackgroundTasks {
                         LogSettings.of(config),
                         0,
                         recoveryPoint,
-                        0,
+                        firstDirtyOffset,
                         clean,
                         24 * DAY_MS,
                         LogOpenOptions.RecoveryProgress.NONE),

@@ -224,4 +224,24 @@ class DiskFailureTest {
         reader.release();
         log.abandon();
     }
+
+    @Test
+    void aSegmentThatCouldNotBeDeletedIsDeletedByTheNextRetention() throws IOException {
+        LogFixture fixture = new LogFixture(directory).with("internal.segment.bytes", 100);
+        try (PartitionLog log = fixture.openClean()) {
+            List.of("a", "b", "c").forEach(value -> fixture.append(log, 0, value));
+            fixture.runSoonTasks();
+            Path inTheWay = Files.createDirectory(directory.resolve("00000000000000000000.index.deleted"));
+            log.raiseLogStartOffset(2);
+            log.retain(LogFixture.NOW, 3);
+            assertThatThrownBy(fixture::runSoonTasks).isInstanceOf(IOException.class);
+            fixture.soon.clear();
+            Files.delete(inTheWay);
+
+            log.retain(LogFixture.NOW, 3);
+            fixture.runSoonTasks();
+
+            assertThat(directory).isDirectoryNotContaining("glob:**[01].log");
+        }
+    }
 }

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,20 +41,21 @@ class PowerLossAtRollTest {
         cut(0, left * batchBytes);
         cut(3, inNext * batchBytes);
 
-        try (PartitionLog recovered = fixture.with("cleanup.policy", policy).openAfterCrash(0)) {
+        try (PartitionLog recovered = fixture.with("cleanup.policy", policy).openAfterCrash(1)) {
             assertThat(recovered.logEndOffset()).isEqualTo(left);
             assertThat(LogFixture.readAll(recovered, 0)).hasSize(left);
         }
     }
 
-    @Test
-    void soDoesItAtASegmentThatNeverReachedTheDisk() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"1,2", "0,4"})
+    void soDoesItAtAMissingSegmentIfThatIsKnownToBeRecent(long recoveryPoint, long end) throws IOException {
         LogFixture fixture = new LogFixture(directory).with("internal.segment.bytes", 100);
-        follow(fixture, 0, 1, 2).abandon();
-        Files.delete(SegmentFiles.file(directory, 1, SegmentFiles.LOG));
+        follow(fixture, 0, 1, 2, 3).close();
+        Files.delete(SegmentFiles.file(directory, 2, SegmentFiles.LOG));
 
-        try (PartitionLog recovered = fixture.openAfterCrash(0)) {
-            assertThat(recovered.logEndOffset()).isEqualTo(1);
+        try (PartitionLog recovered = fixture.openAfterCrash(recoveryPoint)) {
+            assertThat(recovered.logEndOffset()).isEqualTo(end);
         }
     }
 
@@ -83,7 +83,7 @@ class PowerLossAtRollTest {
             LogFixture.placed(last, 0, "v").writeFullyTo(file);
         }
 
-        try (PartitionLog recovered = fixture.openAfterCrash(0)) {
+        try (PartitionLog recovered = fixture.openAfterCrash(1)) {
             assertThat(LogFixture.readAll(recovered, 0)).containsExactly("0=v", "1=v", "10=v", last + "=v");
         }
     }
