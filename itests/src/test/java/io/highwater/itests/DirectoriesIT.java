@@ -52,7 +52,7 @@ class DirectoriesIT {
     }
 
     @Test
-    void aLeaderThatLosesItsFilesHandsOverAndIsCopiedAnew(@TempDir Path temporary) throws Exception {
+    void replicasThatLoseTheirFilesHandOverAndAreCopiedAnew(@TempDir Path temporary) throws Exception {
         Path data = temporary.resolve("data");
         try (HighwaterTestCluster cluster = HighwaterTestCluster.builder()
                 .brokers(3)
@@ -61,13 +61,18 @@ class DirectoriesIT {
                 .config(1, "log.dirs", data.toString())
                 .start()) {
             cluster.createTopic("stays", List.of(List.of(1)), Map.of());
-            cluster.createTopic("goes", List.of(List.of(1, 2, 3)), Map.of("segment.ms", "1"));
+            cluster.createTopic("goes", List.of(List.of(1, 2)), Map.of("segment.ms", "1", "min.insync.replicas", "2"));
             Clients.writeNumbered(cluster.bootstrapServers(), "goes", 0, 10, Map.of());
 
+            cluster.createTopic("follows", List.of(List.of(2, 1, 3)), Map.of("segment.ms", "1"));
+            Clients.writeNumbered(cluster.bootstrapServers(), "follows", 0, 10, Map.of());
+
+            Files.move(data.resolve("follows-0"), temporary.resolve("also-away"));
+            Clients.writeNumbered(cluster.bootstrapServers(), "follows", 10, 20, Map.of());
             Files.move(data.resolve("goes-0"), temporary.resolve("away"));
             Clients.writeNumbered(cluster.bootstrapServers(), "goes", 10, 20, Map.of());
 
-            await().atMost(Duration.ofSeconds(60)).until(() -> Files.exists(data.resolve("goes-0")));
+            cluster.await("follows", 0, inSyncReplicas(1, 2, 3).and(fullyReplicated()));
             cluster.await("goes", 0, leader(2).and(fullyReplicated()));
             Clients.writeNumbered(cluster.bootstrapServers(), "stays", 0, 10, Map.of());
             assertThat(Clients.readValues(cluster.bootstrapServers(), "goes")).hasSize(20);

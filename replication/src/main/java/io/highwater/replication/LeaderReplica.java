@@ -269,6 +269,11 @@ public final class LeaderReplica {
         return highWatermark;
     }
 
+    /** Whether the high watermark waits for {@link #onFlushed}. */
+    public boolean awaitsFlush() {
+        return flushStartOffset != Long.MAX_VALUE;
+    }
+
     /** Leader epoch of this leader. */
     public int leaderEpoch() {
         return leaderEpoch;

@@ -53,7 +53,7 @@ public final class LogMaintenance {
 
     /** Flushes the log if {@code flush.ms} has passed, or a flush for {@code flush.messages} was not done. */
     public void flushIfDue() throws IOException {
-        if (log.isFlushDue(services.clock().wallMs())) {
+        if (log.isFlushDue(services.clock().wallMs()) || lock.ask(ReplicaRole::awaitsFlush)) {
             flush();
         }
     }

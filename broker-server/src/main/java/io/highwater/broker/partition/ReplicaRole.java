@@ -176,6 +176,10 @@ final class ReplicaRole {
         return settle(before, List.of());
     }
 
+    boolean awaitsFlush() {
+        return leader != null && leader.awaitsFlush();
+    }
+
     Completions onLogStartRaised() {
         LeaderReplica leads = leader;
         if (leads == null) {

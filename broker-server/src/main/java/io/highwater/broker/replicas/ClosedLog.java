@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param highWatermark all below was committed
  * @param firstDirtyOffset all below had been compacted; 0 if nothing had
  * @param clean whether it was closed cleanly
- * @param lostFiles segments that were missing when it was closed; without them it must not be opened
+ * @param lostFiles names of segments that were missing when it was closed; without them it must not be opened
  */
 record ClosedLog(
         long recoveryPoint,
@@ -37,9 +37,13 @@ record ClosedLog(
                 closed.log().missingFiles());
     }
 
-    /** One of the lost files that has not come back, or null. */
+    /** One of the lost files that is not in the directory of the replica, or null. */
     @Nullable
-    Path missingFile() {
-        return lostFiles.stream().filter(Files::notExists).findFirst().orElse(null);
+    Path missingFile(Path directory) {
+        return lostFiles.stream()
+                .map(directory::resolve)
+                .filter(Files::notExists)
+                .findFirst()
+                .orElse(null);
     }
 }

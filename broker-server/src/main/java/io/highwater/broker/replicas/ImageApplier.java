@@ -58,6 +58,7 @@ final class ImageApplier {
             PartitionView view = changed.after();
             try {
                 apply(view);
+                placement.askForElection(changed.before(), view);
             } catch (RuntimeException e) {
                 LOG.error("{}: the new metadata could not be applied: {}", view.topicPartition(), view, e);
             }
@@ -71,7 +72,7 @@ final class ImageApplier {
     }
 
     /** Tries again what has failed, for example because a disk was full. */
-    void retryWithoutRoom() {
+    void retryFailed() {
         reopening.recoverBroken();
         store.retryRemovals(image);
         store.unplaced().retry(this::retry);
@@ -128,13 +129,14 @@ final class ImageApplier {
     private void open(PartitionView view, TopicIdPartition replica) {
         DataDirectory directory = directories.ofClosedLog(replica);
         ClosedLog known = directory == null ? null : directory.closedLog(replica);
-        if (!(known != null && placement.isHandedOver(view)) && placement.isElsewhere(view)) {
+        if (placement.isElsewhere(view, known != null)) {
             store.unplaced().add(view.topicPartition());
             map.putOffline(view.topicPartition(), view.topicId(), "its log directory is missing");
             return;
         }
         if (directory != null && known != null) {
-            if (known.missingFile() == null || !placement.mayCopyAnew(view)) {
+            if (known.missingFile(directory.files().pathOf(view.topicPartition())) == null
+                    || !placement.mayCopyAnew(view)) {
                 reopening.openClosed(replica, directory, known);
                 return;
             }

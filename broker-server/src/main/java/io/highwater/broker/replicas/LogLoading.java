@@ -143,7 +143,7 @@ final class LogLoading {
             }
             TopicIdPartition replica = new TopicIdPartition(view.topicId(), found.partition());
             ClosedLog known = checkpoints.of(found.partition(), directory.isClean());
-            if (!placement.isHandedOver(view) && placement.isElsewhere(view)) {
+            if (placement.isElsewhere(view, true)) {
                 directory.addClosedLog(replica, known);
                 return null;
             }
@@ -151,13 +151,12 @@ final class LogLoading {
             try {
                 partition = store.open(directory, replica, known, this::logRecovering);
             } catch (RuntimeException e) {
+                LOG.debug("{} was not opened", found.path(), e);
                 return null;
             }
             store.host(partition);
-            if (!directory.id().equals(view.directoryOf(nodeId))) {
-                // The previous process may have ended after a move or a failure, before it could tell the controller.
-                placement.reportReopened(view, directory);
-            }
+            // The previous process may have ended after a move, before it could tell the controller.
+            placement.report(view, directory);
             logOpened(directory, found);
             return partition;
         } catch (IOException e) {

@@ -178,12 +178,12 @@ public final class Partitions implements ImageListener, AutoCloseable {
     private void openLogs(ClusterImage image) {
         new LogLoading(shared, store, image)
                 .load(directories.all(), config.current().getInt("num.recovery.threads.per.data.dir"));
-        periodicTasks.start(config.current(), this::retryWithoutRoom);
+        periodicTasks.start(config.current(), this::retryFailed);
     }
 
-    /** The disk may have room again for what it had none for. */
-    void retryWithoutRoom() {
-        applier.execute(images::retryWithoutRoom);
+    /** See {@link ImageApplier#retryFailed}. */
+    void retryFailed() {
+        applier.execute(images::retryFailed);
     }
 
     /**

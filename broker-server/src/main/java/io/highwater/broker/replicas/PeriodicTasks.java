@@ -39,8 +39,8 @@ final class PeriodicTasks {
         void on(Partition partition) throws IOException;
     }
 
-    /** @param retryWithoutRoom calls {@link ImageApplier#retryWithoutRoom} */
-    void start(BrokerConfig config, Runnable retryWithoutRoom) {
+    /** @param retryFailed calls {@link ImageApplier#retryFailed} */
+    void start(BrokerConfig config, Runnable retryFailed) {
         firstMs = config.getLong("log.initial.task.delay.ms");
         every(
                 config.getLong("replica.high.watermark.checkpoint.interval.ms"),
@@ -74,7 +74,7 @@ final class PeriodicTasks {
         LateTransactions transactions =
                 new LateTransactions(map, services, config.getInt("transaction.max.timeout.ms"));
         every(LateTransactions.LOOK_MS, "look for late transactions", transactions::look);
-        every(UnplacedReplicas.RETRY_MS, "retry of replicas without room", retryWithoutRoom::run);
+        every(UnplacedReplicas.RETRY_MS, "retry of failed replicas", retryFailed::run);
         watchRoom();
     }
 

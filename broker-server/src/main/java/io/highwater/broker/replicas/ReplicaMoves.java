@@ -192,11 +192,11 @@ final class ReplicaMoves {
         }
         try {
             Path old = move.from().files().rename(partition.log().directory(), move.name(), Kind.DELETED);
-            move.from().removeClosedLog(replica);
             store.deleteLater(old, partition.log().settings().retention().fileDeleteDelayMs());
         } catch (IOException e) {
             move.from().failed(e);
         }
+        move.from().removeClosedLog(replica);
         return true;
     }
 

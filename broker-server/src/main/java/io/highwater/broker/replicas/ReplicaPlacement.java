@@ -7,7 +7,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,7 +57,7 @@ final class ReplicaPlacement {
                 return directory.isOnline() ? List.of(directory) : List.of();
             }
         }
-        if (!allOnline && !UNASSIGNED.contains(wanted)) {
+        if (!allOnline && !UNASSIGNED.contains(wanted) && !isHandedOver(view)) {
             // The log may be in a directory that is offline. A new one would be empty.
             return List.of();
         }
@@ -68,9 +70,11 @@ final class ReplicaPlacement {
      * Whether the records of a replica are in a log directory that is missing since this start, and the controller may
      * elect this replica. Then no new log must be created: it could become leader without acknowledged records. With
      * {@code unclean.leader.election.enable} the topic accepts that.
+     *
+     * @param hasLog whether a log of the replica is here
      */
-    boolean isElsewhere(PartitionView view) {
-        if (!isInMissingDirectory(view) || !isCountedOn(view) || allowsLoss(view)) {
+    boolean isElsewhere(PartitionView view, boolean hasLog) {
+        if ((hasLog && isHandedOver(view)) || !isInMissingDirectory(view) || !isCountedOn(view) || allowsLoss(view)) {
             return false;
         }
         if (missingDirectories.add(view.directoryOf(services.nodeId()))) {
@@ -88,50 +92,60 @@ final class ReplicaPlacement {
 
     /**
      * Tells the controller in which directory a replica is, if its metadata are wrong. For a new replica in place of
-     * one whose directory is missing, this waits until it is in sync: until then the controller must not elect it.
+     * one whose directory is missing, and for one that has handed over, this waits until it is in sync: until then the
+     * controller must not elect it.
      */
     void report(PartitionView view, DataDirectory directory) {
         boolean madeAnew = isInMissingDirectory(view);
-        boolean mayLead = view.inSyncReplicas().contains(services.nodeId()) || allowsLoss(view);
+        boolean mayLead =
+                view.inSyncReplicas().contains(services.nodeId()) || allowsLoss(view) || haveAllHandedOver(view);
         if (!directory.id().equals(view.directoryOf(services.nodeId())) && (!madeAnew || mayLead)) {
             services.controller().assignDirectory(view.topicId(), view.index(), directory.id());
         }
     }
 
-    /** As {@link #report}, for a log that was opened with its records. Takes back a {@link #handOver}, also one under way. */
-    void reportReopened(PartitionView view, DataDirectory directory) {
-        if (isHandedOver(view) || !isInMissingDirectory(view)) {
-            services.controller().assignDirectory(view.topicId(), view.index(), directory.id());
-        } else {
-            report(view, directory);
-        }
-    }
-
     /**
-     * Lets another in-sync replica lead in place of this one, which is offline. Followers and the last in-sync replica do
-     * nothing, so that a partition still has a leader if all its replicas fail for one reason.
+     * Takes this replica, which is offline, out of the in-sync replicas, if another one can lead. It cannot be elected
+     * before its next {@link #report}.
      *
      * @return whether the controller was asked
      */
     boolean handOver(PartitionView view) {
-        boolean isNeeded =
-                view.leader() == services.nodeId() && view.inSyncReplicas().size() > 1;
+        boolean hasOther = view.inSyncReplicas().stream().anyMatch(other -> other != services.nodeId())
+                || view.eligibleLeaderReplicas().stream()
+                        .anyMatch(other -> other != services.nodeId()
+                                && services.membership().isActive(other)
+                                && !isLost(view, other));
+        boolean isNeeded = hasOther && isEligible(view) && !isHandedOver(view);
         if (isNeeded) {
             services.controller().assignDirectory(view.topicId(), view.index(), LOST);
         }
         return isNeeded;
     }
 
-    boolean isHandedOver(PartitionView view) {
-        return view.directoryOf(services.nodeId()).equals(LOST);
+    /** For a cause that all replicas may share: they hand over one after the other, and the last one stays leader. */
+    void handOverLeadership(PartitionView view) {
+        if (view.leader() == services.nodeId()) {
+            handOver(view);
+        }
+    }
+
+    /** The controller looks for a leader before it applies an assignment, so only a second one can elect this replica. */
+    void askForElection(@Nullable PartitionView before, PartitionView after) {
+        if (before != null
+                && after.leader() == PartitionView.NO_LEADER
+                && isHandedOver(before)
+                && after.assignedTo(services.nodeId())
+                && !isHandedOver(after)) {
+            services.controller().assignDirectory(after.topicId(), after.index(), after.directoryOf(services.nodeId()));
+        }
     }
 
     /** Whether others have all committed records, and this replica cannot be elected before it is in sync again. */
     boolean mayCopyAnew(PartitionView view) {
-        Integer own = services.nodeId();
-        return view.leader() >= 0
-                && !view.inSyncReplicas().contains(own)
-                && !view.eligibleLeaderReplicas().contains(own);
+        return view.leader() != PartitionView.NO_LEADER
+                && !view.inSyncReplicas().contains(services.nodeId())
+                && (isHandedOver(view) || !isEligible(view));
     }
 
     /** Whether the metadata have the replica in a directory that this broker does not have. */
@@ -155,5 +169,26 @@ final class ReplicaPlacement {
 
     private boolean allowsLoss(PartitionView view) {
         return settings.allowsUncleanElection(view.topic());
+    }
+
+    private boolean isEligible(PartitionView view) {
+        return view.inSyncReplicas().contains(services.nodeId())
+                || view.eligibleLeaderReplicas().contains(services.nodeId());
+    }
+
+    /** Then there will be no leader to catch up with. */
+    private boolean haveAllHandedOver(PartitionView view) {
+        return isHandedOver(view)
+                && Stream.of(view.inSyncReplicas(), view.eligibleLeaderReplicas(), view.lastKnownElr())
+                        .flatMap(List::stream)
+                        .allMatch(replica -> isLost(view, replica));
+    }
+
+    private boolean isHandedOver(PartitionView view) {
+        return isLost(view, services.nodeId());
+    }
+
+    private static boolean isLost(PartitionView view, int replica) {
+        return view.assignedTo(replica) && view.directoryOf(replica).equals(LOST);
     }
 }

@@ -59,7 +59,7 @@ final class ReplicaReopening {
         work.begin("recovery", replica.topicPartition(), () -> open(replica, directory, known));
     }
 
-    /** Recovers the logs that have failed. A stopped leader hands over first, because the recovery may cut its log. */
+    /** Recovers the logs that have failed. A stopped replica hands over first, because the recovery may cut its log. */
     void recoverBroken() {
         for (Partition partition : map.all()) {
             DataDirectory directory = partition.log().isBroken() ? directories.of(partition) : null;
@@ -69,7 +69,7 @@ final class ReplicaReopening {
         }
     }
 
-    /** If its log has failed while it leads, lets another replica lead; returns whether the controller was asked. */
+    /** {@link ReplicaPlacement#handOver} for a replica that was stopped because its log has failed. */
     boolean handOverIfFailed(Partition partition) {
         PartitionView view = map.view(partition);
         return partition.isGone()
@@ -119,7 +119,7 @@ final class ReplicaReopening {
         }
         store.host(opened);
         roles.giveNewest(opened.topicPartition());
-        placement.reportReopened(view, directory);
+        placement.report(view, directory);
     }
 
     private void notOpened(TopicIdPartition replica, Exception cause) {

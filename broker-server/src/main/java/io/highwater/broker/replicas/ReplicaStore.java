@@ -96,7 +96,7 @@ final class ReplicaStore {
                 known.clean(),
                 settings.producerExpirationMs(),
                 progress);
-        Path missing = known.missingFile();
+        Path missing = known.missingFile(options.directory());
         if (missing != null) {
             throw new NoSuchFileException(missing.toString(), null, "something else has removed this segment");
         }
@@ -138,7 +138,9 @@ final class ReplicaStore {
         } else {
             unplaced.remove(view.topicPartition());
         }
-        if (!DiskFull.causes(cause)) { // see FullDiskHandover
+        if (cause instanceof ConfigException) {
+            placement.handOverLeadership(view);
+        } else if (!DiskFull.causes(cause)) { // see FullDiskHandover
             placement.handOver(view);
         }
     }

@@ -6,6 +6,7 @@ import io.highwater.replication.Leadership;
 import io.highwater.storage.log.ValidationBudget;
 import io.highwater.storage.producer.VerificationGuards;
 import io.vertx.core.Future;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +67,18 @@ class FlushBeforeCommitTest {
 
         assertThat(produce(partition, (short) -1).result().nextOffset()).isEqualTo(5);
         assertThat(partition.highWatermark()).isEqualTo(5);
+    }
+
+    @Test
+    void theRegularFlushStandsInForOneThatWasNotDone() throws IOException {
+        Partition partition = room.partition(0, Map.of("flush.messages", "1"));
+        partition.lead(new Leadership(0, 0, List.of(1), List.of(1)));
+        var unused = produce(partition, (short) 1);
+        partition.log().flush();
+
+        partition.maintenance().flushIfDue();
+
+        assertThat(partition.highWatermark()).isOne();
     }
 
     private Future<AppendOutcome> produce(Partition partition, short acks) {

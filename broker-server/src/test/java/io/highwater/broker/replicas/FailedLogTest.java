@@ -6,6 +6,7 @@ import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.partition.AppendOutcome;
 import io.highwater.broker.partition.Batches;
 import io.highwater.broker.partition.Partition;
+import io.highwater.controlplane.PartitionView;
 import io.highwater.storage.log.ValidationBudget;
 import io.highwater.storage.producer.VerificationGuards;
 import java.io.IOException;
@@ -124,6 +125,19 @@ class FailedLogTest {
     }
 
     @Test
+    void ifAllReplicasHaveHandedOverOneThatIsBackAsksToBeElected() {
+        Uuid directoryId = node.directories().get(0).id();
+        node.assigned.clear();
+        node.change(withoutLeader(1, ReplicaPlacement.LOST, Uuid.randomUuid()));
+        assertThat(node.assigned).as("while the other one may come back").isEmpty();
+
+        node.change(withoutLeader(2, ReplicaPlacement.LOST, ReplicaPlacement.LOST));
+        node.change(withoutLeader(3, directoryId, ReplicaPlacement.LOST));
+
+        assertThat(node.assigned).containsExactly(directoryId, directoryId);
+    }
+
+    @Test
     void aSettingOfAnOlderKafkaKeepsItsLogClosedUntilItIsChanged() throws Exception {
         restart(Map.of("segment.bytes", "100000"), () -> {});
         assertThat(produce("orders").error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
@@ -177,6 +191,26 @@ class FailedLogTest {
         assertThat(node.partitions.offlineCount()).isEqualTo(2);
         node.delete("orders");
         assertThat(files).doesNotExist();
+    }
+
+    private PartitionView withoutLeader(int epoch, Uuid... directories) {
+        List<Integer> both = List.of(1, 2);
+        List<Integer> none = List.of();
+        return new PartitionView(
+                "orders",
+                hosted().topicId(),
+                0,
+                -1,
+                epoch,
+                epoch,
+                both,
+                none,
+                both,
+                none,
+                none,
+                none,
+                List.of(directories),
+                false);
     }
 
     private void loseFiles() throws IOException {

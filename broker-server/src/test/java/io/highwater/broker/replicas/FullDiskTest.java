@@ -195,7 +195,7 @@ class FullDiskTest {
             Files.delete(dir("a").resolve(ABORTED));
             CountDownLatch gate = node.keepDiskBusy();
 
-            node.partitions.retryWithoutRoom();
+            node.partitions.retryFailed();
             node.change(TestNode.view("others", others.id(), 0, 1, 1, 2, List.of(TestNode.ID, 2), Uuid.ZERO_UUID));
 
             assertThat(node.partitions.lookup("others", 0).partition())

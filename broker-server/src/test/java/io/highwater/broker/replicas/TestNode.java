@@ -203,7 +203,7 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
     /** There is room again, and what could not be opened, or has broken, is tried once more. */
     void retryWithRoom() throws IOException {
         freeRoom();
-        partitions.retryWithoutRoom();
+        partitions.retryFailed();
         awaitWork();
     }
 
