@@ -2,6 +2,7 @@ package io.highwater.broker.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
@@ -9,6 +10,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.OpenSslEngine;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
@@ -23,6 +25,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.Test;
@@ -140,6 +144,20 @@ class TlsEnginesTest {
         assertThat(connects(client().ciphers(List.of("TLS_AES_128_GCM_SHA256")), server))
                 .isFalse();
         assertThat(connects(client().protocols("TLSv1.2"), server)).isFalse();
+    }
+
+    @Test
+    void boringSslOffersNoSuiteThatTheJdkHasDisabled() throws Exception {
+        assumeTrue(OpenSsl.isAvailable());
+        String left = "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384";
+        SSLEngine jdk = SSLContext.getDefault().createSSLEngine();
+        jdk.setEnabledCipherSuites(new String[] {"TLS_AES_256_GCM_SHA384", left});
+
+        SslContext context = BoringSslContexts.like(jdk, ListenerStores.read(config(Algorithm.ecp256), "SSL"), true);
+
+        assertThat(context.newEngine(ByteBufAllocator.DEFAULT).getEnabledCipherSuites())
+                .filteredOn(suite -> suite.contains("_WITH_"))
+                .containsExactly(left);
     }
 
     @Test
