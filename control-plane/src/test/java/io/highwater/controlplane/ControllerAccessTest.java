@@ -42,7 +42,6 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
-import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,7 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A controller does for a client what its principal may do, whether the client asks itself or through a broker. */
 class ControllerAccessTest {
-    private static final Envelopes ENVELOPES = new Envelopes(new DefaultKafkaPrincipalBuilder(null, null));
+    private static final Envelopes ENVELOPES = new Envelopes();
     private static final KafkaPrincipal ALICE = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "alice");
 
     /** What Alice may do; the node itself is anonymous and may do everything. */

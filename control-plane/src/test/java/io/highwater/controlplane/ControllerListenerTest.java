@@ -30,7 +30,6 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
-import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -39,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class ControllerListenerTest {
-    private static final Envelopes ENVELOPES = new Envelopes(new DefaultKafkaPrincipalBuilder(null, null));
+    private static final Envelopes ENVELOPES = new Envelopes();
 
     private static final Caller CALLER = new Caller(
             KafkaPrincipal.ANONYMOUS, InetAddress.getLoopbackAddress(), "CONTROLLER", SecurityProtocol.PLAINTEXT);

@@ -3,6 +3,8 @@ package io.highwater.controlplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.controlplane.access.Caller;
+import io.highwater.controlplane.access.ClientConnection;
+import io.highwater.controlplane.access.PrincipalPlugin;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -139,10 +141,9 @@ class CustomAuthorizerTest {
 
     @Test
     void aForwardedRequestCarriesAllOfItsPrincipal() {
-        Map<String, String> settings = Map.of(
-                "authorizer.class.name", TeamAuthorizer.class.getName(),
-                "principal.builder.class", TeamPrincipals.class.getName());
-        try (TestNode node = TestNode.combined(1, directory, new SocketListener(0), null, settings)) {
+        Map<String, String> settings = Map.of("authorizer.class.name", TeamAuthorizer.class.getName());
+        try (TestNode node = TestNode.combined(
+                1, directory, new SocketListener(0).withPrincipals(new TeamPrincipals()), null, settings)) {
             node.start().unfenced();
 
             assertThat(create(node, new TeamMember("alice", "operators"), "a")).isEqualTo(Errors.NONE);
@@ -158,7 +159,13 @@ class CustomAuthorizerTest {
         ApiMessage answer = TestNode.await(node.controlPlane.forward(
                 new RequestHeader(ApiKeys.CREATE_TOPICS, ApiKeys.CREATE_TOPICS.latestVersion(), "", 0),
                 request,
-                new Caller(principal, InetAddress.getLoopbackAddress(), "SASL", SecurityProtocol.SASL_SSL)));
+                new Caller(
+                        principal,
+                        InetAddress.getLoopbackAddress(),
+                        "SASL",
+                        SecurityProtocol.SASL_SSL,
+                        ClientConnection.NONE,
+                        principal instanceof TeamMember ? PrincipalPlugin.of(new TeamPrincipals(), principal) : null)));
         return Errors.forCode(
                 ((CreateTopicsResponseData) answer).topics().find(topic).errorCode());
     }

@@ -1,6 +1,8 @@
 package io.highwater.controlplane;
 
 import io.highwater.controlplane.access.Caller;
+import io.highwater.controlplane.access.ClientConnection;
+import io.highwater.controlplane.access.PrincipalPlugin;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -21,7 +23,9 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.ResponseHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.KafkaPrincipalSerde;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A controller listener with one blocking thread per connection: all that the tests of this room need of a network
@@ -31,6 +35,8 @@ final class SocketListener implements AutoCloseable {
     private final ServerSocket server;
     private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
+
+    private volatile @Nullable PrincipalPlugin principals;
 
     SocketListener(int port) {
         try {
@@ -88,13 +94,25 @@ final class SocketListener implements AutoCloseable {
         }
     }
 
-    private static ByteBuffer answer(ByteBuffer frame, InetAddress from, ControlPlane target) {
+    /** Makes this a listener with a {@code principal.builder.class}. */
+    SocketListener withPrincipals(KafkaPrincipalSerde builder) {
+        principals = PrincipalPlugin.of(builder, KafkaPrincipal.ANONYMOUS);
+        return this;
+    }
+
+    private ByteBuffer answer(ByteBuffer frame, InetAddress from, ControlPlane target) {
         RequestHeader header = RequestHeader.parse(frame);
         ApiKeys api = header.apiKey();
         ApiMessage body = AbstractRequest.parseRequest(api, header.apiVersion(), new ByteBufferAccessor(frame))
                 .request
                 .data();
-        Caller caller = new Caller(KafkaPrincipal.ANONYMOUS, from, "CONTROLLER", SecurityProtocol.PLAINTEXT);
+        Caller caller = new Caller(
+                KafkaPrincipal.ANONYMOUS,
+                from,
+                "CONTROLLER",
+                SecurityProtocol.PLAINTEXT,
+                ClientConnection.NONE,
+                principals);
         CompletionStage<ApiMessage> answer = target.handleControllerRequest(header, body, caller);
         ResponseHeader responseHeader = header.toResponseHeader();
         return RequestUtils.serialize(

@@ -186,8 +186,7 @@ public final class KRaftControlPlane implements ControlPlane {
                 feed,
                 controller,
                 channels,
-                new ForwardedRequests(
-                        channels.forward(), new Envelopes(security.principals()), config.requestTimeoutMs()),
+                new ForwardedRequests(channels.forward(), new Envelopes(), config.requestTimeoutMs()),
                 session,
                 new ProducerIdRequests(settings.nodeId(), this::brokerEpoch, channels.ask(), executor),
                 new IsrProposals(settings.nodeId(), this::brokerEpoch, channels.ask(), executor),

@@ -105,7 +105,7 @@ public final class ControllerNode {
         feed.install(new ControllerMetadataMetricsPublisher(seen, faults.survivable("controller metrics")));
         ControllerRegistrationsPublisher controllers = new ControllerRegistrationsPublisher();
         feed.install(controllers);
-        requests = new ControllerApis(controller::isActive, new Envelopes(security.principals()));
+        requests = new ControllerApis(controller::isActive, new Envelopes());
         new QuorumRequests(quorum, executor).addTo(requests);
         MutationQuotas quotas = new MutationQuotas(image, config.mutationQuotaBurstSeconds());
         new TopicRequests(controller, config.deleteTopicEnabled(), quotas, new Reassignments(controller, image))

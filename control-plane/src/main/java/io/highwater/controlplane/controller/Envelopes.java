@@ -25,18 +25,14 @@ import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.ResponseHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.KafkaPrincipalSerde;
+import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 
 /** Converts a client's request to an Envelope, in which a broker forwards it, and back; the same for responses. */
 public final class Envelopes {
     /** For listeners without a {@code principal.builder.class}. */
-    private final KafkaPrincipalSerde principals;
+    private final KafkaPrincipalSerde principals = new DefaultKafkaPrincipalBuilder(null, null);
 
     private final PluginThreads pluginThreads = new PluginThreads("principals");
-
-    /** @param principals writes and reads the principals of callers without a {@link PrincipalPlugin} */
-    public Envelopes(KafkaPrincipalSerde principals) {
-        this.principals = principals;
-    }
 
     /** Puts a client's request, principal and address into an envelope. */
     public EnvelopeRequestData wrap(RequestHeader header, ApiMessage body, Caller caller) {

@@ -15,9 +15,6 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.SslConfigs;
-import org.apache.kafka.common.security.auth.KafkaPrincipalBuilder;
-import org.apache.kafka.common.security.auth.KafkaPrincipalSerde;
-import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 import org.apache.kafka.raft.KRaftConfigs;
 import org.apache.kafka.raft.MetadataLogConfig;
 import org.apache.kafka.raft.QuorumConfig;
@@ -251,14 +248,6 @@ public final class StaticConfig {
     /** {@code early.start.listeners}, if it is set. */
     public Optional<List<String>> earlyStartListeners() {
         return Optional.ofNullable(values.getList(EARLY_START_LISTENERS));
-    }
-
-    /** A new instance of {@code principal.builder.class}, which also writes and reads principals. */
-    public KafkaPrincipalSerde principals() {
-        Class<?> type = values.getClass(PRINCIPAL_BUILDER);
-        return type == null || type.equals(DefaultKafkaPrincipalBuilder.class)
-                ? new DefaultKafkaPrincipalBuilder(null, null)
-                : values.getConfiguredInstance(PRINCIPAL_BUILDER, KafkaPrincipalBuilder.class);
     }
 
     /** The secret key and the lifetimes of delegation tokens. */

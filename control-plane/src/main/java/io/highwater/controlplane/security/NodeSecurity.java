@@ -10,7 +10,6 @@ import io.highwater.controlplane.quorum.StaticConfig;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.common.security.auth.KafkaPrincipalSerde;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.image.publisher.MetadataPublisher;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +19,6 @@ public final class NodeSecurity implements AutoCloseable {
     private final MetadataCredentials credentials;
     private final @Nullable Authorization authorization;
     private final Authorizer authorizer;
-    private final KafkaPrincipalSerde principals;
 
     /**
      * Creates the authorizer.
@@ -34,7 +32,7 @@ public final class NodeSecurity implements AutoCloseable {
             Metrics metrics,
             Authorizer ifNoneIsConfigured) {
         credentials = new MetadataCredentials(config);
-        principals = config.principals();
+
         authorization = Authorization.of(settings, identity, config, metrics);
         authorizer = authorization == null ? ifNoneIsConfigured : authorization.decisions();
     }
@@ -47,11 +45,6 @@ public final class NodeSecurity implements AutoCloseable {
     /** What clients can log in with. */
     public Credentials credentials() {
         return credentials.caches();
-    }
-
-    /** Writes and reads the principals of clients whose requests are forwarded. */
-    public KafkaPrincipalSerde principals() {
-        return principals;
     }
 
     /** Answers requests about all this. */
