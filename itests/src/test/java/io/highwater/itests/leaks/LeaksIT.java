@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Rounds of {@link Tenant}s come and go on three brokers. Pools and caches grow at first, and then stop; a leak grows
  * in every round. So each resource must get through one round without growing by one for every second tenant.
+ * The classes of collections must also get through half of the rounds without growing by two for each tenant.
  */
 @EnabledOnOs(OS.LINUX)
 class LeaksIT {
@@ -33,7 +35,8 @@ class LeaksIT {
 
     private static final String PREFIX = "tenant-";
     private static final int TENANTS = 12;
-    private static final int MAX_ROUNDS = 10;
+    private static final int MIN_ROUNDS = 4;
+    private static final int MAX_ROUNDS = 12;
     private static final String SETTINGS = """
         offsets.topic.num.partitions=1
         transaction.state.log.num.partitions=1
@@ -73,34 +76,45 @@ class LeaksIT {
             for (int i = 0; i < VertxOptions.DEFAULT_WORKER_POOL_SIZE; i++) {
                 new Resources(cluster).names(); // each scrape starts a worker, until the pool is full
             }
-            Map<String, Long> before = round(0, cluster, admin);
-            Map<String, Long> growing = new TreeMap<>();
+            List<Map<String, Long>> counts = new ArrayList<>();
 
-            for (int round = 1; round == 1 || (round <= MAX_ROUNDS && !growing.isEmpty()); round++) {
-                Map<String, Long> after = round(round, cluster, admin);
-                Map<String, Long> grown = growth(before, after);
-                if (round > 1) {
-                    grown.keySet().retainAll(growing.keySet());
-                }
+            while (counts.size() < MIN_ROUNDS
+                    || (counts.size() < MAX_ROUNDS && !growing(counts).isEmpty())) {
+                counts.add(round(counts.size(), cluster, admin));
                 System.out.printf(
-                        "leaks: %d of %d resources have grown in each of %d rounds%n",
-                        grown.size(), after.size(), round);
-                growing = grown;
-                before = after;
+                        "leaks: round %d of at most %d is done%s%n",
+                        counts.size(),
+                        MAX_ROUNDS,
+                        counts.size() < MIN_ROUNDS ? "" : "; still growing: " + growing(counts));
             }
 
-            assertThat(growing)
-                    .as("what grew in every round, and by how much with the last %d tenants", TENANTS)
+            assertThat(growing(counts))
+                    .as("what keeps growing, with its count after each %d tenants", TENANTS)
                     .isEmpty();
         }
     }
 
-    private static Map<String, Long> growth(Map<String, Long> before, Map<String, Long> after) {
-        Map<String, Long> growth = new TreeMap<>(after);
-        growth.replaceAll((resource, count) -> count - before.getOrDefault(resource, 0L));
-        growth.values().removeIf(more -> more < TENANTS / 2);
-        growth.keySet().removeIf(BOUNDED.asMatchPredicate());
-        return growth;
+    private static Map<String, List<Long>> growing(List<Map<String, Long>> counts) {
+        Map<String, List<Long>> growing = new TreeMap<>();
+        for (String resource : counts.get(counts.size() - 1).keySet()) {
+            List<Long> levels = counts.stream()
+                    .map(round -> round.getOrDefault(resource, 0L))
+                    .toList();
+            if (!BOUNDED.matcher(resource).matches() && keepsGrowing(resource, levels)) {
+                growing.put(resource, levels);
+            }
+        }
+        return growing;
+    }
+
+    /** The counts of map entries and their like vary so much that one round can hide a leak. */
+    private static boolean keepsGrowing(String resource, List<Long> levels) {
+        long[] steps = IntStream.range(1, levels.size())
+                .mapToLong(i -> levels.get(i) - levels.get(i - 1))
+                .sorted()
+                .toArray();
+        long median = steps[(steps.length - 1) / 2];
+        return steps[0] >= TENANTS / 2 || (resource.startsWith("java.util.") && median >= 2 * TENANTS);
     }
 
     /** Returns the counts when all tenants of this round are gone. */

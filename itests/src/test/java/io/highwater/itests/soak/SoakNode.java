@@ -72,6 +72,7 @@ public final class SoakNode implements AutoCloseable {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx512m",
                 "-XX:+UseSerialGC",
+                "-XX:MarkSweepAlwaysCompactCount=1", // or class histograms count dead space as arrays
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 classPath,
