@@ -61,6 +61,10 @@ class LeaksIT {
             "java.lang.(Double|Long)|java.util.concurrent.ConcurrentSkipListMap[$].*",
             // Kafka's SnapshotRegistry drops cleared references only after thousands of new ones.
             "java.lang.ref.WeakReference",
+            // A LongAdder gets up to one cell for each core when threads meet in it.
+            ".*Striped64[$]Cell;?",
+            // Views of pooled memory. A buffer with memory of its own also has a Deallocator.
+            "java.nio.DirectByteBuffer",
             // Netty's pools, and what the JVM generates for code that runs often.
             "io.netty.*(Recycler|PoolThreadCache).*|.*[.](reflect|invoke)[.].*"));
 
