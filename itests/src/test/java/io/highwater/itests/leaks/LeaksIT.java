@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Rounds of {@link Tenant}s come and go on three brokers. Pools and caches grow at first, and then stop; a leak grows
  * in every round. So each resource must get through one round without growing by one for every second tenant.
- * The classes of collections must also get through half of the rounds without growing by two for each tenant.
+ * The JDK's classes have a wider margin, which still shows one object for each tenant on each broker.
  */
 @EnabledOnOs(OS.LINUX)
 class LeaksIT {
@@ -118,7 +118,10 @@ class LeaksIT {
                 .sorted()
                 .toArray();
         long median = steps[(steps.length - 1) / 2];
-        return steps[0] >= TENANTS / 2 || (resource.startsWith("java.util.") && median >= 2 * TENANTS);
+        // The JVM itself adds some classes and arrays in each round, for as long as it finds hot code.
+        boolean ofTheJdk = resource.matches("(\\[|java[.]|jdk[.]|sun[.]).*");
+        return steps[0] >= (ofTheJdk ? 2 * TENANTS : TENANTS / 2)
+                || (resource.startsWith("java.util.") && median >= 2 * TENANTS);
     }
 
     /** Returns the counts when all tenants of this round are gone. */
