@@ -71,13 +71,12 @@ public interface AccessRule<Q extends ApiMessage> {
      * Each part of a request, such as a topic, has its own rule. Rejected parts do not affect the others.
      *
      * @param parts the parts, in a collection that can be changed
-     * @param needed null for a part that the handler refuses to everybody
      * @param answered the same parts in an answer
      * @param <A> the message of answers
      */
     static <Q extends ApiMessage, T, A extends ApiMessage> AccessRule<Q> each(
             Function<Q, ? extends Collection<T>> parts,
-            Function<T, @Nullable Access> needed,
+            Function<T, Access> needed,
             Function<A, ? extends Collection<?>> answered) {
         return new PartsRule<>(parts, needed, answered);
     }

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class PartsRule<Q extends ApiMessage, T, A extends ApiMessage> implements AccessRule<Q> {
     private final Function<Q, ? extends Collection<T>> parts;
-    private final Function<T, @Nullable Access> needed;
+    private final Function<T, Access> needed;
     private final Function<A, ? extends Collection<?>> answered;
 
     PartsRule(
             Function<Q, ? extends Collection<T>> parts,
-            Function<T, @Nullable Access> needed,
+            Function<T, Access> needed,
             Function<A, ? extends Collection<?>> answered) {
         this.parts = parts;
         this.needed = needed;
@@ -37,7 +37,7 @@ final class PartsRule<Q extends ApiMessage, T, A extends ApiMessage> implements 
         Set<Access> denied = Set.of();
         for (T part : parts.apply(body)) {
             Access access = needed.apply(part);
-            if (access != null && !request.authorizer().allows(request, access, true)) {
+            if (!request.authorizer().allows(request, access, true)) {
                 denied = denied.isEmpty() ? new HashSet<>() : denied;
                 denied.add(access);
             }
@@ -70,7 +70,7 @@ final class PartsRule<Q extends ApiMessage, T, A extends ApiMessage> implements 
 
     private Errors errorOf(T part, Set<Access> denied) {
         Access access = needed.apply(part);
-        return access != null && denied.contains(access) ? access.errorIfDenied() : Errors.NONE;
+        return denied.contains(access) ? access.errorIfDenied() : Errors.NONE;
     }
 
     /** The first response with the parts of the second. */

@@ -14,7 +14,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
 
-/** Asks a class with Kafka's public interface for each decision.  */
+/** Asks a class with Kafka's public interface for each decision. */
 final class PluginAuthorizer implements Authorizer {
     private final Function<KafkaPrincipal, org.apache.kafka.server.authorizer.Authorizer> plugins;
 

@@ -50,7 +50,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     private final RefusedBatches refusedBatches = new RefusedBatches();
 
     /**
-     * Has no state of its own.
+     * Keeps only the {@link RefusedBatches} between requests.
      *
      * @param image the newest: where leaders are
      * @param workers check records that take long
@@ -68,7 +68,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         ProduceTurn turn = new ProduceTurn(request, body, image);
         Appends appends = new Appends(request, body, turn);
         if (ProducedBatch.isTransactional(body)) {
-            Future<TransactionCheck.Result> checked = transactions.check(request, body);
+            Future<TransactionCheck.Result> checked = transactions.check(request, body, appends.access);
             if (!checked.isComplete()) {
                 checked.onSuccess(result -> {
                             appends.checked = result;
@@ -98,6 +98,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         private final ApiRequest request;
         private final ProduceRequestData body;
         private final ProduceTurn turn;
+        private final ProduceAccess access;
         private final Iterator<TopicProduceData> topics;
         private @Nullable TopicProduceData topic;
         private int next;
@@ -110,6 +111,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
             this.request = request;
             this.body = body;
             this.turn = turn;
+            this.access = ProduceAccess.of(request, body, image);
             this.topics = body.topicData().iterator();
         }
 
@@ -128,7 +130,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         boolean appendNext(ValidationBudget work) {
             TopicProduceData of = Objects.requireNonNull(topic);
             PartitionProduceData partition = of.partitionData().get(next);
-            Future<AppendOutcome> outcome = produce(request, body, of, partition, checked, work);
+            Future<AppendOutcome> outcome = produce(this, of, partition, work);
             if (outcome.isComplete() && outcome.succeeded() && outcome.result().isPostponed()) {
                 return false;
             }
@@ -176,13 +178,18 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     }
 
     private Future<AppendOutcome> produce(
-            ApiRequest request,
-            ProduceRequestData body,
-            TopicProduceData topic,
-            PartitionProduceData data,
-            TransactionCheck.Result checked,
-            ValidationBudget work) {
+            Appends appends, TopicProduceData topic, PartitionProduceData data, ValidationBudget work) {
+        ApiRequest request = appends.request;
+        ProduceRequestData body = appends.body;
+        Errors accessError = appends.access.error(topic);
+        if (accessError == Errors.TOPIC_AUTHORIZATION_FAILED) {
+            return refused(accessError, null);
+        }
+        // Also for an unknown id, whose batches come again.
         boolean isBehindRefused = refusedBatches.arrivesBehindRefused(topic, data, request.arrivalNanos());
+        if (accessError != Errors.NONE) {
+            return refused(accessError, null);
+        }
         PartitionLookup lookup = partitions.lookup(topic.name(), topic.topicId(), data.index());
         Partition partition = lookup.partition();
         if (lookup.error() == Errors.UNKNOWN_TOPIC_ID || lookup.error() == Errors.UNKNOWN_TOPIC_OR_PARTITION) {
@@ -204,7 +211,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
                 && !request.clientId().equals(ADMIN_CLIENT_ID)) {
             return refused(Errors.INVALID_TOPIC_EXCEPTION, "the topic is internal");
         }
-        Errors error = checked.error(partition.topicPartition());
+        Errors error = appends.checked.error(partition.topicPartition(), records);
         if (error != Errors.NONE) {
             return refused(error, null);
         }
@@ -214,7 +221,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
                     ? refused(Errors.NOT_ENOUGH_REPLICAS, "an earlier batch was refused and has to be sent again first")
                     : refused(Errors.NOT_LEADER_OR_FOLLOWER, null);
         }
-        long guard = checked.guard(partition.topicPartition());
+        long guard = appends.checked.guard(partition.topicPartition());
         return partition.leaderSide().produce(records, guard, body.acks(), body.timeoutMs(), work);
     }
 

@@ -33,9 +33,7 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetFor
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.jspecify.annotations.Nullable;
 
 /** All handlers of this package on their way into a router. */
 public final class RecordsApis {
@@ -70,11 +68,7 @@ public final class RecordsApis {
                         ApiKeys.PRODUCE,
                         ProduceRequestData.class,
                         named.limit(ProduceRequestData::topicData, TopicProduceData::partitionData)
-                                .and(AccessRule.all(RecordsApis::transactions))
-                                .and(AccessRule.each(
-                                        ProduceRequestData::topicData,
-                                        topic -> toWrite(topic, image),
-                                        ProduceResponseData::responses)),
+                                .and(AccessRule.all(RecordsApis::transactions)), // the handler checks the topics
                         new ProduceHandler(
                                 partitions,
                                 image,
@@ -143,12 +137,6 @@ public final class RecordsApis {
     private static List<Access> transactions(ProduceRequestData body) {
         String id = Objects.requireNonNullElse(body.transactionalId(), "");
         return ProducedBatch.isTransactional(body) ? List.of(Access.toTransactions(AclOperation.WRITE, id)) : List.of();
-    }
-
-    /** Null for an id that no topic has: everybody may know that. */
-    private static @Nullable Access toWrite(TopicProduceData topic, Supplier<ClusterImage> image) {
-        String name = image.get().topicName(topic.name(), topic.topicId());
-        return name == null ? null : Access.toTopic(AclOperation.WRITE, name);
     }
 
     private static List<AlterReplicaLogDirTopic> topicsOf(AlterReplicaLogDirsRequestData body) {

@@ -50,9 +50,10 @@ final class TransactionCheck {
         long guard(TopicPartition partition) {
             return guards.getOrDefault(partition, VerificationGuards.NONE);
         }
-
-        Errors error(TopicPartition partition) {
-            return errors.getOrDefault(partition, Errors.NONE);
+        /** A partition that was not led here during the check has no guard, so the client has to send its batch again. */
+        Errors error(TopicPartition partition, MemoryRecords batch) {
+            boolean isUnchecked = ProducedBatch.isTransactional(batch) && !guards.containsKey(partition);
+            return errors.getOrDefault(partition, isUnchecked ? Errors.NOT_LEADER_OR_FOLLOWER : Errors.NONE);
         }
     }
 
@@ -64,13 +65,16 @@ final class TransactionCheck {
     }
 
     /** Never fails. */
-    Future<Result> check(ApiRequest request, ProduceRequestData body) {
+    Future<Result> check(ApiRequest request, ProduceRequestData body, ProduceAccess access) {
         boolean adds = request.version() >= ADDS_FROM;
         Map<TopicPartition, Long> guards = new HashMap<>();
         Map<TopicPartition, Errors> errors = new HashMap<>();
         List<TopicPartition> unknown = new ArrayList<>();
         Producer producer = null;
         for (TopicProduceData topic : body.topicData()) {
+            if (access.error(topic) != Errors.NONE) {
+                continue;
+            }
             for (PartitionProduceData sent : topic.partitionData()) {
                 Partition partition = partitions
                         .lookup(topic.name(), topic.topicId(), sent.index())

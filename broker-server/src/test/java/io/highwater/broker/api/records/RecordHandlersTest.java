@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.highwater.broker.api.ApiHandler;
+import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.UnanswerableException;
 import io.highwater.broker.partition.AppendOutcome;
 import io.highwater.broker.partition.Batches;
 import io.highwater.broker.replicas.TestNode;
+import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ProducerIdBlock;
 import io.highwater.controlplane.TopicView;
 import io.vertx.core.Future;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -258,6 +261,77 @@ class RecordHandlersTest {
         assertThat(error(produce(13, body).result())).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
         verdict = Errors.NONE;
         assertThat(error(produce(13, body).result())).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void aTopicIdThatBecomesKnownDuringAProduceGetsNoUnauthorizedRecords() {
+        AtomicReference<ClusterImage> image = new AtomicReference<>(node.image());
+        TopicView payroll = node.create("payroll", 1);
+        ProduceRequestData body = produce(ALL, topic.id(), bomb());
+        body.topicData().add(new TopicProduceData().setTopicId(payroll.id()).setPartitionData(List.of(part(0, "a"))));
+        ProduceHandler handler = new ProduceHandler(node.partitions, image::get, workers::add, transactions());
+        var request = request(
+                ApiKeys.PRODUCE,
+                13,
+                body,
+                Requests.allowing(access -> access.name().equals("orders")));
+
+        var response = handler.handle(request, body);
+        image.set(node.image());
+
+        assertThat(errorsAfterWorkers(response)).containsExactly(Errors.NONE, Errors.UNKNOWN_TOPIC_ID);
+        assertThat(errorsAfterWorkers(handler.handle(request, body)))
+                .containsExactly(Errors.NONE, Errors.TOPIC_AUTHORIZATION_FAILED);
+    }
+
+    @Test
+    void aDeniedTopicIsNotAddedToATransaction() {
+        ProduceRequestData body = produce(ALL, topic.id(), transactional(0)).setTransactionalId("t");
+        TransactionCheck check = new TransactionCheck(
+                node.partitions,
+                (id, producerId, epoch, partitions, adds) -> {
+                    throw new AssertionError("the coordinator is asked about " + partitions);
+                },
+                () -> true);
+
+        var response = new ProduceHandler(node.partitions, node::image, workers::add, check)
+                .handle(request(ApiKeys.PRODUCE, 13, body, Requests.allowing(access -> false)), body);
+
+        assertThat(errorsAfterWorkers(response)).containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED);
+    }
+
+    @Test
+    void aTransactionSurvivesAnElectionWhileItsCoordinatorIsAsked() {
+        node.change(TestNode.view("orders", topic.id(), 1, 4, 1, 2, List.of(1, 2), Uuid.ZERO_UUID));
+        Promise<Map<TopicPartition, Errors>> verified = Promise.promise();
+        TransactionCheck check = new TransactionCheck(
+                node.partitions, (id, producerId, epoch, partitions, adds) -> verified.future(), () -> true);
+        ProduceRequestData body =
+                produce(ALL, topic.id(), transactional(0), transactional(1)).setTransactionalId("t");
+        var response = new ProduceHandler(node.partitions, node::image, workers::add, check)
+                .handle(request(ApiKeys.PRODUCE, 13, body), body);
+
+        node.change(TestNode.view("orders", topic.id(), 1, 5, 2, 1, List.of(1), Uuid.ZERO_UUID));
+        verified.complete(Map.of(new TopicPartition("orders", 0), Errors.NONE));
+
+        assertThat(errorsAfterWorkers(response)).containsExactly(Errors.NONE, Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(errorsAfterWorkers(handleProduce(13, body))).containsOnly(Errors.NONE);
+    }
+
+    private PartitionProduceData transactional(int index) {
+        return new PartitionProduceData()
+                .setIndex(index)
+                .setRecords(Batches.transactional(node.clock.wallMs(), 7, 0, "a"));
+    }
+
+    private List<Errors> errorsAfterWorkers(Future<@Nullable ApiMessage> response) {
+        while (!workers.isEmpty()) {
+            workers.remove().run();
+        }
+        return response.map(ProduceResponseData.class::cast).await().responses().stream()
+                .flatMap(each -> each.partitionResponses().stream())
+                .map(part -> Errors.forCode(part.errorCode()))
+                .toList();
     }
 
     @Test
