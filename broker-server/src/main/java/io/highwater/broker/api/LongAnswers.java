@@ -3,10 +3,6 @@ package io.highwater.broker.api;
 import io.highwater.wire.frame.PreEncodedMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -18,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates and encodes large responses, such as the settings of all topics, on its own threads. On an event loop, all
- * other connections would have to wait. Connections take turns, so that a client with many such requests only delays
- * itself. Any thread.
+ * other connections would have to wait. A connection has one such request at a time. Any thread.
  */
 public final class LongAnswers implements AutoCloseable {
     /** The maximum number of waiting requests. A connection that sends another one is closed. */
@@ -29,9 +24,6 @@ public final class LongAnswers implements AutoCloseable {
     private static final int THREADS = 2;
 
     private final ExecutorService workers;
-
-    /** The waiting requests by connection. Guarded by this. */
-    private final Map<String, Deque<Runnable>> waiting = new HashMap<>();
 
     /** The number of waiting requests of all connections. */
     private final AtomicInteger waitingCount = new AtomicInteger();
@@ -47,7 +39,7 @@ public final class LongAnswers implements AutoCloseable {
     }
 
     /**
-     * Creates a response when it is the turn of the request's connection.
+     * Creates a response when a thread is free.
      *
      * @param answer reads the request's body; not called if the connection has ended before
      * @return completes on a worker; fails with an {@link UnanswerableException} if {@link #MAX_WAITING} has been
@@ -66,7 +58,7 @@ public final class LongAnswers implements AutoCloseable {
                     Errors.THROTTLING_QUOTA_EXCEEDED, MAX_WAITING + " large answers are waiting to be made"));
         }
         try {
-            submit(request.client().connectionId(), () -> {
+            workers.execute(() -> {
                 waitingCount.decrementAndGet();
                 complete(promise, request, answer);
             });
@@ -85,34 +77,6 @@ public final class LongAnswers implements AutoCloseable {
                             : PreEncodedMessage.of(answer.get(), request.version()));
         } catch (Exception | LinkageError failed) {
             promise.tryFail(failed);
-        }
-    }
-
-    private synchronized void submit(String connection, Runnable task) {
-        Deque<Runnable> behind = waiting.get(connection);
-        if (behind != null) {
-            behind.add(task);
-            return;
-        }
-        workers.execute(() -> run(connection, task));
-        waiting.put(connection, new ArrayDeque<>());
-    }
-
-    private void run(String connection, Runnable task) {
-        try {
-            task.run();
-        } finally {
-            next(connection);
-        }
-    }
-
-    private synchronized void next(String connection) {
-        Deque<Runnable> behind = waiting.get(connection);
-        Runnable next = behind == null ? null : behind.poll();
-        if (next == null || workers.isShutdown()) {
-            waiting.remove(connection);
-        } else {
-            workers.execute(() -> run(connection, next));
         }
     }
 

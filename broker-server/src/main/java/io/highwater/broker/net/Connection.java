@@ -62,9 +62,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Whether the client is logging in, and must not send more now. */
     private boolean isHeld;
 
-    /** To be run when all requests are answered. */
-    private @Nullable Runnable whenAnswered;
-
     private final RequestDecoding decoding;
     private final EventLoopTimeSlice timeSlice = new EventLoopTimeSlice();
     private final ConnectionQuota quota;
@@ -138,20 +135,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
     void onLoginFrame() {
         memory.received();
         timeouts.onRequest(System.nanoTime());
-    }
-
-    /** Runs the task on the event loop, as soon as all requests are answered. Replaces an earlier task. */
-    void whenAnswered(Runnable task) {
-        whenAnswered = task;
-        onAnswered();
-    }
-
-    private void onAnswered() {
-        Runnable task = whenAnswered;
-        if (task != null && responses.size() == 0) {
-            whenAnswered = null;
-            task.run();
-        }
     }
 
     ClientSoftware software() {
@@ -315,7 +298,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
         } catch (IllegalStateException e) {
             fail(context(), String.valueOf(e.getMessage()), e);
         }
-        onAnswered();
         decoder.resume();
     }
 

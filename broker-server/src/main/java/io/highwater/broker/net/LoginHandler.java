@@ -72,9 +72,6 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
     /** In place of the exchange, on listeners without SASL. */
     private volatile @Nullable KafkaPrincipalBuilder builder;
 
-    /** The first frame of a repeated login, while earlier requests are being answered. */
-    private @Nullable ByteBuf waiting;
-
     private boolean isLoggedIn;
 
     /** Whether a login is being repeated. */
@@ -171,12 +168,8 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
         } else if (isRepetition(frame)) {
             lastRepeatNanos = System.nanoTime();
             isRepeated = true;
-            connection.hold(true);
-            waiting = frame;
-            connection.whenAnswered(() -> {
-                waiting = null;
-                authenticate(frame, true);
-            });
+            // All earlier requests are answered by now, see ResponseOrder.
+            authenticate(frame, true);
         } else if (System.nanoTime() - sessionEndNanos > 0) {
             frame.release();
             metrics.count(listener(), Event.EXPIRED_CONNECTIONS_KILLED);
@@ -371,10 +364,6 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         stopTimeout();
-        if (waiting != null) {
-            waiting.release();
-            waiting = null;
-        }
         ctx.fireChannelInactive();
     }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class LongAnswersTest {
     private final LongAnswers answers = new LongAnswers();
     private final CountDownLatch gate = new CountDownLatch(1);
-    private final CountDownLatch begun = new CountDownLatch(1);
+    private final CountDownLatch begun = new CountDownLatch(2);
     private final Promise<Void> closed = Promise.promise();
 
     @AfterEach
@@ -50,10 +50,8 @@ class LongAnswersTest {
     }
 
     @Test
-    void aConnectionWithManyHoldsUpOnlyItself() {
-        for (int i = 0; i < 10; i++) {
-            answers.make(request("greedy"), this::waitForGate);
-        }
+    void oneSlowResponseHoldsUpNoOther() {
+        answers.make(request("greedy"), this::waitForGate);
 
         Future<@Nullable ApiMessage> other = answers.make(request("modest"), HeartbeatResponseData::new);
 
@@ -64,9 +62,10 @@ class LongAnswersTest {
     @Test
     void beyondTheBoundThereIsNoAnswer() throws InterruptedException {
         answers.make(request("a"), this::waitForGate);
-        begun.await(); // it waits no more
+        answers.make(request("c"), this::waitForGate);
+        begun.await(); // both threads are busy
         for (int i = 0; i < LongAnswers.MAX_WAITING; i++) {
-            answers.make(request("a"), HeartbeatResponseData::new);
+            answers.make(request("waiting-" + i), HeartbeatResponseData::new);
         }
 
         Future<@Nullable ApiMessage> refused = answers.make(request("b"), HeartbeatResponseData::new);
