@@ -64,6 +64,9 @@ final class Invariants {
             "before a disconnected follower is removed again, its grace period doubles, up to the lag limit",
             Invariants::shrinkStorm);
 
+    static final Invariant FLUSHED_BEFORE_COMMITTED =
+            new Invariant("a leader that flushes each batch commits it afterwards", Invariants::unflushedCommit);
+
     static final List<Invariant> ALL = List.of(
             HIGH_WATERMARK_IS_INSIDE_THE_LOG,
             A_LEADER_NEVER_UNCOMMITS,
@@ -79,7 +82,19 @@ final class Invariants {
             ONCE_AND_IN_ORDER,
             A_LEADER_IS_IN_SYNC,
             AN_EARLY_SHRINK_KEEPS_THE_MINIMUM,
-            EARLY_SHRINKS_BECOME_RARER);
+            EARLY_SHRINKS_BECOME_RARER,
+            FLUSHED_BEFORE_COMMITTED);
+
+    private static @Nullable String unflushedCommit(SimulatedCluster cluster) {
+        for (SimulatedBroker broker : cluster.brokers) {
+            Leading leading = broker.isUp() ? broker.leading() : null;
+            if (cluster.settings.leaderFlushes() && leading != null && leading.hasCommittedUnflushed()) {
+                return broker.id + " has committed up to " + broker.highWatermark() + " and flushed up to "
+                        + broker.log().flushedTo();
+            }
+        }
+        return null;
+    }
 
     private static @Nullable String highWatermarkOutsideTheLog(SimulatedCluster cluster) {
         for (SimulatedBroker broker : cluster.brokers) {

@@ -98,7 +98,27 @@ final class Leading {
             cluster.history.onAppended(broker, log.logEndOffset() - 1, entry, true);
         }
         cluster.say("%d appends %s", broker.id, log.describe(baseOffset, log.logEndOffset()));
-        replica.onAppended(log.logEndOffset(), broker.clockMs());
+        long endOffset = log.logEndOffset();
+        if (cluster.settings.leaderFlushes()) {
+            replica.onAppendedToFlush(endOffset, broker.clockMs());
+            broker.later(cluster.random.nextInt(50), () -> onFlushed(endOffset));
+        } else {
+            replica.onAppended(endOffset, broker.clockMs());
+        }
+    }
+
+    private void onFlushed(long offset) {
+        if (!ended) {
+            broker.log().flushTo(offset);
+            replica.onFlushed(offset, broker.clockMs());
+            settle();
+        }
+    }
+
+    /** Whether a record of this leader epoch is committed, but not on this broker's disk. */
+    boolean hasCommittedUnflushed() {
+        return replica.highWatermark()
+                > Math.max(replica.epochStartOffset(), broker.log().flushedTo());
     }
 
     void onFetch(int replicaId, long brokerEpoch, FetchPosition position, Consumer<Fetched> reply) {

@@ -31,6 +31,8 @@ enum Mutation {
             "                        comparedInEpoch == leaderEpoch ? -1 : log.latestEpoch(),",
             "|| asked.lastFetchedEpoch() != log.latestEpoch()",
             ""),
+    /** Takes the end of any flush for the end of all. */
+    COMMITS_BEFORE_ITS_FLUSH("LeaderReplica", "offset >= flushEndOffset", "true"),
     /** Commits without waiting for replicas that are about to join. */
     COUNTS_ONLY_THE_AGREED(
             "LeaderRules",

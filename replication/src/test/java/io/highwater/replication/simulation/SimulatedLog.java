@@ -164,6 +164,14 @@ final class SimulatedLog implements ReplicaLog {
         logStartOffset = firstOffset;
     }
 
+    long flushedTo() {
+        return flushedTo;
+    }
+
+    void flushTo(long offset) {
+        flushedTo = Math.max(flushedTo, offset);
+    }
+
     void flush() {
         flushedTo = logEndOffset();
     }

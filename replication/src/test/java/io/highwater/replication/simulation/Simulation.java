@@ -33,7 +33,8 @@ final class Simulation {
     private static Settings settings(Random random) {
         int brokers = random.nextInt(10) < 7 ? 3 : 2 + random.nextInt(4);
         int minInSync = random.nextInt(10) < 6 ? Math.min(2, brokers) : 1 + random.nextInt(brokers);
-        return Settings.chaos(brokers, minInSync, random.nextInt(8) == 0, random.nextBoolean() ? 200 : -1);
+        return Settings.chaos(
+                brokers, minInSync, random.nextInt(8) == 0, random.nextBoolean() ? 200 : -1, random.nextInt(10) == 0);
     }
 
     /** Runs to the end. */

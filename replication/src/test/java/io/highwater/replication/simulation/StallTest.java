@@ -28,7 +28,7 @@ class StallTest {
     }
 
     private static long longestStallMs(long seed, long graceMs) {
-        Settings settings = new Settings(3, 2, false, graceMs, 2_000, 9_000, 30_000, 500, 30_000, 3, 100, true);
+        Settings settings = new Settings(3, 2, false, graceMs, 2_000, 9_000, 30_000, 500, 30_000, 3, 100, false, true);
         SimulatedCluster cluster = new SimulatedCluster(settings, seed, new Transcript(false, false));
         Producer producer = new Producer(101, Simulation.IDEMPOTENT, -1, true, cluster);
         cluster.producers.add(producer);
