@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.junit.jupiter.api.Test;
@@ -76,6 +77,40 @@ class DirectoriesIT {
             cluster.await("goes", 0, leader(2).and(fullyReplicated()));
             Clients.writeNumbered(cluster.bootstrapServers(), "stays", 0, 10, Map.of());
             assertThat(Clients.readValues(cluster.bootstrapServers(), "goes")).hasSize(20);
+        }
+    }
+
+    @Test
+    void theLastInSyncReplicaDoesNotLeadWithoutItsFiles(@TempDir Path temporary) throws Exception {
+        Path data = temporary.resolve("data");
+        try (HighwaterTestCluster cluster = HighwaterTestCluster.builder()
+                .brokers(3)
+                .directory(temporary)
+                .config(1, "log.dirs", data.toString())
+                .start()) {
+            Map<String, Map<String, String>> topics = Map.of(
+                    "eligible",
+                    Map.of("min.insync.replicas", "2"),
+                    "unclean",
+                    Map.of("min.insync.replicas", "1", "unclean.leader.election.enable", "true"));
+            for (String topic : topics.keySet()) {
+                cluster.createTopic(topic, List.of(List.of(1, 2)), Objects.requireNonNull(topics.get(topic)));
+                Clients.writeNumbered(cluster.bootstrapServers(), topic, 0, 10, Map.of());
+            }
+            cluster.broker(2).stop();
+            cluster.broker(1).stop();
+            for (String topic : topics.keySet()) {
+                Files.move(data.resolve(topic + "-0"), temporary.resolve(topic));
+            }
+
+            cluster.broker(1).start();
+            cluster.broker(2).start();
+
+            for (String topic : topics.keySet()) {
+                cluster.await(topic, 0, inSyncReplicas(1, 2).and(fullyReplicated()));
+                assertThat(Clients.readValues(cluster.bootstrapServers(), topic))
+                        .hasSize(10);
+            }
         }
     }
 

@@ -136,10 +136,7 @@ public final class LogCleaner implements AutoCloseable {
             progress.ended(result, next.range().overdueMs());
             return true;
         } catch (CleaningAbortedException e) {
-            LOG.info(
-                    "[{}] the compaction ended early and begins again later: {}",
-                    partition.topicPartition(),
-                    e.getMessage());
+            LOG.info("[{}] the compaction ended early: {}", partition.topicPartition(), e.getMessage());
             return false;
         } catch (RuntimeException e) {
             DirtyLogs.warnUncleanable(partition, e);

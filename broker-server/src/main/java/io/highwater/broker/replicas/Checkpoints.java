@@ -1,7 +1,6 @@
 package io.highwater.broker.replicas;
 
 import io.highwater.storage.dir.LogDirectory;
-import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
@@ -26,6 +25,6 @@ record Checkpoints(
                 highWatermarks.getOrDefault(partition, 0L),
                 firstDirtyOffsets.getOrDefault(partition, 0L),
                 clean,
-                List.of());
+                null);
     }
 }

@@ -1,9 +1,7 @@
 package io.highwater.broker.replicas;
 
 import io.highwater.broker.partition.Partition;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param highWatermark all below was committed
  * @param firstDirtyOffset all below had been compacted; 0 if nothing had
  * @param clean whether it was closed cleanly
- * @param lostFiles names of segments that were missing when it was closed; without them it must not be opened
+ * @param lost a segment or the directory, if something else has removed it. Then this process does not open the log
+ *     again: it could not tell when files that are being copied back are complete
  */
 record ClosedLog(
         long recoveryPoint,
@@ -22,9 +21,9 @@ record ClosedLog(
         long highWatermark,
         long firstDirtyOffset,
         boolean clean,
-        List<Path> lostFiles) {
+        @Nullable Path lost) {
     /** Of a log that is new. */
-    static final ClosedLog NOTHING = new ClosedLog(0, 0, 0, 0, true, List.of());
+    static final ClosedLog NOTHING = new ClosedLog(0, 0, 0, 0, true, null);
 
     /** Of a log that has just been closed. */
     static ClosedLog of(Partition closed, boolean clean) {
@@ -34,16 +33,11 @@ record ClosedLog(
                 closed.highWatermark(),
                 closed.log().firstDirtyOffset(),
                 clean,
-                closed.log().missingFiles());
+                null);
     }
 
-    /** One of the lost files that is not in the directory of the replica, or null. */
-    @Nullable
-    Path missingFile(Path directory) {
-        return lostFiles.stream()
-                .map(directory::resolve)
-                .filter(Files::notExists)
-                .findFirst()
-                .orElse(null);
+    /** The same, with something that is lost, or with nothing. */
+    ClosedLog withLost(@Nullable Path path) {
+        return new ClosedLog(recoveryPoint, logStart, highWatermark, firstDirtyOffset, clean, path);
     }
 }

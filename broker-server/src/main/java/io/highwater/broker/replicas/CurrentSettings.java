@@ -23,7 +23,8 @@ record CurrentSettings(LiveConfig config, Supplier<ClusterImage> image) {
             settings = LogSettings.of(config.current()
                     .topicConfig(image.get().config(new ConfigResource(ConfigResource.Type.TOPIC, topic))));
         } catch (ConfigException e) {
-            throw new ConfigException(e.getMessage() + ". Change it with kafka-configs.sh --alter --topic " + topic);
+            throw new ConfigException(e.getMessage() + ". Change it with kafka-configs.sh --alter --topic " + topic
+                    + " --add-config NAME=VALUE");
         }
         if (settings.tiering().enabled()) {
             // Opening it would raise its start and cut its leader epochs, and Kafka would then delete the remote

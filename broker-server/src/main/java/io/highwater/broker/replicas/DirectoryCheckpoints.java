@@ -65,6 +65,13 @@ final class DirectoryCheckpoints {
         writeHighWatermarks(false);
     }
 
+    /** A log was removed. With its high watermark, a start would look for its records in a new topic of this name. */
+    synchronized void forgetHighWatermark(TopicPartition removed) throws IOException {
+        if (written.getOrDefault(files.highWatermarks(), Map.of()).getOrDefault(removed, 0L) > 0) {
+            writeHighWatermarks();
+        }
+    }
+
     void writeLogStarts() throws IOException {
         writeLogStarts(false);
     }

@@ -135,8 +135,7 @@ final class ImageApplier {
             return;
         }
         if (directory != null && known != null) {
-            if (known.missingFile(directory.files().pathOf(view.topicPartition())) == null
-                    || !placement.mayCopyAnew(view)) {
+            if (known.lost() == null || !placement.mayBeginAnew(view)) {
                 reopening.openClosed(replica, directory, known);
                 return;
             }

@@ -14,11 +14,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -62,14 +64,21 @@ final class LogLoading {
         List<ExecutorService> pools = new ArrayList<>();
         List<Future<@Nullable Partition>> pending = new ArrayList<>();
         try {
-            for (var found : find(directories).entrySet()) {
+            Map<DataDirectory, List<PartitionDirectory>> all = find(directories);
+            Set<TopicPartition> present = all.values().stream()
+                    .flatMap(List::stream)
+                    .map(PartitionDirectory::partition)
+                    .collect(Collectors.toSet());
+            for (var found : all.entrySet()) {
+                Checkpoints checkpoints = found.getKey().checkpoints().read();
+                findLost(found.getKey(), checkpoints, present);
                 ExecutorService pool = Executors.newFixedThreadPool(threadsPerDirectory, task -> {
                     Thread thread = new Thread(task, "highwater-recovery");
                     thread.setDaemon(true);
                     return thread;
                 });
                 pools.add(pool);
-                begin(found.getKey(), found.getValue(), pool, pending);
+                begin(found.getKey(), found.getValue(), checkpoints, pool, pending);
             }
             List<Partition> loaded = new ArrayList<>();
             for (Future<@Nullable Partition> one : pending) {
@@ -106,12 +115,31 @@ final class LogLoading {
         return found;
     }
 
+    /** Finds the logs that had committed records here, and are gone without a trace. */
+    private void findLost(DataDirectory directory, Checkpoints checkpoints, Set<TopicPartition> present) {
+        checkpoints.highWatermarks().forEach((name, highWatermark) -> {
+            PartitionView view = image.partition(name.topic(), name.partition());
+            if (highWatermark > 0
+                    && !present.contains(name)
+                    && view != null
+                    && view.assignedTo(nodeId)
+                    && directory.id().equals(view.directoryOf(nodeId))) {
+                directory.addClosedLog(
+                        new TopicIdPartition(view.topicId(), name),
+                        checkpoints
+                                .of(name, directory.isClean())
+                                .withLost(directory.files().pathOf(name)));
+            }
+        });
+    }
+
     private void begin(
             DataDirectory directory,
             List<PartitionDirectory> found,
+            Checkpoints checkpoints,
             ExecutorService pool,
             List<Future<@Nullable Partition>> pending) {
-        Checkpoints checkpoints = directory.checkpoints().read();
+
         for (PartitionDirectory one : found) {
             switch (one.kind()) {
                 case LIVE -> {
@@ -131,7 +159,7 @@ final class LogLoading {
 
     private @Nullable Partition load(DataDirectory directory, PartitionDirectory found, Checkpoints checkpoints) {
         try {
-            PartitionView view = viewOf(found);
+            PartitionView view = viewOf(found, checkpoints);
             if (view == null && !image.topics().iterator().hasNext()) {
                 keep(directory, found, checkpoints);
                 return null;
@@ -197,11 +225,16 @@ final class LogLoading {
     }
 
     /** The partition that a directory belongs to; null if this broker should not have a replica of it. */
-    private @Nullable PartitionView viewOf(PartitionDirectory found) throws IOException {
+    private @Nullable PartitionView viewOf(PartitionDirectory found, Checkpoints checkpoints) throws IOException {
         Uuid topicId = PartitionMetadata.readTopicId(found.path());
-        PartitionView view = topicId == null
-                ? null
-                : image.partition(topicId, found.partition().partition());
+        TopicPartition name = found.partition();
+        PartitionView view = null;
+        if (topicId != null) {
+            view = image.partition(topicId, name.partition());
+        } else if (checkpoints.highWatermarks().getOrDefault(name, 0L) > 0) {
+            LOG.warn("{} has records, but no {}; it is known by its name", found.path(), PartitionMetadata.FILE_NAME);
+            view = image.partition(name.topic(), name.partition());
+        }
         return view != null && view.assignedTo(nodeId) ? view : null;
     }
 

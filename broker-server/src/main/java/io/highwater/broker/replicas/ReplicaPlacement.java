@@ -111,11 +111,9 @@ final class ReplicaPlacement {
      * @return whether the controller was asked
      */
     boolean handOver(PartitionView view) {
-        boolean hasOther = view.inSyncReplicas().stream().anyMatch(other -> other != services.nodeId())
-                || view.eligibleLeaderReplicas().stream()
-                        .anyMatch(other -> other != services.nodeId()
-                                && services.membership().isActive(other)
-                                && !isLost(view, other));
+        boolean hasOther = others(view, view.inSyncReplicas()).findAny().isPresent()
+                || others(view, allowsLoss(view) ? view.replicas() : view.eligibleLeaderReplicas())
+                        .anyMatch(services.membership()::isActive);
         boolean isNeeded = hasOther && isEligible(view) && !isHandedOver(view);
         if (isNeeded) {
             services.controller().assignDirectory(view.topicId(), view.index(), LOST);
@@ -141,11 +139,16 @@ final class ReplicaPlacement {
         }
     }
 
-    /** Whether others have all committed records, and this replica cannot be elected before it is in sync again. */
-    boolean mayCopyAnew(PartitionView view) {
-        return view.leader() != PartitionView.NO_LEADER
-                && !view.inSyncReplicas().contains(services.nodeId())
-                && (isHandedOver(view) || !isEligible(view));
+    /**
+     * Whether an empty log may take the place of one that has lost files: if another replica leads and this one cannot
+     * before it is in sync, or if there is no other copy and the topic accepts the loss.
+     */
+    boolean mayBeginAnew(PartitionView view) {
+        boolean follows = view.leader() != PartitionView.NO_LEADER
+                && !view.inSyncReplicas().contains(services.nodeId());
+        return follows
+                ? isHandedOver(view) || !isEligible(view)
+                : allowsLoss(view) && others(view, view.replicas()).findAny().isEmpty();
     }
 
     /** Whether the metadata have the replica in a directory that this broker does not have. */
@@ -169,6 +172,11 @@ final class ReplicaPlacement {
 
     private boolean allowsLoss(PartitionView view) {
         return settings.allowsUncleanElection(view.topic());
+    }
+
+    /** Without this replica, and without those that have handed over. */
+    private Stream<Integer> others(PartitionView view, List<Integer> replicas) {
+        return replicas.stream().filter(other -> other != services.nodeId() && !isLost(view, other));
     }
 
     private boolean isEligible(PartitionView view) {

@@ -91,7 +91,8 @@ final class ReplicaReopening {
                     e.toString());
             clean = false;
         }
-        ClosedLog known = ClosedLog.of(partition, clean);
+        ClosedLog known = ClosedLog.of(partition, clean)
+                .withLost(clean ? null : partition.log().missingFile());
         directory.addClosedLog(idOf(partition), known);
         store.unhost(partition);
         return known;

@@ -96,9 +96,12 @@ final class ReplicaStore {
                 known.clean(),
                 settings.producerExpirationMs(),
                 progress);
-        Path missing = known.missingFile(options.directory());
-        if (missing != null) {
-            throw new NoSuchFileException(missing.toString(), null, "something else has removed this segment");
+        if (known.lost() != null) {
+            throw new NoSuchFileException(
+                    known.lost().toString(),
+                    null,
+                    "something else has removed it. If no other replica can lead, bring it back and restart the broker;"
+                            + " or accept the loss of records with unclean.leader.election.enable=true for this topic");
         }
         PartitionMetadata.confirm(options.directory(), replica.topicId());
         DirectoryTasks tasks = new DirectoryTasks(services.disk(), directory);
@@ -151,7 +154,7 @@ final class ReplicaStore {
         Path path = directory.files().pathOf(name);
         Object left = Files.exists(path) ? directory.files().rename(path, name, Kind.STRAY) : "nothing";
         directory.removeClosedLog(replica);
-        LOG.warn("{} has lost files, and is copied anew from its leader; {} is left of it", name, left);
+        LOG.warn("{} has lost files, and begins anew; {} is left of it", name, left);
     }
 
     /** Creates a new replica. If its settings are refused or no directory can have it, it is offline, and the result null. */
@@ -249,6 +252,11 @@ final class ReplicaStore {
         TopicPartition name = replica.topicPartition();
         Path renamed = directory.files().rename(directory.files().pathOf(name), name, Kind.DELETED);
         directory.removeClosedLog(replica);
+        try {
+            directory.checkpoints().forgetHighWatermark(name);
+        } catch (IOException e) {
+            directory.failed(e);
+        }
         deleteLater(renamed, settings.fileDeleteDelayMs(name.topic()));
     }
 

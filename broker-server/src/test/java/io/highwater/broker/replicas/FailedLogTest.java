@@ -7,6 +7,8 @@ import io.highwater.broker.partition.AppendOutcome;
 import io.highwater.broker.partition.Batches;
 import io.highwater.broker.partition.Partition;
 import io.highwater.controlplane.PartitionView;
+import io.highwater.storage.dir.FileTree;
+import io.highwater.storage.dir.PartitionMetadata;
 import io.highwater.storage.log.ValidationBudget;
 import io.highwater.storage.producer.VerificationGuards;
 import java.io.IOException;
@@ -90,10 +92,45 @@ class FailedLogTest {
         assertThat(node.partitions.offlineCount()).isOne();
         assertThat(node.assigned).doesNotContain(ReplicaPlacement.LOST);
 
-        Files.move(base.resolve("away"), files);
-        node.retryWithRoom();
+        restart(Map.of(), () -> Files.move(base.resolve("away"), files));
 
         assertThat(produce("orders").baseOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void aReplicaThatIsGoneAtTheStartBeginsEmptyOnlyIfItsTopicAcceptsThat() throws Exception {
+        node.change(TestNode.view(
+                "orders",
+                hosted().topicId(),
+                0,
+                1,
+                1,
+                1,
+                List.of(1),
+                node.directories().get(0).id()));
+        restart(Map.of(), () -> FileTree.delete(files));
+        restart(Map.of(), () -> {});
+        assertThat(produce("orders").error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+        assertThat(node.offline).singleElement().asString().contains("orders-0", "bring it back");
+
+        node.configure("orders", Map.of("unclean.leader.election.enable", "true"));
+
+        assertThat(produce("orders").baseOffset()).isZero();
+    }
+
+    @Test
+    void aDeletedTopicIsNotTakenForALostOne() {
+        node.delete("orders");
+
+        assertThat(data.resolve("replication-offset-checkpoint")).content().doesNotContain("orders");
+    }
+
+    @Test
+    void aMissingTopicIdIsWrittenAgain() throws Exception {
+        restart(Map.of(), () -> Files.delete(files.resolve("partition.metadata")));
+
+        assertThat(produce("orders").baseOffset()).isEqualTo(2);
+        assertThat(PartitionMetadata.readTopicId(files)).isEqualTo(hosted().topicId());
     }
 
     @Test

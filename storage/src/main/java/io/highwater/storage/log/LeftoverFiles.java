@@ -76,7 +76,8 @@ final class LeftoverFiles {
         for (String name : names) {
             long base = SegmentFiles.baseOffset(name);
             if (base >= 0 && !bases.contains(base) && kinds.stream().anyMatch(name::endsWith)) {
-                delete(directory, name);
+                log.warn("{}: deleting {}, whose segment is missing", directory, name);
+                Files.deleteIfExists(directory.resolve(name));
             }
         }
     }

@@ -115,13 +115,13 @@ public final class PartitionLog implements AutoCloseable {
         state.broken = new IOException(cause);
     }
 
-    /** For the owner of a closed log: the names of its segments that something else has removed. */
-    public List<Path> missingFiles() {
+    /** For the owner of a closed log: a segment that something else has removed, or null. */
+    public @Nullable Path missingFile() {
         return state.segments.all().stream()
                 .map(Segment::path)
                 .filter(Files::notExists)
-                .map(Path::getFileName)
-                .toList();
+                .findFirst()
+                .orElse(null);
     }
 
     /** Whether a change was interrupted, or a flush has failed: the log has to be closed and recovered. */
