@@ -62,6 +62,36 @@ class CancelledReassignmentIT {
         }
     }
 
+    @Test
+    void aPartitionWithOneReplicaCanGrowAfterACancelledAttempt() throws Exception {
+        try (HighwaterTestCluster cluster =
+                HighwaterTestCluster.builder().brokers(3).start()) {
+            cluster.createTopic(TOPIC, List.of(List.of(1)), Map.of("min.insync.replicas", "2"));
+            List<String> written = Clients.writeNumbered(cluster.bootstrapServers(), TOPIC, 0, 10, Map.of());
+            cluster.broker(3).stop();
+            alter(cluster, 1, 2, 3);
+            cluster.await(TOPIC, 0, inSyncReplicas(1, 2));
+            alter(cluster);
+            cluster.await(TOPIC, 0, assignedAndEligible(List.of(1), List.of(2)));
+
+            try (HeldRequests from2 = hold(cluster, 2)) {
+                alter(cluster, 1, 2);
+                from2.await(1);
+                cluster.await(TOPIC, 0, assignedAndEligible(List.of(1, 2), List.of()));
+            }
+
+            cluster.await(TOPIC, 0, inSyncReplicas(1, 2));
+            assertThat(Clients.readValues(cluster.bootstrapServers(), TOPIC)).isEqualTo(written);
+        }
+    }
+
+    private static PartitionCondition assignedAndEligible(List<Integer> replicas, List<Integer> eligibleLeaders) {
+        return PartitionCondition.of(
+                "replicas " + replicas + " and eligible leaders " + eligibleLeaders,
+                state -> state.assignedReplicas().equals(replicas)
+                        && state.eligibleLeaderReplicas().equals(eligibleLeaders));
+    }
+
     private static HeldRequests hold(HighwaterTestCluster cluster, int follower) {
         return cluster.broker(1)
                 .requests("FETCH")

@@ -59,8 +59,9 @@ final class Reassignments {
     }
 
     private @Nullable String whyNot(String topic, ReassignablePartition wanted) {
-        PartitionView partition = image.get().partition(topic, wanted.partitionIndex());
-        if (partition == null || wanted.replicas() == null) {
+        ClusterImage current = image.get();
+        PartitionView partition = current.partition(topic, wanted.partitionIndex());
+        if (partition == null || wanted.replicas() == null || nextChangeClearsEligibleLeaders(current, partition)) {
             return null;
         }
         for (int replica : wanted.replicas()) {
@@ -71,5 +72,15 @@ final class Reassignments {
             }
         }
         return null;
+    }
+
+    /**
+     * Kafka's controller lowers {@code min.insync.replicas} to the number of replicas of the topic's first partition.
+     * With that many in sync, it clears the list in the record that starts the reassignment.
+     */
+    private static boolean nextChangeClearsEligibleLeaders(ClusterImage image, PartitionView partition) {
+        PartitionView first = image.partition(partition.topic(), 0);
+        return first != null
+                && partition.inSyncReplicas().size() >= first.replicas().size();
     }
 }
