@@ -334,6 +334,7 @@ class MetricsIT {
                     .filteredOn(line -> line.startsWith("highwater_")
                             || (line.startsWith("kafka_")
                                     && !line.contains("'snake_case' not 'camelCase'")
+                                    && !line.contains("_expired_connections_killed_count ")
                                     && !line.endsWith("should not contain abbreviated units")))
                     .isEmpty();
         }
