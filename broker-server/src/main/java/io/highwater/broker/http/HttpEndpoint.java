@@ -125,7 +125,7 @@ public final class HttpEndpoint {
             return Future.failedFuture(new IOException("HTTP cannot be secured: " + e.getMessage(), e));
         }
         if (options.isSsl()) {
-            LOG.info("HTTP has TLS by the JDK, because BoringSSL only pays for records");
+            LOG.info("HTTP has TLS by the JDK, because HTTP carries few bytes");
         }
         HttpServer newServer = vertx.createHttpServer(options);
         server = newServer;

@@ -100,7 +100,7 @@ final class ReplicaStore {
             throw new NoSuchFileException(
                     known.lost().toString(),
                     null,
-                    "something else has removed it. If no other replica can lead, bring it back and restart the broker;"
+                    "something else has removed it. If no other replica can lead, restore it and restart the broker;"
                             + " or accept the loss of records with unclean.leader.election.enable=true for this topic");
         }
         PartitionMetadata.confirm(options.directory(), replica.topicId());

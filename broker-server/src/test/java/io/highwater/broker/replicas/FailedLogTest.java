@@ -111,7 +111,7 @@ class FailedLogTest {
         restart(Map.of(), () -> FileTree.delete(files));
         restart(Map.of(), () -> {});
         assertThat(produce("orders").error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
-        assertThat(node.offline).singleElement().asString().contains("orders-0", "bring it back");
+        assertThat(node.offline).singleElement().asString().contains("orders-0", "restore it");
 
         node.configure("orders", Map.of("unclean.leader.election.enable", "true"));
 
