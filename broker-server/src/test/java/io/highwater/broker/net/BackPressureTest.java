@@ -217,7 +217,8 @@ class BackPressureTest {
 
     private CompletableFuture<Void> flood() throws IOException {
         WireClient client = network.connect();
-        return CompletableFuture.runAsync(() -> send(client));
+        // On two cores, the common pool of Java 25 has one thread, and a second sender would never begin.
+        return CompletableFuture.runAsync(() -> send(client), sender -> new Thread(sender).start());
     }
 
     private static void send(WireClient client) {
