@@ -244,7 +244,8 @@ class PartitionsTest {
                     Thread.currentThread().interrupt();
                 }
             };
-            CompletableFuture<Void> creating = CompletableFuture.runAsync(() -> node.create("slow", 1));
+            CompletableFuture<Void> creating =
+                    CompletableFuture.runAsync(() -> node.create("slow", 1), task -> new Thread(task).start());
             assertThat(opening.await(10, TimeUnit.SECONDS)).isTrue();
 
             CompletableFuture<Void> changing =
