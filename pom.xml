@@ -46,6 +46,24 @@
   <!-- Not part of every build, because they need Chromium, download much or take long. -->
   <profiles>
     <profile>
+      <!-- Only the tests with @Tag("long"), of all modules. -->
+      <id>long</id>
+      <properties>
+        <groups>long</groups>
+        <test.skipped.tag />
+      </properties>
+    </profile>
+    <profile>
+      <!-- Tests that are chosen by name run even if they are long. -->
+      <id>named-tests</id>
+      <activation>
+        <property><name>test</name></property>
+      </activation>
+      <properties>
+        <test.skipped.tag />
+      </properties>
+    </profile>
+    <profile>
       <!-- The published artefacts: `deploy` puts them into target/staging, unless another repository is given. -->
       <id>release</id>
       <modules>
@@ -128,6 +146,9 @@
     <nullaway.version>0.13.7</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
+    <!-- Tests that take more than about ten seconds, or need more than a JDK. -->
+    <test.skipped.tag>long</test.skipped.tag>
+    <excludedGroups>${test.skipped.tag}</excludedGroups>
     <!-- The tests of a module share two JVMs, each class runs in one of them. -->
     <forkCount>2</forkCount>
     <!-- Assertions are on, so that every invariant is checked. -->

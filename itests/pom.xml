@@ -22,8 +22,7 @@
     <!-- How long LifecycleIT runs new seeds; 0: only the few seeds of every build. -->
     <highwater.lifecycle.minutes>0</highwater.lifecycle.minutes>
     <!-- Tests that need Prometheus or another release, or take minutes. The profiles of the same names run them. -->
-    <excludedGroups>prometheus,measure,takeover,upgrade</excludedGroups>
-    <groups />
+    <excludedGroups>prometheus,measure,takeover,upgrade,${test.skipped.tag}</excludedGroups>
   </properties>
 
   <dependencies>
@@ -59,6 +58,27 @@
       <artifactId>kafka-streams</artifactId>
       <version>${kafka.version}</version>
       <scope>test</scope>
+    </dependency>
+    <!-- These two are built first. Their jars are for other processes, and stay off the class path. -->
+    <dependency>
+      <groupId>io.highwater.itests</groupId>
+      <artifactId>old-client</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.highwater.itests</groupId>
+      <artifactId>kafka-reference</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 
@@ -123,6 +143,7 @@
     <profile>
       <id>soak</id>
       <properties>
+        <test.skipped.tag />
         <highwater.kills>50</highwater.kills>
         <highwater.soak.faults>90</highwater.soak.faults>
         <highwater.soak.period>20</highwater.soak.period>
@@ -132,6 +153,7 @@
     <profile>
       <id>lifecycle</id>
       <properties>
+        <test.skipped.tag />
         <highwater.lifecycle.minutes>60</highwater.lifecycle.minutes>
       </properties>
     </profile>
