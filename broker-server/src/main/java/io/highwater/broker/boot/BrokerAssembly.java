@@ -56,7 +56,7 @@ import io.highwater.controlplane.PartitionView;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.txn.TransactionCoordination;
 import io.highwater.storage.dir.LogDirectory;
-import io.highwater.storage.log.BatchValidator;
+import io.highwater.storage.validation.BatchValidator;
 import io.highwater.wire.api.ListenerRole;
 import io.vertx.core.Future;
 import java.io.IOException;

@@ -58,7 +58,7 @@ public record AppendOutcome(
     }
 
     /**
-     * Whether another thread has to do it, see {@link io.highwater.storage.log.ValidationBudget#postponedBeyond}.
+     * Whether another thread has to do it, see {@link io.highwater.storage.validation.ValidationBudget#postponedBeyond}.
      */
     @SuppressWarnings("ReferenceEquality") // there is one such answer
     public boolean isPostponed() {

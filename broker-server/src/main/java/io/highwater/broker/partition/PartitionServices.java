@@ -5,7 +5,7 @@ import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.time.Clock;
 import io.highwater.broker.time.Deadlines;
 import io.highwater.replication.Membership;
-import io.highwater.storage.log.BatchValidator;
+import io.highwater.storage.validation.BatchValidator;
 
 /**
  * What all partitions of a broker share.

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.replication.Leadership;
 import io.highwater.storage.log.AppendOrigin;
-import io.highwater.storage.log.BatchValidator;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.log.ValidatedRecords;
-import io.highwater.storage.log.ValidationBudget;
 import io.highwater.storage.producer.VerificationGuards;
+import io.highwater.storage.validation.BatchValidator;
+import io.highwater.storage.validation.ValidationBudget;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -3,8 +3,8 @@ package io.highwater.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.replication.Leadership;
-import io.highwater.storage.log.ValidationBudget;
 import io.highwater.storage.producer.VerificationGuards;
+import io.highwater.storage.validation.ValidationBudget;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -171,7 +171,7 @@ public final class PartitionLog implements AutoCloseable {
      * Owner. Appends a batch as leader: sets offsets and epoch, checks the producer's epoch and sequence, rolls if
      * needed, writes. If the result is an error, the log is unchanged and usable.
      *
-     * @param records from {@link BatchValidator}; refused if they were refused there
+     * @param records from {@code BatchValidator}; refused if they were refused there
      * @param leaderEpoch of this leader
      * @param nowMs wall clock
      */

@@ -23,7 +23,7 @@ public final class PreparedBatch {
      * @param buffer the whole batch and nothing else
      * @param header a view on the same bytes
      */
-    PreparedBatch(ByteBuffer buffer, MutableRecordBatch header, int offsetDeltaOfMaxTimestamp) {
+    public PreparedBatch(ByteBuffer buffer, MutableRecordBatch header, int offsetDeltaOfMaxTimestamp) {
         this.buffer = buffer;
         this.header = header;
         this.offsetDeltaOfMaxTimestamp = offsetDeltaOfMaxTimestamp;

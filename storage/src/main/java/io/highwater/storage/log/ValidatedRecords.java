@@ -4,10 +4,10 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** The result of {@link BatchValidator}: a batch ready for the log, or the reason why it was refused. */
+/** The result of {@code BatchValidator}: a batch ready for the log, or the reason why it was refused. */
 public final class ValidatedRecords {
     /** The checks would take too long for the calling thread and have to be done by another one. */
-    static final ValidatedRecords POSTPONED =
+    public static final ValidatedRecords POSTPONED =
             new ValidatedRecords(null, Errors.NONE, "the checks were postponed", List.of());
 
     private final @Nullable PreparedBatch batch;
@@ -31,15 +31,15 @@ public final class ValidatedRecords {
      */
     public record BadRecord(int index, String message) {}
 
-    static ValidatedRecords accepted(PreparedBatch batch) {
+    public static ValidatedRecords accepted(PreparedBatch batch) {
         return new ValidatedRecords(batch, Errors.NONE, null, List.of());
     }
 
-    static ValidatedRecords refused(Errors error, String message) {
+    public static ValidatedRecords refused(Errors error, String message) {
         return new ValidatedRecords(null, error, message, List.of());
     }
 
-    static ValidatedRecords refused(Errors error, String message, List<BadRecord> badRecords) {
+    public static ValidatedRecords refused(Errors error, String message, List<BadRecord> badRecords) {
         return new ValidatedRecords(null, error, message, List.copyOf(badRecords));
     }
 
@@ -47,7 +47,7 @@ public final class ValidatedRecords {
         return batch == null && !isPostponed();
     }
 
-    /** Whether another thread has to validate the batch, see {@link ValidationBudget#postponedBeyond}. */
+    /** Whether another thread has to validate the batch, see {@code ValidationBudget.postponedBeyond}. */
     @SuppressWarnings("ReferenceEquality") // there is only one such object
     public boolean isPostponed() {
         return this == POSTPONED;
@@ -63,7 +63,7 @@ public final class ValidatedRecords {
         return message;
     }
 
-    /** The bad records, if the batch was refused because of them; at most {@link BatchValidator#BAD_RECORDS_MAX}. */
+    /** The bad records, if the batch was refused because of them; at most {@code BatchValidator.BAD_RECORDS_MAX}. */
     public List<BadRecord> badRecords() {
         return badRecords;
     }

@@ -3,6 +3,7 @@ package io.highwater.storage.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.storage.validation.BatchValidator;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

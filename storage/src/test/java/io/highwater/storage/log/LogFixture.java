@@ -2,6 +2,7 @@ package io.highwater.storage.log;
 
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.segment.LogSlice;
+import io.highwater.storage.validation.BatchValidator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

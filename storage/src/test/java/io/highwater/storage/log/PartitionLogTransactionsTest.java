@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.storage.producer.OpenTransaction;
 import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.LogSlice;
+import io.highwater.storage.validation.BatchValidator;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

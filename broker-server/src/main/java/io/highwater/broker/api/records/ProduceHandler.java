@@ -7,7 +7,7 @@ import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.PartitionLookup;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.controlplane.ClusterImage;
-import io.highwater.storage.log.ValidationBudget;
+import io.highwater.storage.validation.ValidationBudget;
 import io.vertx.core.Future;
 import java.util.Iterator;
 import java.util.Objects;

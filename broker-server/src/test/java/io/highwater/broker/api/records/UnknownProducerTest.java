@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.partition.Batches;
 import io.highwater.broker.replicas.TestNode;
-import io.highwater.storage.log.ValidationBudget;
 import io.highwater.storage.producer.VerificationGuards;
+import io.highwater.storage.validation.ValidationBudget;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.nio.file.Path;

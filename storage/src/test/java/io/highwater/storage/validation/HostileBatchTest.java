@@ -1,7 +1,11 @@
-package io.highwater.storage.log;
+package io.highwater.storage.validation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.storage.log.AppendOrigin;
+import io.highwater.storage.log.LogSettings;
+import io.highwater.storage.log.PreparedBatch;
+import io.highwater.storage.log.ValidatedRecords;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,5 +1,7 @@
-package io.highwater.storage.log;
+package io.highwater.storage.validation;
 
+import io.highwater.storage.log.LogSettings;
+import io.highwater.storage.log.ValidatedRecords;
 import io.highwater.storage.log.ValidatedRecords.BadRecord;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.highwater.storage.log;
+package io.highwater.storage.validation;
 
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.record.internal.MemoryRecords;

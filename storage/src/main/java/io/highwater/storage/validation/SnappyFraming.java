@@ -1,4 +1,4 @@
-package io.highwater.storage.log;
+package io.highwater.storage.validation;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,5 +1,6 @@
-package io.highwater.storage.log;
+package io.highwater.storage.validation;
 
+import io.highwater.storage.log.ValidatedRecords;
 import org.apache.kafka.common.protocol.Errors;
 
 /**

@@ -1,7 +1,10 @@
-package io.highwater.storage.log;
+package io.highwater.storage.validation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.storage.log.AppendOrigin;
+import io.highwater.storage.log.LogSettings;
+import io.highwater.storage.log.PreparedBatch;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;

@@ -1,5 +1,9 @@
-package io.highwater.storage.log;
+package io.highwater.storage.validation;
 
+import io.highwater.storage.log.AppendOrigin;
+import io.highwater.storage.log.LogSettings;
+import io.highwater.storage.log.PreparedBatch;
+import io.highwater.storage.log.ValidatedRecords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Iterator;

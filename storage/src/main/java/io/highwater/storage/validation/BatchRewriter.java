@@ -1,4 +1,4 @@
-package io.highwater.storage.log;
+package io.highwater.storage.validation;
 
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -1,7 +1,9 @@
-package io.highwater.storage.log;
+package io.highwater.storage.validation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.storage.log.LogSettings;
+import io.highwater.storage.log.ValidatedRecords;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
