@@ -12,6 +12,8 @@ import com.tngtech.archunit.core.domain.properties.HasOwner;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import io.highwater.broker.boot.HighwaterMain;
+import io.highwater.broker.cli.Commands;
 import io.highwater.broker.partition.LogMaintenance;
 import io.highwater.broker.partition.Partition;
 import io.highwater.storage.segment.Segment;
@@ -136,7 +138,7 @@ class ArchitectureTest {
                         ROOT + "controlplane.session.."));
         check(noClasses()
                 .that()
-                .resideOutsideOfPackages(ROOT + "controlplane..", ROOT + "broker.boot..")
+                .resideOutsideOfPackages(ROOT + "controlplane..", ROOT + "broker.boot..", ROOT + "broker.cli..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(ROOT + "controlplane.boot..", ROOT + "controlplane.format.."));
@@ -302,7 +304,10 @@ class ArchitectureTest {
 
     @Test
     void packagesHaveNoCycles() {
-        check(slices().matching(ROOT + "(**)").should().beFreeOfCycles());
+        check(slices().matching(ROOT + "(**)")
+                .should()
+                .beFreeOfCycles()
+                .ignoreDependency(HighwaterMain.class, Commands.class));
     }
 
     @Test

@@ -18,13 +18,13 @@ import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /** Converts the configuration of this node to {@link NodeSettings} for the control plane. */
-final class Node {
+public final class Node {
     private static final String BOOTSTRAP_SERVERS = "controller.quorum.bootstrap.servers";
 
     private Node() {}
 
     /** With the configured ports; free ports are still 0. */
-    static NodeSettings settings(BrokerConfig config) {
+    public static NodeSettings settings(BrokerConfig config) {
         return settings(config, Map.of());
     }
 

@@ -5,11 +5,11 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 
 /** Converts exceptions to short messages. */
-final class Reason {
+public final class Reason {
     private Reason() {}
 
     /** The reason of a failure. Never empty; the class name is only used if there is no message. */
-    static String of(Throwable failure) {
+    public static String of(Throwable failure) {
         if (failure instanceof NoSuchFileException) {
             return "no such file or directory";
         }

@@ -30,7 +30,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler;
 
 /** Warns of listeners that are open to the network, and of certificates that end soon, and names the settings to change. */
-final class SecurityWarnings {
+public final class SecurityWarnings {
     private static final int WARNING_DAYS = 30;
     private static final String AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
     private static final String TOKEN_VALIDATOR = "oauthbearer.sasl.server.callback.handler.class";
@@ -38,7 +38,7 @@ final class SecurityWarnings {
     private SecurityWarnings() {}
 
     /** Reads certificates. Reports nothing as open if only programs on this machine can connect. */
-    static List<String> of(BrokerConfig config, Instant now) {
+    public static List<String> of(BrokerConfig config, Instant now) {
         List<ListenerEndpoint> open = config.listeners().stream()
                 .filter(each -> !isLoopback(each.host()))
                 .toList();

@@ -15,11 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Finds problems that would prevent a broker from starting. Changes nothing. */
-final class StartChecks {
+public final class StartChecks {
     private StartChecks() {}
 
     /** Returns one sentence for each problem. */
-    static List<String> run(BrokerConfig config) {
+    public static List<String> run(BrokerConfig config) {
         List<String> findings = new ArrayList<>();
         try (ReservedPorts ports = ReservedPorts.of(config)) {
             assert !ports.byListener().isEmpty();

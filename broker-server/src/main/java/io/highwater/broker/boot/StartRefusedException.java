@@ -7,11 +7,11 @@ import java.util.function.Supplier;
 public final class StartRefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    StartRefusedException(String sentence) {
+    public StartRefusedException(String sentence) {
         super(sentence);
     }
 
-    StartRefusedException(String sentence, Throwable cause) {
+    public StartRefusedException(String sentence, Throwable cause) {
         super(sentence, cause);
     }
 

@@ -3,11 +3,11 @@ package io.highwater.broker.boot;
 import java.util.Objects;
 
 /** The version of Highwater. */
-final class Version {
+public final class Version {
     private Version() {}
 
     /** The version in the manifest of the jar, or "development" without a jar. */
-    static String own() {
+    public static String own() {
         return Objects.requireNonNullElse(Version.class.getPackage().getImplementationVersion(), "development");
     }
 }

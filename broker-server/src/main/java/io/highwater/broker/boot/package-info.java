@@ -1,8 +1,8 @@
 /**
- * The command line, and the start and stop of a broker. Creates all objects and connects them. Begin reading with
+ * The start and stop of a broker. Creates all objects and connects them. Begin reading with
  * {@link io.highwater.broker.boot.Broker}.
  *
- * <p>Runs on the main thread. Uses all other packages; none of them uses this one.
+ * <p>Runs on the main thread. Only the commands use this package.
  */
 @NullMarked
 package io.highwater.broker.boot;

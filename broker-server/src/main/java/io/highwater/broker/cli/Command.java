@@ -1,4 +1,4 @@
-package io.highwater.broker.boot;
+package io.highwater.broker.cli;
 
 /** A command of {@code bin/highwater}. */
 @FunctionalInterface

@@ -1,4 +1,4 @@
-package io.highwater.broker.boot;
+package io.highwater.broker.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,7 @@
-package io.highwater.broker.boot;
+package io.highwater.broker.cli;
 
+import io.highwater.broker.boot.Broker;
+import io.highwater.broker.boot.StopRequest;
 import io.highwater.broker.config.BrokerConfig;
 import java.io.IOException;
 import java.nio.file.Files;

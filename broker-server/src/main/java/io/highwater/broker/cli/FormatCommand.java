@@ -1,5 +1,8 @@
-package io.highwater.broker.boot;
+package io.highwater.broker.cli;
 
+import io.highwater.broker.boot.Node;
+import io.highwater.broker.boot.Reason;
+import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.controlplane.LogDirectoryIdentity;

@@ -1,5 +1,7 @@
-package io.highwater.broker.boot;
+package io.highwater.broker.cli;
 
+import io.highwater.broker.boot.Reason;
+import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.controlplane.format.InitialVoters;

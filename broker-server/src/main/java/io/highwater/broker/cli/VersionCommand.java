@@ -1,5 +1,6 @@
-package io.highwater.broker.boot;
+package io.highwater.broker.cli;
 
+import io.highwater.broker.boot.Version;
 import java.io.PrintStream;
 import org.apache.kafka.common.utils.internals.AppInfoParser;
 

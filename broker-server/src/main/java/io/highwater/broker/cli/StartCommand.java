@@ -1,5 +1,8 @@
-package io.highwater.broker.boot;
+package io.highwater.broker.cli;
 
+import io.highwater.broker.boot.Broker;
+import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.broker.boot.StopRequest;
 import io.highwater.broker.config.BrokerConfig;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

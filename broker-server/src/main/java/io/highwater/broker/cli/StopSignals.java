@@ -1,4 +1,4 @@
-package io.highwater.broker.boot;
+package io.highwater.broker.cli;
 
 import java.lang.reflect.Proxy;
 import java.util.concurrent.atomic.AtomicBoolean;

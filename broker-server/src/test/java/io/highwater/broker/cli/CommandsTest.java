@@ -1,4 +1,4 @@
-package io.highwater.broker.boot;
+package io.highwater.broker.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class HighwaterMainTest {
+class CommandsTest {
     @TempDir
     private Path directory;
 
@@ -158,7 +158,7 @@ class HighwaterMainTest {
     private static Run run(String... words) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        int exitCode = HighwaterMain.run(
+        int exitCode = Commands.run(
                 words,
                 new PrintStream(out, true, StandardCharsets.UTF_8),
                 new PrintStream(err, true, StandardCharsets.UTF_8));

@@ -1,5 +1,7 @@
-package io.highwater.broker.boot;
+package io.highwater.broker.cli;
 
+import io.highwater.broker.boot.SecurityWarnings;
+import io.highwater.broker.boot.StartChecks;
 import io.highwater.broker.config.BrokerConfig;
 import java.io.PrintStream;
 import java.time.Instant;

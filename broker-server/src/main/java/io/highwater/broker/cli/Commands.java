@@ -1,0 +1,134 @@
+package io.highwater.broker.cli;
+
+import io.highwater.broker.api.CompatibilityStatement;
+import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.broker.cli.Arguments.WrongUsageException;
+import java.io.PrintStream;
+import java.util.List;
+
+/**
+ * The command line of {@code bin/highwater}. Exit codes: 0 success, 1 failure with one sentence about the reason, 2
+ * wrong usage.
+ */
+public final class Commands {
+    private static final int REFUSED = 1;
+    private static final int WRONG_USAGE = 2;
+    private static final List<String> USAGE = List.of(
+            "highwater COMMAND [OPTION]...",
+            "",
+            "  start     run one broker in the foreground; the first start formats its log directories",
+            "  format    format empty log directories; needed before the first start of several controllers",
+            "  doctor    check the configuration and the log directories of a broker that is not running; changes"
+                    + " nothing",
+            "  version   print the versions of Highwater, of Kafka's protocol, and of Java",
+            "  apis      print the supported versions of each Kafka API, as Markdown",
+            "  cluster   run several brokers on this machine in the background: highwater cluster help",
+            "",
+            "  -c FILE, --config FILE       Kafka's server.properties; without it, a single node that listens on"
+                    + " loopback",
+            "  --set NAME=VALUE             a setting, which overrides the file; can be repeated",
+            "",
+            "with format only:",
+            "  -t ID, --cluster-id ID       the cluster id, the same for all nodes",
+            "  --standalone                 this controller starts a quorum alone, and others can join later; or",
+            "  --initial-controllers LIST   ID@HOST:PORT:DIRECTORY_ID, separated by commas, the same for all of them; or",
+            "  --no-initial-controllers     this controller joins an existing quorum",
+            "  -S USER, --add-scram USER    a first user, as SCRAM-SHA-512=[name=NAME,password=PASSWORD]; can be repeated",
+            "",
+            "with start only:",
+            "  --format                     format empty log directories first. Only for a node's first start:",
+            "                               later, an empty directory may be a disk that is not mounted");
+
+    /**
+     * Classes of libraries that take long to initialize, in the order in which a start needs them. Most of a start is
+     * spent in loading classes.
+     */
+    private static final List<String> SLOW_CLASSES = List.of(
+            "org.apache.kafka.server.metrics.KafkaYammerMetrics",
+            "io.netty.buffer.PooledByteBufAllocator",
+            "io.vertx.core.impl.VertxImpl",
+            "org.apache.kafka.common.protocol.ApiKeys",
+            "org.apache.kafka.storage.internals.log.UnifiedLog",
+            "org.apache.kafka.raft.KafkaRaftClient",
+            "com.fasterxml.jackson.databind.node.InternalNodeMapper",
+            "org.apache.kafka.clients.NetworkClient",
+            "org.apache.kafka.controller.QuorumController",
+            "org.apache.kafka.coordinator.group.GroupCoordinatorService");
+
+    private Commands() {}
+
+    /** Runs a command and exits. */
+    public static void main(String[] words) {
+
+        if (words.length > 0 && words[0].equals("start")) {
+            Thread loader = new Thread(Commands::initializeSlowClasses, "highwater-class-loader");
+            loader.setDaemon(true);
+            loader.start();
+        }
+        System.exit(run(words, System.out, System.err));
+    }
+
+    /** Runs beside the main thread, which reads the configuration and opens directories meanwhile. */
+    private static void initializeSlowClasses() {
+        for (String name : SLOW_CLASSES) {
+            try {
+                Class<?> unused = Class.forName(name);
+            } catch (ClassNotFoundException | LinkageError e) {
+                return; // The start reports this where it needs the class.
+            }
+        }
+    }
+
+    static int run(String[] words, PrintStream out, PrintStream err) {
+        try {
+            if (words.length == 0
+                    || List.of(words).contains("--help")
+                    || List.of(words).contains("-h")) {
+                USAGE.forEach(out::println);
+                return 0;
+            }
+            Command command = command(words[0], out);
+            Arguments arguments = Arguments.parse(words, 1);
+            if (arguments.clusterId() != null && !words[0].equals("format")) {
+                throw new WrongUsageException(
+                        words[0] + " takes no cluster id: it is for format, or --set highwater.cluster.id=ID");
+            }
+            if (arguments.voters() != null && !words[0].equals("format")) {
+                throw new WrongUsageException(words[0] + " takes no initial controllers: they are for format");
+            }
+            if (!arguments.scramUsers().isEmpty() && !words[0].equals("format")) {
+                throw new WrongUsageException(words[0] + " takes no SCRAM users: they are for format");
+            }
+            if (arguments.format() && !words[0].equals("start")) {
+                throw new WrongUsageException("--format is for start");
+            }
+            return command.run(arguments);
+        } catch (WrongUsageException e) {
+            err.println("highwater: " + e.getMessage()
+                    + " (highwater --help lists commands, highwater start --help options)");
+            return WRONG_USAGE;
+        } catch (StartRefusedException e) {
+            err.println("highwater: " + e.getMessage());
+            return REFUSED;
+        } catch (Exception e) {
+            e.printStackTrace(err);
+            return REFUSED;
+        }
+    }
+
+    private static Command command(String name, PrintStream out) throws WrongUsageException {
+        return switch (name) {
+            case "start" -> new StartCommand();
+            case "format" -> new FormatCommand(out);
+            case "doctor" -> new DoctorCommand(out);
+            case "version", "--version" -> new VersionCommand(out);
+            case "apis" ->
+                arguments -> {
+                    out.print(CompatibilityStatement.markdown());
+                    return 0;
+                };
+            case "train" -> new TrainCommand();
+            default -> throw new WrongUsageException("there is no command " + name);
+        };
+    }
+}
