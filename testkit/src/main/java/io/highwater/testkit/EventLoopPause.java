@@ -10,8 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Blocks all event loops of a broker until it ends, or for a maximum time. */
 final class EventLoopPause {
-    /** Shorter than what {@link io.highwater.broker.watch.StallWatch} reports, because this stall is intended. */
-    private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    
 
     private final CountDownLatch ended = new CountDownLatch(1);
 
@@ -47,16 +46,7 @@ final class EventLoopPause {
 
     private void block(CountDownLatch running, Duration atMost) {
         running.countDown();
-        long until = System.nanoTime() + atMost.toNanos();
-        try {
-            while (!ended.await(STEP_NANOS, TimeUnit.NANOSECONDS)) {
-                ThreadActivity.begins();
-                if (System.nanoTime() - until >= 0) {
-                    ended.countDown();
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        ThreadActivity.waitsOnPurpose(true);
+try { if (!ended.await(atMost.toNanos(), TimeUnit.NANOSECONDS)) { end(); } } catch (InterruptedException e) { Thread.currentThread().interrupt(); } finally { ThreadActivity.waitsOnPurpose(false); }
     }
 }

@@ -10,14 +10,15 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Fails each test during which an event loop or a partition's lock was blocked for too long, with the stack trace. For
- * the tests of the broker itself, whose modules register it.
+ * Fails each test during which blocking calls or CPU time held up an event loop or a partition's lock for too long,
+ * with the stack trace. A slow or paused machine fails none. For the tests of the broker itself, whose modules register
+ * it.
  */
 public final class FailOnStalls implements AfterEachCallback, AfterAllCallback {
     private static final LinkedBlockingQueue<Stall> STALLS = new LinkedBlockingQueue<>(100);
 
     static {
-        var unused = StallWatch.watchClosely(STALLS::offer);
+        var unused = StallWatch.watchForBugs(STALLS::offer);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.highwater.broker.watch;
 import java.lang.management.ClassLoadingMXBean;
 import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
 import java.util.HashMap;
 import java.util.List;
@@ -53,8 +54,8 @@ public final class StallWatch {
     /** Used by the watching thread only. */
     private final Map<ThreadActivity, Watched> watched = new HashMap<>();
 
-    /** Whether to use the short interval whenever there is any activity. */
-    private volatile boolean closely;
+    /** While there are any, the short interval is used whenever there is activity. */
+    private final List<Consumer<Stall>> bugListeners = new CopyOnWriteArrayList<>();
 
     /** Guarded by this. */
     private @Nullable Thread thread;
@@ -67,31 +68,30 @@ public final class StallWatch {
      * @return stops the reports
      */
     public static Runnable watch(Consumer<Stall> listener) {
-        INSTANCE.add(listener);
-        return () -> INSTANCE.listeners.remove(listener);
+        return INSTANCE.add(INSTANCE.listeners, listener);
     }
 
     /**
-     * The same for tests: finds nearly all stalls that are only a little longer than {@link #LIMIT_MS}. This costs 1 %
+     * For tests: reports only stalls whose {@link OwnTime} is over the limit, also if only by a little. This costs 1 %
      * of a processor.
      */
-    public static Runnable watchClosely(Consumer<Stall> listener) {
-        INSTANCE.closely = true;
-        return watch(listener);
+    public static Runnable watchForBugs(Consumer<Stall> listener) {
+        return INSTANCE.add(INSTANCE.bugListeners, listener);
     }
 
-    private synchronized void add(Consumer<Stall> listener) {
-        listeners.add(listener);
+    private synchronized Runnable add(List<Consumer<Stall>> to, Consumer<Stall> listener) {
+        to.add(listener);
         if (thread == null) {
             thread = new Thread(this::run, "highwater-stall-watch");
             thread.setDaemon(true);
             thread.start();
         }
+        return () -> to.remove(listener);
     }
 
     /** Whether the thread continues; it ends with the last listener. */
     private synchronized boolean continues() {
-        if (listeners.isEmpty()) {
+        if (listeners.isEmpty() && bugListeners.isEmpty()) {
             thread = null;
         }
         return thread != null;
@@ -116,8 +116,23 @@ public final class StallWatch {
         }
     }
 
-    private void report(Stall stall) {
-        listeners.forEach(listener -> listener.accept(stall));
+    /** The stack trace of a thread; or the holder's, if it waits for a lock whose holder is in a blocking call. */
+    private List<StackTraceElement> stackToBlame(Thread of) {
+        ThreadInfo waiter = threads.getThreadInfo(of.getId(), Integer.MAX_VALUE);
+        if (waiter == null) {
+            return List.of();
+        }
+        List<StackTraceElement> stack = List.of(waiter.getStackTrace());
+        if (waiter.getLockOwnerId() < 0) {
+            return stack;
+        }
+        // Both are read at one moment, because the holder may have released the lock by now.
+        ThreadInfo[] both = threads.getThreadInfo(new long[] {of.getId(), waiter.getLockOwnerId()}, Integer.MAX_VALUE);
+        if (both[0] == null || both[1] == null || both[0].getLockOwnerId() != both[1].getThreadId()) {
+            return stack;
+        }
+        List<StackTraceElement> holder = List.of(both[1].getStackTrace());
+        return CallKind.of(holder) == CallKind.BLOCKING ? holder : stack;
     }
 
     /** The time that the JVM has spent on compiling and loading classes so far. */
@@ -168,7 +183,8 @@ public final class StallWatch {
             }
             return lock.isOpen()
                     || work.isOpen()
-                    || (closely && (usedNanos > IDLE_NANOS || lockChanges != lockChangesBefore || probeWaits));
+                    || (!bugListeners.isEmpty()
+                            && (holdsLock || usedNanos > IDLE_NANOS || lockChanges != lockChangesBefore || probeWaits));
         }
 
         /** The CPU time since the last call. */
@@ -208,6 +224,8 @@ public final class StallWatch {
         private long busyNanos;
         private long warmUpBefore;
         private boolean reported;
+        private boolean reportedAsBug;
+        private OwnTime ownTime = new OwnTime();
         private List<StackTraceElement> stack = List.of();
 
         Span(Stall.Kind kind, ThreadActivity activity) {
@@ -218,6 +236,8 @@ public final class StallWatch {
         void begin() {
             busyNanos = 0;
             reported = false;
+            reportedAsBug = false;
+            ownTime = new OwnTime();
             stack = List.of();
         }
 
@@ -232,6 +252,9 @@ public final class StallWatch {
                 warmUpBefore = warmUpNanos();
             }
             busyNanos += usedNanos + (activity.isWaiting() ? TimeUnit.MILLISECONDS.toNanos(SHORT_INTERVAL_MS) : 0);
+            if (!bugListeners.isEmpty() && !reportedAsBug && !activity.isExcused()) {
+                lookForBug(usedNanos, continues);
+            }
             long limitNanos = TimeUnit.MILLISECONDS.toNanos(LIMIT_MS);
             if (reported || busyNanos < limitNanos / 2) {
                 return;
@@ -242,8 +265,31 @@ public final class StallWatch {
             }
             if (busyNanos > limitNanos + warmUpNanos() - warmUpBefore && !stack.isEmpty()) {
                 reported = true;
-                report(new Stall(kind, activity.thread().getName(), TimeUnit.NANOSECONDS.toMillis(busyNanos), stack));
+                report(listeners, TimeUnit.NANOSECONDS.toMillis(busyNanos), stack);
             }
+        }
+
+        private void lookForBug(long usedNanos, BooleanSupplier continues) {
+            SystemState state = activity.systemState();
+            if (usedNanos == 0 && !state.waits()) {
+                return; // it has no processor
+            }
+            // This waits until running Java code reaches a safepoint, so a stolen processor yields only one sample.
+            List<StackTraceElement> now = stackToBlame(activity.thread());
+            if (!continues.getAsBoolean()) {
+                return;
+            }
+            ownTime.add(CallKind.of(now), state, usedNanos);
+            long ownMs = ownTime.ms(warmUpNanos() - warmUpBefore);
+            if (ownMs > LIMIT_MS) {
+                reportedAsBug = true;
+                report(bugListeners, ownMs, now);
+            }
+        }
+
+        private void report(List<Consumer<Stall>> to, long ms, List<StackTraceElement> at) {
+            Stall stall = new Stall(kind, activity.thread().getName(), ms, at);
+            to.forEach(listener -> listener.accept(stall));
         }
     }
 }

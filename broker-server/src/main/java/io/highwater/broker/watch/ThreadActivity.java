@@ -30,7 +30,8 @@ public final class ThreadActivity {
     /** Used by this thread only. */
     private int locksHeld;
 
-    private volatile boolean waitsForLock;
+    /** Whether the thread waits for a {@link WatchedLock}, or on purpose. */
+    private volatile boolean excused;
 
     private volatile @Nullable EventLoop loop;
 
@@ -59,6 +60,11 @@ public final class ThreadActivity {
         workItems.lazySet(workItems.getPlain() + 1);
     }
 
+    /** This thread starts or ends a wait that a test has asked for, which is no stall. */
+    public static void waitsOnPurpose(boolean waits) {
+        HERE.get().excused = waits;
+    }
+
     /** The counters of the current thread. */
     static ThreadActivity here() {
         return HERE.get();
@@ -79,7 +85,7 @@ public final class ThreadActivity {
 
     /** This thread starts or ends to wait for a {@link WatchedLock}. */
     void waitsForLock(boolean waits) {
-        waitsForLock = waits;
+        excused = waits;
     }
 
     /** The counters of all threads that are still alive. */
@@ -111,20 +117,23 @@ public final class ThreadActivity {
      * once.
      */
     boolean isWaiting() {
-        if (waitsForLock) {
-            return false;
+        SystemState state = systemState();
+        return !excused && state.waits() && !waitsForClass(state.letter() == 'S');
+    }
+
+    SystemState systemState() {
+        if (systemState == null) {
+            return thread.getState() == Thread.State.RUNNABLE ? SystemState.RUNNING : SystemState.SLEEPING;
         }
-        if (systemState != null) {
-            try {
-                String state = Files.readString(systemState);
-                char letter =
-                        state.charAt(state.lastIndexOf(')') + 2); // after the name, which may contain any character
-                return (letter == 'S' || letter == 'D') && !waitsForClass(letter == 'S');
-            } catch (IOException e) {
-                return false; // the thread has just ended
-            }
+        try {
+            return SystemState.parse(Files.readString(systemState));
+        } catch (IOException e) {
+            return SystemState.RUNNING; // the thread has just ended
         }
-        return thread.getState() != Thread.State.RUNNABLE && !waitsForClass(false);
+    }
+
+    boolean isExcused() {
+        return excused;
     }
 
     /**

@@ -8,14 +8,14 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Fails each test in which an event loop or the lock of a partition was blocked for too long, with the stack trace.
- * JUnit loads this extension for all tests of this module.
+ * Fails each test in which blocking calls or CPU time held up an event loop or a partition's lock for too long, with
+ * the stack trace. JUnit loads this extension for all tests of this module.
  */
 public class FailTestOnStall implements AfterEachCallback, AfterAllCallback {
     private static final LinkedBlockingQueue<Stall> STALLS = new LinkedBlockingQueue<>(100);
 
     static {
-        var unused = StallWatch.watchClosely(STALLS::offer);
+        var unused = StallWatch.watchForBugs(STALLS::offer);
     }
 
     @Override

@@ -4,33 +4,43 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.channel.DefaultEventLoop;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
-@Timeout(20)
+@Timeout(120)
 class StallWatchTest {
     private static final CountDownLatch INITIALIZING = new CountDownLatch(1);
 
     private final List<Stall> stalls = new CopyOnWriteArrayList<>();
     private final DefaultEventLoop loop = new DefaultEventLoop();
+    private final CompletableFuture<Stall> bug = new CompletableFuture<>();
     private Runnable stopWatching;
+    private Runnable stopWatchingForBugs;
 
     @BeforeEach
     void watch() {
         stopWatching = StallWatch.watch(stalls::add);
+        stopWatchingForBugs = StallWatch.watchForBugs(bug::complete);
         onLoop(() -> ThreadActivity.isEventLoop(loop, loop::pendingTasks));
     }
 
     @AfterEach
     void endWatching() {
         stopWatching.run();
+        stopWatchingForBugs.run();
         var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         FailTestOnStall.forget();
     }
@@ -43,6 +53,7 @@ class StallWatchTest {
         assertThat(stall.kind()).isEqualTo(Stall.Kind.EVENT_LOOP);
         assertThat(stall.busyMs()).isGreaterThanOrEqualTo(StallWatch.LIMIT_MS);
         assertThat(stall.toString()).contains("StallWatchTest.workUntilFound");
+        assertThat(bug.join().toString()).contains("StallWatchTest.workUntilFound");
     }
 
     @Test
@@ -51,7 +62,7 @@ class StallWatchTest {
             WatchedLock lock = new WatchedLock();
             lock.lock();
             try {
-                while (stalls.isEmpty()) {
+                while (stalls.isEmpty() || !bug.isDone()) {
                     pause();
                 }
             } finally {
@@ -59,9 +70,10 @@ class StallWatchTest {
             }
         });
 
-        found.get(10, TimeUnit.SECONDS);
+        found.get();
 
         assertThat(stalls.get(0).kind()).isEqualTo(Stall.Kind.LOCK);
+        assertThat(bug.join().toString()).contains("held a partition's lock", "Thread.sleep");
     }
 
     @Test
@@ -72,7 +84,7 @@ class StallWatchTest {
             lock.lock();
             try {
                 held.complete(null);
-                while (!lock.hasQueuedThreads() || stalls.isEmpty()) {
+                while (!lock.hasQueuedThreads() || stalls.isEmpty() || !bug.isDone()) {
                     pause();
                 }
                 pause();
@@ -80,7 +92,7 @@ class StallWatchTest {
                 lock.unlock();
             }
         });
-        held.get(10, TimeUnit.SECONDS);
+        held.get();
 
         onLoop(() -> {
             lock.lock();
@@ -91,8 +103,57 @@ class StallWatchTest {
             }
         });
 
-        holder.get(10, TimeUnit.SECONDS);
+        holder.get();
         assertThat(stalls).extracting(Stall::kind).containsOnly(Stall.Kind.LOCK);
+        assertThat(bug.join().kind()).isEqualTo(Stall.Kind.LOCK);
+    }
+
+    @Test
+    void waitingForAFutureOnAnEventLoopIsABug() {
+        onLoop(bug::join);
+
+        assertThat(bug.join().toString()).contains("CompletableFuture.join");
+    }
+
+    @Test
+    void waitingForALockWhoseHolderDoesNotBlockIsAStallButNoBug() {
+        whileTheLoopWaitsForMyLock(() -> {
+            while (stalls.isEmpty()) {
+                Thread.onSpinWait();
+            }
+            workFor(100);
+        });
+
+        assertThat(stalls.get(0).kind()).isEqualTo(Stall.Kind.EVENT_LOOP);
+        assertThat(bug).isNotDone();
+    }
+
+    @Test
+    void waitingForALockWhoseHolderBlocksIsABug() {
+        whileTheLoopWaitsForMyLock(bug::join);
+
+        assertThat(bug.join().toString()).contains("CompletableFuture.join");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aSlowWriteIsAStallButNoBug() throws Exception {
+        Pipe pipe = Pipe.open();
+        try (var sink = pipe.sink();
+                var source = pipe.source()) {
+            int moreThanThePipeHolds = 2 << 20;
+            var written = loop.submit(() -> {
+                ThreadActivity.begins();
+                return sink.write(ByteBuffer.allocate(moreThanThePipeHolds));
+            });
+            while (stalls.isEmpty()) {
+                pause();
+            }
+            Channels.newInputStream(source).readNBytes(moreThanThePipeHolds);
+
+            assertThat(written.get()).isEqualTo(moreThanThePipeHolds);
+            assertThat(bug).isNotDone();
+        }
     }
 
     @Test
@@ -102,7 +163,7 @@ class StallWatchTest {
         }
         onLoop(() -> {});
 
-        assertThat(stalls).isEmpty();
+        assertThat(bug).isNotDone();
     }
 
     @Test
@@ -117,7 +178,7 @@ class StallWatchTest {
             }
         }
 
-        assertThat(stalls).isEmpty();
+        assertThat(bug).isNotDone();
     }
 
     @Test
@@ -137,7 +198,9 @@ class StallWatchTest {
             lock.unlock();
         }
 
-        assertThat(stalls).isEmpty();
+        assertThat(stalls).noneMatch(stall -> stall.toString().contains("findClass"));
+
+        assertThat(bug).isNotDone();
     }
 
     @Test
@@ -152,8 +215,9 @@ class StallWatchTest {
             lock.unlock();
         }
 
-        other.get(10, TimeUnit.SECONDS);
+        other.get();
         assertThat(stalls).isEmpty();
+        assertThat(bug).isNotDone();
     }
 
     private static final class SlowClass {
@@ -165,12 +229,35 @@ class StallWatchTest {
         static void use() {}
     }
 
+    private void whileTheLoopWaitsForMyLock(Runnable task) {
+        ReentrantLock lock = new ReentrantLock();
+        lock.lock();
+        try {
+            loop.execute(() -> {
+                ThreadActivity.begins();
+                lock.lock();
+                try {
+                    ThreadActivity.begins();
+                } finally {
+                    lock.unlock();
+                }
+            });
+            task.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private void onLoop(Runnable task) {
-        var unused = loop.submit(task).syncUninterruptibly();
+        var unused = loop.submit(() -> {
+                    ThreadActivity.begins();
+                    task.run();
+                })
+                .syncUninterruptibly();
     }
 
     private void workUntilFound() {
-        while (stalls.isEmpty()) {
+        while (stalls.isEmpty() || !bug.isDone()) {
             Thread.onSpinWait();
         }
     }
