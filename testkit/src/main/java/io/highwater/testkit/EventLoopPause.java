@@ -10,7 +10,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Blocks all event loops of a broker until it ends, or for a maximum time. */
 final class EventLoopPause {
-    
 
     private final CountDownLatch ended = new CountDownLatch(1);
 
@@ -47,6 +46,14 @@ final class EventLoopPause {
     private void block(CountDownLatch running, Duration atMost) {
         running.countDown();
         ThreadActivity.waitsOnPurpose(true);
-try { if (!ended.await(atMost.toNanos(), TimeUnit.NANOSECONDS)) { end(); } } catch (InterruptedException e) { Thread.currentThread().interrupt(); } finally { ThreadActivity.waitsOnPurpose(false); }
+        try {
+            if (!ended.await(atMost.toNanos(), TimeUnit.NANOSECONDS)) {
+                end();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            ThreadActivity.waitsOnPurpose(false);
+        }
     }
 }
