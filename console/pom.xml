@@ -28,9 +28,6 @@
     <profile>
       <!-- Everything that runs, as jars in one folder: what bin/highwater builds on first use. -->
       <id>dist</id>
-      <properties>
-        <dist.directory>${project.build.directory}/dist/lib</dist.directory>
-      </properties>
       <dependencies>
         <!-- TLS by OpenSSL, where the system is one of these; the JDK's elsewhere. -->
         <dependency>
@@ -49,21 +46,17 @@
       <build>
         <plugins>
           <plugin>
-            <artifactId>maven-jar-plugin</artifactId>
-            <configuration>
-              <outputDirectory>${dist.directory}</outputDirectory>
-            </configuration>
-          </plugin>
-          <plugin>
-            <artifactId>maven-dependency-plugin</artifactId>
+            <!-- Only copies the jars, to WEB-INF/lib. The dependency plugin would download far more to do that. -->
+            <artifactId>maven-war-plugin</artifactId>
+            <version>3.4.0</version>
             <executions>
               <execution>
                 <id>dist</id>
                 <phase>package</phase>
-                <goals><goal>copy-dependencies</goal></goals>
+                <goals><goal>exploded</goal></goals>
                 <configuration>
-                  <outputDirectory>${dist.directory}</outputDirectory>
-                  <includeScope>runtime</includeScope>
+                  <webappDirectory>${project.build.directory}/jars</webappDirectory>
+                  <archiveClasses>true</archiveClasses>
                 </configuration>
               </execution>
             </executions>
