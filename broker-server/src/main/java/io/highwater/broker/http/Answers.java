@@ -1,10 +1,10 @@
 package io.highwater.broker.http;
 
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
-import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,7 +19,9 @@ public final class Answers {
 
     /** One sentence, as {@code {"error": "..."}}. */
     public static void error(HttpServerRequest request, int status, String sentence) {
-        end(request, status, JSON, Buffer.buffer(Json.write(Map.of("error", sentence))));
+        // Without the mapper, whose first use would hold up the event loop.
+        String escaped = new String(JsonStringEncoder.getInstance().quoteAsString(sentence));
+        end(request, status, JSON, Buffer.buffer("{\"error\":\"" + escaped + "\"}"));
     }
 
     /** Sends {@code body}, unless the connection is gone. */

@@ -127,13 +127,13 @@ public final class HttpPeers implements Peers {
                 broker,
                 LocalRoute.PATH,
                 request,
-                text -> JsonRecords.read(localResponse(broker, text), responseType),
+                text -> Json.read(localResponse(broker, text), responseType),
                 timeoutMs);
     }
 
     /** Release 151b9bd has no {@link WrongNode}, so the node that a response names is checked too. */
     private JsonObject localResponse(BrokerView broker, String text) {
-        JsonObject response = JsonRecords.parse(text);
+        JsonObject response = Json.parse(text);
         if (response.getValue("brokerId") instanceof Integer id) {
             String node = WrongNode.name(String.valueOf(response.getValue("clusterId")), id);
             if (!node.equals(WrongNode.name(clusterId, broker.id()))) {
@@ -151,7 +151,7 @@ public final class HttpPeers implements Peers {
      */
     public <T extends Record> CompletionStage<@Nullable T> post(
             BrokerView broker, String path, @Nullable Record body, Class<T> answerType, int timeoutMs) {
-        return exchange(broker, path, body, text -> JsonRecords.read(text, answerType), timeoutMs);
+        return exchange(broker, path, body, text -> Json.read(text, answerType), timeoutMs);
     }
 
     private <T> CompletionStage<@Nullable T> exchange(

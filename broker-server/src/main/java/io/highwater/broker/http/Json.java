@@ -1,146 +1,59 @@
 package io.highwater.broker.http;
 
-import java.lang.reflect.Method;
-import java.lang.reflect.RecordComponent;
-import java.util.Collection;
-import java.util.Locale;
-import java.util.Map;
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes values as JSON: records by their components, lists, maps, text, numbers, booleans and null. Any thread. */
+/**
+ * Writes and reads records as JSON. Missing members become null, 0 or an empty list, and unknown ones are ignored, so that releases read each other. Not for event loops or the start: the first use of each type is slow.
+ */
 public final class Json {
-    private static final ClassValue<Component[]> COMPONENTS = new ClassValue<>() {
-        @Override
-        protected Component[] computeValue(Class<?> type) {
-            RecordComponent[] declared = type.getRecordComponents();
-            if (declared == null) {
-                throw new IllegalStateException(type + " cannot be written as JSON");
-            }
-            Component[] components = new Component[declared.length];
-            for (int i = 0; i < declared.length; i++) {
-                Method accessor = declared[i].getAccessor();
-                accessor.setAccessible(true); // the record need not be public
-                components[i] = new Component(write(declared[i].getName()) + ":", accessor);
-            }
-            return components;
-        }
-    };
-
-    private final StringBuilder out = new StringBuilder();
+    private static final JsonMapper MAPPER = JsonMapper.builder()
+            .visibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
+            .enable(SerializationFeature.WRITE_ENUMS_USING_TO_STRING)
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
+            .withConfigOverride(
+                    List.class, lists -> lists.setSetterInfo(JsonSetter.Value.construct(Nulls.AS_EMPTY, Nulls.SKIP)))
+            .build();
 
     private Json() {}
 
-    /** @param label its name as it is written, with the colon */
-    private record Component(String label, Method accessor) {}
-
     /** The text. */
     public static String write(@Nullable Object value) {
-        Json json = new Json();
-        json.value(value);
-        return json.out.toString();
-    }
-
-    private void value(@Nullable Object value) {
-        if (value instanceof Long || value instanceof Integer) {
-            out.append(((Number) value).longValue());
-        } else if (value == null || value instanceof Number || value instanceof Boolean) {
-            out.append(value);
-        } else if (value instanceof CharSequence || value instanceof Enum<?>) {
-            text(value.toString());
-        } else if (value instanceof Collection<?> list) {
-            list(list);
-        } else if (value instanceof Map<?, ?> map) {
-            map(map);
-        } else {
-            record(value);
+        try {
+            return MAPPER.writeValueAsString(value);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("cannot be written as JSON: " + e.getMessage(), e);
         }
     }
 
-    private void list(Collection<?> list) {
-        out.append('[');
-        boolean first = true;
-        for (Object each : list) {
-            if (!first) {
-                out.append(',');
-            }
-            first = false;
-            value(each);
+    /** @throws IllegalArgumentException if the text is not a JSON object */
+    static JsonObject parse(String text) {
+        try {
+            return new JsonObject(text);
+        } catch (DecodeException | ClassCastException e) {
+            throw new IllegalArgumentException("not a JSON object: " + e.getMessage(), e);
         }
-        out.append(']');
     }
 
-    private void map(Map<?, ?> map) {
-        out.append('{');
-        boolean first = true;
-        for (Map.Entry<?, ?> each : map.entrySet()) {
-            first = name(String.valueOf(each.getKey()), first);
-            value(each.getValue());
-        }
-        out.append('}');
+    /** @throws IllegalArgumentException if the text is not JSON, or not of this shape */
+    static <T extends Record> T read(String text, Class<T> type) {
+        return read(parse(text), type);
     }
 
-    private void record(Object value) {
-        out.append('{');
-        String separator = "";
-        for (Component component : COMPONENTS.get(value.getClass())) {
-            out.append(separator).append(component.label);
-            separator = ",";
-            try {
-                value(component.accessor.invoke(value));
-            } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException(value.getClass() + " has no readable " + component.label, e);
-            }
-        }
-        out.append('}');
-    }
-
-    private boolean name(String name, boolean first) {
-        if (!first) {
-            out.append(',');
-        }
-        text(name);
-        out.append(':');
-        return false;
-    }
-
-    private void text(String text) {
-        out.append('"');
-        if (isPlain(text)) {
-            out.append(text);
-        } else {
-            escape(text);
-        }
-        out.append('"');
-    }
-
-    /** True for nearly all texts. */
-    private static boolean isPlain(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c < ' ' || c == '"' || c == '\\') {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private void escape(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '"' -> out.append("\\\"");
-                case '\\' -> out.append("\\\\");
-                case '\n' -> out.append("\\n");
-                case '\r' -> out.append("\\r");
-                case '\t' -> out.append("\\t");
-                default -> {
-                    if (c < ' ') {
-                        out.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-                    } else {
-                        out.append(c);
-                    }
-                }
-            }
-        }
+    /** @throws IllegalArgumentException if the object, a result of {@link #parse}, is not of this shape */
+    static <T extends Record> T read(JsonObject json, Class<T> type) {
+        return MAPPER.convertValue(json.getMap(), type);
     }
 }

@@ -13,6 +13,7 @@ import io.highwater.broker.inspection.IsrFilter;
 import io.highwater.broker.inspection.TopicAcks;
 import io.highwater.broker.journal.IsrChange;
 import io.vertx.core.json.JsonObject;
+import java.util.HashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -97,9 +98,10 @@ final class LocalFormat {
     /** Reads a response of any version. */
     static InspectionResponse read(JsonObject response, InspectionRequest request) {
         if (!(response.getValue("replicas") instanceof String replicas)) {
-            return JsonRecords.read(response, InspectionResponse.class);
+            return Json.read(response, InspectionResponse.class);
         }
-        InspectionResponse rest = JsonRecords.read(response.copy().putNull("replicas"), InspectionResponse.class);
+        InspectionResponse rest = Json.read(
+                new JsonObject(new HashMap<>(response.getMap())).putNull("replicas"), InspectionResponse.class);
         return new InspectionResponse(
                 ReplicaReaderV1.read(replicas, request.replicas()),
                 rest.unread(),

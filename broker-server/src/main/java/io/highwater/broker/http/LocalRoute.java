@@ -74,10 +74,10 @@ public final class LocalRoute implements HttpRoutes {
 
     private CompletionStage<? extends Record> answer(String text) {
         try {
-            JsonObject json = JsonRecords.parse(text);
+            JsonObject json = Json.parse(text);
             return LocalFormat.versionOf(json) == LocalFormatV1.VERSION
-                    ? answer(JsonRecords.read(json, LocalFormatV1.Request.class))
-                    : status.answer(JsonRecords.read(json, InspectionRequest.class))
+                    ? answer(Json.read(json, LocalFormatV1.Request.class))
+                    : status.answer(Json.read(json, InspectionRequest.class))
                             .thenApply(response -> LocalFormat.response(status.nodeId(), status.clusterId(), response));
         } catch (IllegalArgumentException e) {
             throw new CompletionException(new BadRequestException(BAD_REQUEST, String.valueOf(e.getMessage())));

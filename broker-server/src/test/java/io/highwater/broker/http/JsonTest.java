@@ -18,6 +18,7 @@ import io.highwater.broker.journal.IsrChange;
 import io.highwater.replication.FollowerView;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class JsonTest {
@@ -55,22 +56,20 @@ class JsonTest {
                 true,
                 false);
 
-        assertThat(JsonRecords.read(Json.write(answer), InspectionResponse.class))
-                .isEqualTo(answer);
-        assertThat(JsonRecords.read(Json.write(question), InspectionRequest.class))
-                .isEqualTo(question);
+        assertThat(Json.read(Json.write(answer), InspectionResponse.class)).isEqualTo(answer);
+        assertThat(Json.read(Json.write(question), InspectionRequest.class)).isEqualTo(question);
     }
 
     @Test
     void anOlderBrokersQuestionLacksWhatItDoesNotKnow() {
-        assertThat(JsonRecords.read("{\"groups\":true,\"later\":[1]}", InspectionRequest.class))
+        assertThat(Json.read("{\"groups\":true,\"later\":[1]}", InspectionRequest.class))
                 .isEqualTo(InspectionRequest.coordinatedGroups());
     }
 
     @Test
     void whatIsNoQuestionIsRefused() {
         for (String text : List.of("", "[]", "{\"groups\":3}", "{\"replicas\":[7]}", "{\"replicas\":{}}")) {
-            assertThatThrownBy(() -> JsonRecords.read(text, InspectionRequest.class))
+            assertThatThrownBy(() -> Json.read(text, InspectionRequest.class))
                     .as(text)
                     .isInstanceOf(IllegalArgumentException.class);
         }
@@ -80,5 +79,16 @@ class JsonTest {
     void textIsEscaped() {
         assertThat(Json.write(Map.of("error", "a \"b\" \\ c\n\t\u0002")))
                 .isEqualTo("{\"error\":\"a \\\"b\\\" \\\\ c\\n\\t\\u0002\"}");
+    }
+
+    record Sample(boolean isLeader, long aCount, @Nullable String note) {
+        public boolean isEmpty() {
+            return aCount == 0;
+        }
+    }
+
+    @Test
+    void aRecordIsItsComponentsInTheirOrder() {
+        assertThat(Json.write(new Sample(true, 7, null))).isEqualTo("{\"isLeader\":true,\"aCount\":7,\"note\":null}");
     }
 }
