@@ -4,6 +4,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
 
 /**
  * The difference between two images. The first one that a listener gets contains everything.
@@ -17,6 +19,7 @@ import org.apache.kafka.common.config.ConfigResource;
  * @param changedBrokers registered, unregistered, fenced, unfenced or otherwise changed
  * @param featuresChanged whether a finalized feature level changed
  * @param quotasChanged whether any client quota changed
+ * @param original the same in Kafka's types
  */
 public record ImageChange(
         ClusterImage before,
@@ -26,7 +29,36 @@ public record ImageChange(
         Set<ConfigResource> changedConfigs,
         Set<Integer> changedBrokers,
         boolean featuresChanged,
-        boolean quotasChanged) {
+        boolean quotasChanged,
+        Original original) {
+    /** What Kafka's metadata loader has published. The broker only passes it on to Kafka's coordinators. */
+    public record Original(MetadataDelta delta, MetadataImage image) {}
+
+    /** A change between images of {@link ClusterImage#builder}, which have no original. */
+    public ImageChange(
+            ClusterImage before,
+            ClusterImage after,
+            List<TopicView> deletedTopics,
+            Collection<PartitionChange> changedPartitions,
+            Set<ConfigResource> changedConfigs,
+            Set<Integer> changedBrokers,
+            boolean featuresChanged,
+            boolean quotasChanged) {
+        this(
+                before,
+                after,
+                deletedTopics,
+                changedPartitions,
+                changedConfigs,
+                changedBrokers,
+                featuresChanged,
+                quotasChanged,
+                new Original(
+                        new MetadataDelta.Builder()
+                                .setImage(MetadataImage.EMPTY)
+                                .build(),
+                        MetadataImage.EMPTY));
+    }
 
     /** Whether only the offset changed. Listeners do not get such a change. */
     public boolean isEmpty() {

@@ -7,16 +7,12 @@ import io.highwater.controlplane.ImageChange;
 import io.highwater.controlplane.ImageListener;
 import io.highwater.controlplane.PartitionChange;
 import io.highwater.controlplane.PartitionView;
-import io.highwater.controlplane.TopicView;
 import io.highwater.coordination.runtime.Coordinator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 
 /**
  * The coordinators of this broker. Each learns of the elections of its state topic's partitions, from the partitions
@@ -75,19 +71,12 @@ public final class Coordinators implements RoleListener, ImageListener {
 
     @Override
     public void onChange(ImageChange change) {
-        Set<Uuid> changed = new HashSet<>();
-        for (PartitionChange partition : change.changedPartitions()) {
-            if (matters(partition)) {
-                changed.add(partition.after().topicId());
-            }
-        }
-        Set<Uuid> deleted = new HashSet<>();
-        for (TopicView topic : change.deletedTopics()) {
-            deleted.add(topic.id());
-        }
-        if (!changed.isEmpty() || !deleted.isEmpty() || !change.changedBrokers().isEmpty()) {
-            ImageTopics topics = new ImageTopics(change.after());
-            byStateTopic.values().forEach(coordinator -> coordinator.onMetadataUpdate(topics, changed, deleted));
+        if (change.featuresChanged()
+                || !change.deletedTopics().isEmpty()
+                || !change.changedBrokers().isEmpty()
+                || change.changedPartitions().stream().anyMatch(Coordinators::matters)) {
+            ImageChange.Original original = change.original();
+            byStateTopic.values().forEach(each -> each.onMetadataUpdate(original.delta(), original.image()));
         }
     }
 

@@ -56,7 +56,7 @@ public final class ImagePublisher implements MetadataPublisher {
     public void onMetadataUpdate(MetadataDelta delta, MetadataImage newImage, LoaderManifest manifest) {
         ClusterImage before = image;
         KRaftImage after = new KRaftImage(newImage, topicViews, before instanceof KRaftImage last ? last : null);
-        ImageChange change = change(delta, before, after);
+        ImageChange change = change(delta, newImage, before, after);
         image = after;
         appliedRecordMs = newImage.provenance().lastContainedLogTimeMs();
         lastDelta = delta;
@@ -75,7 +75,7 @@ public final class ImagePublisher implements MetadataPublisher {
     }
 
     /** The change from the empty image to the latest one. */
-    ImageChange everything() {
+    ImageChange everything(ImageChange.Original original) {
         ClusterImage now = image;
         List<PartitionChange> partitions = new ArrayList<>();
         now.topics()
@@ -83,10 +83,18 @@ public final class ImagePublisher implements MetadataPublisher {
         Set<Integer> brokers = new HashSet<>();
         now.brokers().forEach(broker -> brokers.add(broker.id()));
         return new ImageChange(
-                ClusterImage.empty(), now, List.of(), partitions, now.configuredResources(), brokers, true, true);
+                ClusterImage.empty(),
+                now,
+                List.of(),
+                partitions,
+                now.configuredResources(),
+                brokers,
+                true,
+                true,
+                original);
     }
 
-    private ImageChange change(MetadataDelta delta, ClusterImage before, ClusterImage after) {
+    private ImageChange change(MetadataDelta delta, MetadataImage newImage, ClusterImage before, ClusterImage after) {
         List<TopicView> deleted = new ArrayList<>();
         List<PartitionChange> partitions = new ArrayList<>();
         TopicsDelta topics = delta.topicsDelta();
@@ -114,7 +122,8 @@ public final class ImagePublisher implements MetadataPublisher {
                 configs,
                 brokers,
                 delta.featuresDelta() != null,
-                delta.clientQuotasDelta() != null);
+                delta.clientQuotasDelta() != null,
+                new ImageChange.Original(delta, newImage));
     }
 
     private static void addPartitions(

@@ -36,7 +36,8 @@ final class ListenerPublisher implements MetadataPublisher {
     @Override
     public void onMetadataUpdate(MetadataDelta delta, MetadataImage newImage, LoaderManifest manifest) {
         boolean first = !firstTold.isDone();
-        ImageChange change = first ? images.everything() : images.changeOf(delta);
+        ImageChange change =
+                first ? images.everything(new ImageChange.Original(delta, newImage)) : images.changeOf(delta);
         if (!change.isEmpty() || first) { // an idle controller writes a NoOp twice a second
             tell(change);
         }

@@ -2,18 +2,15 @@ package io.highwater.coordination.runtime;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
@@ -22,6 +19,7 @@ import org.apache.kafka.coordinator.common.runtime.Deserializer;
 import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.server.util.timer.SystemTimer;
 import org.apache.kafka.server.util.timer.SystemTimerReaper;
 import org.apache.kafka.server.util.timer.Timer;
@@ -61,10 +59,7 @@ public abstract class Coordinator<E> implements AutoCloseable {
     private boolean closed;
 
     /** The latest metadata, until the engine exists. For the metadata thread only. */
-    private @Nullable TopicsView unseenView;
-
-    /** Metadata thread only. */
-    private final TopicsImages images = new TopicsImages();
+    private MetadataImage unseenImage = MetadataImage.EMPTY;
 
     /**
      * Starts nothing yet.
@@ -184,22 +179,17 @@ public abstract class Coordinator<E> implements AutoCloseable {
         inOrder(running -> terms.onResigned(partition, leaderEpoch, () -> unload(running, partition, leaderEpoch)));
     }
 
-    /**
-     * The cluster has changed. Called in the order of the views' versions, and before the first election or request.
-     *
-     * @param changed topics that were created or got other partitions or replicas since the view before
-     * @param deleted topics that were in the view before and are not in this one
-     */
-    public final synchronized void onMetadataUpdate(TopicsView view, Set<Uuid> changed, Set<Uuid> deleted) {
+    /** The cluster has changed. Called in the order of the metadata log, and before the first election or request. */
+    public final synchronized void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
         if (closed) {
             return;
         }
         metadataThread.execute(() -> {
             E running = engine;
             if (running == null) {
-                unseenView = view;
+                unseenImage = image;
             } else {
-                update(running, view, changed, deleted);
+                updateOrLog(running, delta, image);
             }
         });
     }
@@ -258,13 +248,14 @@ public abstract class Coordinator<E> implements AutoCloseable {
     private void start() {
         try {
             long startNs = System.nanoTime();
-            TopicsView view = unseenView;
-            int partitionCount = partitionsIn(view);
+            TopicImage existing = unseenImage.topics().getTopic(stateTopic().name());
+            int partitionCount = existing == null
+                    ? stateTopic().partitions()
+                    : existing.partitions().size();
             E fresh = start(partitionCount);
-            if (view != null) {
-                update(fresh, view, new HashSet<>(view.topicIds()), Set.of());
-                unseenView = null;
-            }
+            // No state is loaded yet, so there is nothing that a delta could change.
+            updateOrLog(fresh, new MetadataDelta.Builder().setImage(unseenImage).build(), unseenImage);
+            unseenImage = MetadataImage.EMPTY;
             if (takeOver(fresh)) {
                 LOG.info(
                         "{} is up after {} ms; {} has {} partitions",
@@ -281,19 +272,6 @@ public abstract class Coordinator<E> implements AutoCloseable {
         }
     }
 
-    private int partitionsIn(@Nullable TopicsView view) {
-        StateTopicSettings settings = stateTopic();
-        if (view != null) {
-            for (Uuid id : view.topicIds()) {
-                TopicsView.TopicShape topic = view.topic(id);
-                if (topic != null && topic.name().equals(settings.name())) {
-                    return topic.partitionCount();
-                }
-            }
-        }
-        return settings.partitions();
-    }
-
     /** Passes the waiting calls to the engine; false if the coordinator is closed. */
     private synchronized boolean takeOver(E fresh) {
         if (closed) {
@@ -307,12 +285,11 @@ public abstract class Coordinator<E> implements AutoCloseable {
     }
 
     /** Metadata thread. */
-    private void update(E running, TopicsView view, Set<Uuid> changed, Set<Uuid> deleted) {
-        TopicsImages.Update update = images.next(view, changed, deleted);
+    private void updateOrLog(E running, MetadataDelta delta, MetadataImage image) {
         try {
-            update(running, update.delta(), update.image());
+            update(running, delta, image);
         } catch (RuntimeException e) {
-            LOG.error("{} could not handle the metadata of version {}", name, view.version(), e);
+            LOG.error("{} could not handle the metadata at offset {}", name, image.offset(), e);
         }
     }
 

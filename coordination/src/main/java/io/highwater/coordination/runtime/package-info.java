@@ -4,8 +4,7 @@
  *
  * <p>To add one, extend {@link io.highwater.coordination.runtime.ShardCoordinator} and write its shard: a request gives
  * records, and replaying them is the only thing that changes state. The broker implements
- * {@link io.highwater.coordination.runtime.StateTopic} over its partitions and
- * {@link io.highwater.coordination.runtime.TopicsView} over its metadata.
+ * {@link io.highwater.coordination.runtime.StateTopic} over its partitions.
  *
  * <p>Threads: each coordinator has event threads (one partition is never on two of them at once), a timer, a loader,
  * and a thread for metadata.

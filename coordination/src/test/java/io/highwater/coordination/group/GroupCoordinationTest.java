@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -74,7 +73,7 @@ class GroupCoordinationTest extends GroupsFixture {
         client.joinConsumerGroup("m", "orders");
 
         topics = topics.with(ORDERS, "orders", 4);
-        groups.onMetadataUpdate(topics, Set.of(ORDERS), Set.of());
+        topics.publishTo(groups);
 
         await().untilAsserted(() -> assertThat(
                         client.joinConsumerGroup("m", "orders").assignment().topicPartitions())
@@ -213,7 +212,7 @@ class GroupCoordinationTest extends GroupsFixture {
         client.commit("orders", ORDERS, 42);
 
         topics = topics.without(ORDERS);
-        groups.onMetadataUpdate(topics, Set.of(), Set.of(ORDERS));
+        topics.publishTo(groups);
 
         await().until(() -> client.committed("orders", ORDERS) == -1);
     }

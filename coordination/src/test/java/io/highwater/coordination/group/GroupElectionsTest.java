@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
@@ -125,7 +124,7 @@ class GroupElectionsTest extends GroupsFixture {
         GroupCoordination groups = new GroupCoordination(1, QUICK, logs);
         running.add(groups);
 
-        groups.onMetadataUpdate(topics, Set.of(ORDERS), Set.of());
+        topics.publishTo(groups);
 
         assertThat(Thread.getAllStackTraces().keySet())
                 .noneMatch(thread -> thread.getName().startsWith("group-coordinator-event-processor"));

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
@@ -50,7 +49,7 @@ abstract class GroupsFixture {
         settings.put("offsets.topic.num.partitions", Integer.toString(partitions));
         GroupCoordination groups = new GroupCoordination(1, settings, logs);
         running.add(groups);
-        groups.onMetadataUpdate(topics, Set.of(ORDERS), Set.of());
+        topics.publishTo(groups);
         return groups;
     }
 

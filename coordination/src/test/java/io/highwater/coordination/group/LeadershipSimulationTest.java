@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -94,7 +93,7 @@ class LeadershipSimulationTest {
                             "offsets.topic.num.partitions",
                             Integer.toString(PARTITIONS)),
                     logs);
-            broker.onMetadataUpdate(topics, Set.of(ORDERS), Set.of());
+            topics.publishTo(broker);
             brokers.add(broker);
         }
         for (int partition = 0; partition < PARTITIONS; partition++) {

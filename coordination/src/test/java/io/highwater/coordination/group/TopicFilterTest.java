@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -27,7 +26,7 @@ class TopicFilterTest extends GroupsFixture {
         GroupCoordination groups =
                 new GroupCoordination(1, settings, logs, (member, topic) -> !topic.endsWith("secret"));
         running.add(groups);
-        groups.onMetadataUpdate(topics, Set.of(ORDERS, SECRET), Set.of());
+        topics.publishTo(groups);
         logs.lead(0, 1);
         groups.onElections(Map.of(0, 1));
         awaitLoaded(groups);

@@ -1,54 +1,49 @@
 package io.highwater.coordination.runtime;
 
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.common.Uuid;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.common.metadata.PartitionRecord;
+import org.apache.kafka.common.metadata.RemoveTopicRecord;
+import org.apache.kafka.common.metadata.TopicRecord;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.MetadataProvenance;
 
-/** A view made by hand; {@link #with} and {@link #without} give the next moment. */
-public record FixedTopics(long version, Map<Uuid, TopicsView.TopicShape> topics, Map<Integer, String> racks)
-        implements TopicsView {
-
+/** Metadata and their last change; {@link #with} and {@link #without} give the next moment. */
+public record FixedTopics(MetadataDelta delta, MetadataImage image) {
     public static FixedTopics none() {
-        return new FixedTopics(0, Map.of(), Map.of(1, "a"));
+        return new FixedTopics(deltaOn(MetadataImage.EMPTY), MetadataImage.EMPTY);
     }
 
     public FixedTopics with(Uuid id, String name, int partitions) {
-        List<List<Integer>> replicas = new ArrayList<>();
-        for (int partition = 0; partition < partitions; partition++) {
-            replicas.add(List.of(1));
+        MetadataDelta next = deltaOn(image);
+        if (image.topics().getTopic(id) == null) {
+            next.replay(new TopicRecord().setTopicId(id).setName(name));
         }
-        Map<Uuid, TopicShape> next = new HashMap<>(topics);
-        next.put(id, new TopicShape(id, name, replicas));
-        return new FixedTopics(version + 1, next, racks);
+        for (int partition = 0; partition < partitions; partition++) {
+            next.replay(new PartitionRecord()
+                    .setTopicId(id)
+                    .setPartitionId(partition)
+                    .setReplicas(List.of(1)));
+        }
+        return after(next);
     }
 
     public FixedTopics without(Uuid id) {
-        Map<Uuid, TopicShape> next = new HashMap<>(topics);
-        next.remove(id);
-        return new FixedTopics(version + 1, next, racks);
+        MetadataDelta next = deltaOn(image);
+        next.replay(new RemoveTopicRecord().setTopicId(id));
+        return after(next);
     }
 
-    @Override
-    public Collection<Uuid> topicIds() {
-        return topics.keySet();
+    public void publishTo(Coordinator<?> coordinator) {
+        coordinator.onMetadataUpdate(delta, image);
     }
 
-    @Override
-    public @Nullable TopicShape topic(Uuid id) {
-        return topics.get(id);
+    private static MetadataDelta deltaOn(MetadataImage image) {
+        return new MetadataDelta.Builder().setImage(image).build();
     }
 
-    @Override
-    public @Nullable String rackOf(int brokerId) {
-        return racks.get(brokerId);
-    }
-
-    @Override
-    public Collection<Integer> brokers() {
-        return racks.keySet();
+    private FixedTopics after(MetadataDelta next) {
+        return new FixedTopics(next, next.apply(new MetadataProvenance(image.offset() + 1, 0, 0, true)));
     }
 }

@@ -10,7 +10,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -141,11 +140,11 @@ class ShardCoordinatorTest {
     void aShardLearnsOfTopics() {
         KeyValueCoordinator broker = broker();
         FixedTopics topics = FixedTopics.none().with(ORDERS, "orders", 1);
-        broker.onMetadataUpdate(topics, Set.of(ORDERS), Set.of());
+        topics.publishTo(broker);
         elected(broker);
         assertThat(answer(broker.topics())).containsExactly("orders");
 
-        broker.onMetadataUpdate(topics.without(ORDERS), Set.of(), Set.of(ORDERS));
+        topics.without(ORDERS).publishTo(broker);
 
         await().until(() -> answer(broker.topics()).isEmpty());
     }

@@ -5,12 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.Requests;
-import io.highwater.broker.coordinator.Coordinators;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageBuilder;
-import io.highwater.controlplane.ImageChange;
-import io.highwater.controlplane.PartitionChange;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.access.Authorizer;
@@ -20,7 +17,6 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -105,12 +101,7 @@ class GroupHandlersTest {
 
     @BeforeEach
     void lead() {
-        Coordinators coordinators = new Coordinators();
-        coordinators.add(groups);
-        List<PartitionChange> all = new ArrayList<>();
-        image.topics().forEach(topic -> topic.partitions().forEach(p -> all.add(new PartitionChange(null, p))));
-        coordinators.onChange(
-                new ImageChange(ClusterImage.empty(), image, List.of(), all, Set.of(), Set.of(1), true, false));
+        CoordinatorTopics.publish(image, groups);
         groups.onElections(Map.of(0, 0));
         await().until(() -> fetch(8, GROUP, null).errorCode() == Errors.NONE.code());
     }

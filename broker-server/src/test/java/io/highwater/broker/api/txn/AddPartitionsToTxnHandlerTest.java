@@ -5,16 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.api.Requests;
+import io.highwater.broker.api.groups.CoordinatorTopics;
 import io.highwater.broker.api.groups.OneStatePartition;
-import io.highwater.broker.coordinator.Coordinators;
 import io.highwater.controlplane.ClusterImage;
-import io.highwater.controlplane.ImageChange;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.coordination.txn.TransactionCoordination;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.TopicPartition;
@@ -53,10 +51,7 @@ class AddPartitionsToTxnHandlerTest {
 
     @BeforeEach
     void lead() {
-        Coordinators coordinators = new Coordinators();
-        coordinators.add(transactions);
-        coordinators.onChange(
-                new ImageChange(ClusterImage.empty(), image, List.of(), List.of(), Set.of(), Set.of(1), true, false));
+        CoordinatorTopics.publish(image, transactions);
         transactions.onElections(Map.of(0, 0));
         await().until(() -> {
             producer = transactions
