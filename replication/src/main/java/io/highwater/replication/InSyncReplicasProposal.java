@@ -22,8 +22,7 @@ public record InSyncReplicasProposal(
         Cause cause,
         List<FollowerView> evidence,
         long logEndOffset,
-        long highWatermark)
-        implements Effect {
+        long highWatermark) {
 
     /** Why a leader proposes a change. */
     public enum Cause {
@@ -48,10 +47,5 @@ public record InSyncReplicasProposal(
         List<Integer> ids = new ArrayList<>();
         evidence.forEach(follower -> ids.add(follower.replicaId()));
         return ids;
-    }
-
-    @Override
-    public void performBy(EffectPerformer performer) {
-        performer.propose(this);
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * its partition's lock. Hot: {@link #onAppended}, {@link #onFollowerFetch} and the getters.
  */
 public final class LeaderReplica {
-    private static final List<Effect> NOTHING = List.of();
+    private static final List<InSyncReplicasProposal> NOTHING = List.of();
 
     private final int localId;
     private final Membership membership;
@@ -140,7 +140,7 @@ public final class LeaderReplica {
      * @param followerLogStart its log start offset
      * @param brokerEpoch the follower's broker epoch from the request, -1 if it has none
      */
-    public List<Effect> onFollowerFetch(
+    public List<InSyncReplicasProposal> onFollowerFetch(
             int replicaId, long fetchOffset, long followerLogStart, long brokerEpoch, long nowMs) {
         FollowerProgress follower = followers.find(replicaId);
         if (follower == null) {
@@ -148,12 +148,13 @@ public final class LeaderReplica {
         }
         long before = follower.logEndOffset();
         follower.fetchedFrom(fetchOffset, followerLogStart, brokerEpoch, logEndOffset, nowMs);
-        List<Effect> effects = mayJoin(follower) ? propose(Cause.CAUGHT_UP, List.of(follower), nowMs) : NOTHING;
+        List<InSyncReplicasProposal> proposals =
+                mayJoin(follower) ? propose(Cause.CAUGHT_UP, List.of(follower), nowMs) : NOTHING;
         if (before != fetchOffset) {
             advanceHighWatermark(nowMs);
         }
         check();
-        return effects;
+        return proposals;
     }
 
     /**
@@ -175,7 +176,7 @@ public final class LeaderReplica {
      * longer waits for followers that were about to join and have stopped fetching. Must be called every half
      * {@code maxLagMs}, and at {@link #nextDeadlineMs}.
      */
-    public List<Effect> onTick(long nowMs) {
+    public List<InSyncReplicasProposal> onTick(long nowMs) {
         advanceHighWatermark(nowMs);
         check();
         if (pending != null) {
@@ -223,7 +224,7 @@ public final class LeaderReplica {
     }
 
     /** The controller has not agreed to {@code proposal}. Ignored if that is no longer the pending one. */
-    public List<Effect> onProposalRefused(InSyncReplicasProposal proposal, ProposalAnswer answer) {
+    public List<InSyncReplicasProposal> onProposalRefused(InSyncReplicasProposal proposal, ProposalAnswer answer) {
         if (!proposal.equals(pending)) {
             return NOTHING;
         }
@@ -364,7 +365,7 @@ public final class LeaderReplica {
         followers.setMaximal(replicas);
     }
 
-    private List<Effect> propose(Cause cause, List<FollowerProgress> changing, long nowMs) {
+    private List<InSyncReplicasProposal> propose(Cause cause, List<FollowerProgress> changing, long nowMs) {
         Set<Integer> wanted = new TreeSet<>(inSyncReplicas);
         for (FollowerProgress follower : changing) {
             if (!wanted.remove(follower.replicaId())) {

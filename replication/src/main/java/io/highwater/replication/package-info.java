@@ -1,7 +1,7 @@
 /**
  * The decisions of one replica of a partition: which replicas are in sync, what is committed, where to truncate. The
  * classes are state machines: they get events and the time, and return values and
- * {@link io.highwater.replication.Effect}s. They do no I/O.
+ * {@link io.highwater.replication.InSyncReplicasProposal}s. They do no I/O.
  *
  * <p>Guarded by the partition's lock. Neighbours: none; {@code broker.partition} and the simulation in the tests call
  * them.

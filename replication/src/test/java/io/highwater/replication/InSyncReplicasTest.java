@@ -17,9 +17,9 @@ class InSyncReplicasTest extends LeaderFixture {
         leader.onAppended(10, nowMs += 2 * MAX_LAG_MS);
 
         assertThat(fetch(leader, 2, 9)).isEmpty();
-        List<Effect> effects = leader.onFollowerFetch(2, 10, 0, 22, nowMs);
+        List<InSyncReplicasProposal> proposals = leader.onFollowerFetch(2, 10, 0, 22, nowMs);
 
-        assertThat(effects)
+        assertThat(proposals)
                 .containsExactly(new InSyncReplicasProposal(
                         5,
                         7,
@@ -92,9 +92,9 @@ class InSyncReplicasTest extends LeaderFixture {
         nowMs += MAX_LAG_MS + 1;
         fetch(leader, 2, 10);
 
-        List<Effect> effects = leader.onTick(nowMs);
+        List<InSyncReplicasProposal> proposals = leader.onTick(nowMs);
 
-        assertThat(effects)
+        assertThat(proposals)
                 .containsExactly(new InSyncReplicasProposal(
                         5,
                         7,
@@ -191,8 +191,7 @@ class InSyncReplicasTest extends LeaderFixture {
     @Test
     void aProposalWithoutADecisionIsSentAgain() {
         LeaderReplica leader = leader(1, List.of(1, 2), List.of(1));
-        InSyncReplicasProposal asked =
-                (InSyncReplicasProposal) fetch(leader, 2, 0).get(0);
+        InSyncReplicasProposal asked = fetch(leader, 2, 0).get(0);
 
         assertThat(leader.onProposalRefused(asked, ProposalAnswer.RETRY)).containsExactly(asked);
     }
@@ -231,7 +230,7 @@ class InSyncReplicasTest extends LeaderFixture {
         assertThat(leader.nextDeadlineMs()).isEqualTo(nowMs + GRACE_MS);
         assertThat(leader.onTick(nowMs + GRACE_MS - 1)).isEmpty();
         assertThat(leader.onTick(nowMs + GRACE_MS)).singleElement().satisfies(effect -> {
-            InSyncReplicasProposal proposal = (InSyncReplicasProposal) effect;
+            InSyncReplicasProposal proposal = effect;
             assertThat(proposal.cause()).isEqualTo(Cause.DISCONNECTED);
             assertThat(proposal.replicas()).containsExactly(3);
         });

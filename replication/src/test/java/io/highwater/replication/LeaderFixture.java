@@ -28,14 +28,14 @@ abstract class LeaderFixture {
                 nowMs);
     }
 
-    List<Effect> fetch(LeaderReplica leader, int replicaId, long offset) {
+    List<InSyncReplicasProposal> fetch(LeaderReplica leader, int replicaId, long offset) {
         return ask(leader.onFollowerFetch(replicaId, offset, 0, -1, nowMs));
     }
 
     /** Stores the proposal in {@link #asked}, if there is one. */
-    List<Effect> ask(List<Effect> effects) {
-        effects.forEach(effect -> effect.performBy(proposal -> asked = proposal));
-        return effects;
+    List<InSyncReplicasProposal> ask(List<InSyncReplicasProposal> proposals) {
+        proposals.forEach(proposal -> asked = proposal);
+        return proposals;
     }
 
     /** The proposal that the fetch of follower 2 has just made, as the leader holds it. */

@@ -1,6 +1,6 @@
 package io.highwater.broker.partition;
 
-import io.highwater.replication.Effect;
+import io.highwater.replication.InSyncReplicasProposal;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.Errors;
  * @param settled writes that need not wait any more; if the role has ended, all waiting requests
  * @param error the error for these
  * @param deleted deletions that all replicas have done
- * @param effects to perform
+ * @param proposals to send to the controller
  */
 record Completions(
         boolean progress,
@@ -22,7 +22,7 @@ record Completions(
         List<AwaitedOffset> settled,
         Errors error,
         List<AwaitedOffset> deleted,
-        List<Effect> effects) {
+        List<InSyncReplicasProposal> proposals) {
     static final Completions NOTHING = of(false);
 
     /** Readers may see more than before, nothing else. */
@@ -34,10 +34,13 @@ record Completions(
 
     /** For an event of a leader; usually nothing, or only progress. */
     static Completions ofLeader(
-            boolean progress, List<AwaitedOffset> committed, List<AwaitedOffset> deleted, List<Effect> effects) {
-        return committed.isEmpty() && deleted.isEmpty() && effects.isEmpty()
+            boolean progress,
+            List<AwaitedOffset> committed,
+            List<AwaitedOffset> deleted,
+            List<InSyncReplicasProposal> proposals) {
+        return committed.isEmpty() && deleted.isEmpty() && proposals.isEmpty()
                 ? progress ? PROGRESS : NOTHING
-                : new Completions(progress, false, false, committed, Errors.NONE, deleted, effects);
+                : new Completions(progress, false, false, committed, Errors.NONE, deleted, proposals);
     }
 
     /** A role has ended: all waiting requests are answered with {@code error}. */
@@ -46,10 +49,10 @@ record Completions(
     }
 
     Completions withRoleChanged() {
-        return new Completions(progress, true, tickChanged, settled, error, deleted, effects);
+        return new Completions(progress, true, tickChanged, settled, error, deleted, proposals);
     }
 
     Completions withTickChanged() {
-        return new Completions(progress, roleChanged, true, settled, error, deleted, effects);
+        return new Completions(progress, roleChanged, true, settled, error, deleted, proposals);
     }
 }

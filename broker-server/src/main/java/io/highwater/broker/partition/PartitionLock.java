@@ -3,7 +3,6 @@ package io.highwater.broker.partition;
 import io.highwater.broker.time.Deadlines;
 import io.highwater.broker.watch.WatchedLock;
 import io.highwater.controlplane.ControlPlaneException;
-import io.highwater.replication.Effect;
 import io.highwater.replication.InSyncReplicasProposal;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -114,8 +113,8 @@ final class PartitionLock {
                 listener.onHighWatermark(topicPartition, role.published().highWatermark());
             }
         }
-        for (Effect effect : left.effects()) {
-            effect.performBy(this::propose);
+        for (InSyncReplicasProposal proposal : left.proposals()) {
+            propose(proposal);
         }
         if (left.tickChanged()) {
             earlyTick.set();

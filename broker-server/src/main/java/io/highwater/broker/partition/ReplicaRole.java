@@ -1,7 +1,6 @@
 package io.highwater.broker.partition;
 
 import io.highwater.controlplane.InSyncReplicasAnswer;
-import io.highwater.replication.Effect;
 import io.highwater.replication.FetchPosition;
 import io.highwater.replication.FollowerAction;
 import io.highwater.replication.FollowerReplica;
@@ -216,9 +215,9 @@ final class ReplicaRole {
         if (leads == null || leaderEpoch != leaderEpoch()) {
             return Completions.NOTHING;
         }
-        List<Effect> effects = leads.onFollowerFetch(
+        List<InSyncReplicasProposal> proposals = leads.onFollowerFetch(
                 replica.replicaId(), fetchOffset, replica.logStartOffset(), replica.brokerEpoch(), nowMs);
-        Completions left = settle(leads, effects);
+        Completions left = settle(leads, proposals);
         if (!hasDisconnected) {
             return left;
         }
@@ -255,13 +254,13 @@ final class ReplicaRole {
         if (leads == null) {
             return Completions.NOTHING;
         }
-        List<Effect> effects = List.of();
+        List<InSyncReplicasProposal> proposals = List.of();
         if (answer.error() == Errors.NONE) {
             leads.onAgreed(proposal, answer.partitionEpoch(), answer.inSyncReplicas(), nowMs);
         } else {
-            effects = leads.onProposalRefused(proposal, Refusals.answer(answer.error()));
+            proposals = leads.onProposalRefused(proposal, Refusals.answer(answer.error()));
         }
-        return settle(leads, effects).withTickChanged();
+        return settle(leads, proposals).withTickChanged();
     }
 
     // of a follower
@@ -400,13 +399,13 @@ final class ReplicaRole {
         return follower;
     }
 
-    private Completions settle(LeaderReplica leads, List<Effect> effects) {
+    private Completions settle(LeaderReplica leads, List<InSyncReplicasProposal> proposals) {
         boolean progress = publish(leads.highWatermark());
         return Completions.ofLeader(
                 progress,
                 delayed.takeCommitted(published.highWatermark()),
                 delayed.hasDeletes() ? delayed.takeDeleted(leads.lowWatermark()) : List.of(),
-                effects);
+                proposals);
     }
 
     /** Returns whether readers may see more than before. */

@@ -1,6 +1,5 @@
 package io.highwater.replication.simulation;
 
-import io.highwater.replication.Effect;
 import io.highwater.replication.FetchPosition;
 import io.highwater.replication.InSyncReplicasProposal;
 import io.highwater.replication.LeaderAnswer;
@@ -198,8 +197,8 @@ final class Leading {
         }
     }
 
-    private void perform(List<Effect> effects) {
-        effects.forEach(effect -> effect.performBy(this::propose));
+    private void perform(List<InSyncReplicasProposal> proposals) {
+        proposals.forEach(this::propose);
     }
 
     private void propose(InSyncReplicasProposal proposal) {
@@ -231,8 +230,7 @@ final class Leading {
             PartitionRegistration agreed = verdict.state();
             replica.onAgreed(proposal, agreed.partitionEpoch(), agreed.inSync(), broker.clockMs());
         } else {
-            replica.onProposalRefused(proposal, refused)
-                    .forEach(effect -> effect.performBy(again -> broker.later(50, () -> send(again))));
+            replica.onProposalRefused(proposal, refused).forEach(again -> broker.later(50, () -> send(again)));
         }
         settle();
     }
