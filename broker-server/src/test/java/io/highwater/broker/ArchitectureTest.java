@@ -2,8 +2,10 @@ package io.highwater.broker;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -18,11 +20,17 @@ import io.highwater.broker.partition.LogMaintenance;
 import io.highwater.broker.partition.Partition;
 import io.highwater.storage.segment.Segment;
 import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Properties;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Which package may use which. Runs here because this module sees all others except the console. */
@@ -31,6 +39,8 @@ class ArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages("io.highwater");
+
+    private static final Map<String, List<String>> ALLOWED = readLayers();
 
     private static final Set<String> CHANGES_ROLE = Set.of("lead", "follow", "assign", "stop", "close", "abandon");
 
@@ -123,116 +133,24 @@ class ArchitectureTest {
                 .resideInAnyPackage(KAFKA_SERVER_MODULES));
     }
 
-    /** The other packages of the control plane work with Kafka's server modules, whose types must not get out. */
     @Test
-    void theControlPlaneIsUsedThroughItsFacade() {
-        check(noClasses()
-                .that()
-                .resideOutsideOfPackage(ROOT + "controlplane..")
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(
-                        ROOT + "controlplane.controller..",
-                        ROOT + "controlplane.image..",
-                        ROOT + "controlplane.quorum..",
-                        ROOT + "controlplane.session.."));
-        check(noClasses()
-                .that()
-                .resideOutsideOfPackages(ROOT + "controlplane..", ROOT + "broker.boot..", ROOT + "broker.cli..")
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(ROOT + "controlplane.boot..", ROOT + "controlplane.format.."));
+    void eachPackageHasARule() {
+        assertThat(CLASSES.stream()
+                        .filter(type -> !type.getSimpleName().equals("package-info"))
+                        .map(ArchitectureTest::layerOf)
+                        .distinct())
+                .containsExactlyInAnyOrderElementsOf(ALLOWED.keySet());
     }
 
     @Test
-    void theFacadesKnowNothingOfOurs() {
-        for (String facade : new String[] {"controlplane", "coordination"}) {
-            check(noClasses()
-                    .that()
-                    .resideInAPackage(ROOT + facade + "..")
-                    .should()
-                    .dependOnClassesThat(new OursExcept(facade)));
-        }
-    }
-
-    @Test
-    void arrowsInsideTheBrokerPointForward() {
-        String broker = ROOT + "broker.";
-        forbid(broker + "net..", broker + "boot..");
-        forbid(broker + "api..", broker + "boot..", broker + "net..", broker + "peer..", broker + "http..");
-        forbid(broker + "peer..", broker + "boot..", broker + "net..", broker + "api..", broker + "http..");
-        forbid(
-                broker + "security..",
-                broker + "boot..",
-                broker + "net..",
-                broker + "api..",
-                broker + "peer..",
-                broker + "http..");
-        forbid(broker + "fencing..", broker + "boot..", broker + "net..", broker + "http..");
-        forbid(broker + "inspection..", broker + "boot..", broker + "net..", broker + "api..", broker + "partition..");
-        for (String asked : List.of("status..", "lint..")) {
-            forbid(
-                    broker + asked,
-                    broker + "boot..",
-                    broker + "net..",
-                    broker + "api..",
-                    broker + "peer..",
-                    broker + "http..",
-                    broker + "plugin..");
-        }
-        forbid(broker + "http..", broker + "boot..", broker + "net..", broker + "api..", broker + "plugin..");
-        forbid(
-                broker + "replicas..",
-                broker + "boot..",
-                broker + "net..",
-                broker + "api..",
-                broker + "peer..",
-                broker + "http..");
-        forbid(
-                broker + "cleaner..",
-                broker + "boot..",
-                broker + "net..",
-                broker + "api..",
-                broker + "peer..",
-                broker + "http..");
-        forbid(
-                broker + "partition..",
-                broker + "replicas..",
-                broker + "boot..",
-                broker + "net..",
-                broker + "api..",
-                broker + "peer..",
-                broker + "http..");
-        forbid(
-                broker + "disk..",
-                broker + "boot..",
-                broker + "net..",
-                broker + "api..",
-                broker + "partition..",
-                broker + "replicas..",
-                broker + "peer..",
-                broker + "http..");
-        forbid(
-                broker + "config..",
-                broker + "boot..",
-                broker + "net..",
-                broker + "api..",
-                broker + "partition..",
-                broker + "replicas..",
-                broker + "peer..",
-                broker + "disk..",
-                broker + "metrics..",
-                broker + "http..");
-        forbid(
-                broker + "metrics..",
-                broker + "boot..",
-                broker + "net..",
-                broker + "api..",
-                broker + "partition..",
-                broker + "replicas..",
-                broker + "peer..",
-                broker + "disk..",
-                broker + "http..");
+    void aPackageUsesOnlyWhatItsRuleAllows() {
+        assertThat(CLASSES.stream()
+                        .filter(type -> !type.isEquivalentTo(HighwaterMain.class))
+                        .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                        .filter(use -> use.getTargetClass().getPackageName().startsWith(ROOT))
+                        .filter(use -> !mayUse(layerOf(use.getOriginClass()), layerOf(use.getTargetClass())))
+                        .map(Dependency::getDescription))
+                .isEmpty();
     }
 
     /** Roles come from the metadata log alone: one thread of {@code broker.replicas} gives them in its order. */
@@ -303,6 +221,16 @@ class ArchitectureTest {
     }
 
     @Test
+    void handlersCallNoOtherBrokerThemselves() {
+        check(noClasses()
+                .that()
+                .resideInAPackage(ROOT + "broker.api..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(ROOT + "broker.peer.."));
+    }
+
+    @Test
     void packagesHaveNoCycles() {
         check(slices().matching(ROOT + "(**)")
                 .should()
@@ -315,32 +243,35 @@ class ArchitectureTest {
         check(noClasses().should().resideInAnyPackage("..common..", "..util..", "..utils..", "..core.."));
     }
 
-    private static void forbid(String from, String... targets) {
-        check(noClasses()
-                .that()
-                .resideInAPackage(from)
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(targets));
-    }
-
     private static void check(ArchRule rule) {
         rule.allowEmptyShould(true).check(CLASSES);
     }
 
-    /** Any class of the project outside one of its modules. */
-    private static final class OursExcept extends DescribedPredicate<JavaClass> {
-        private final String own;
-
-        OursExcept(String module) {
-            super("are ours, outside " + module);
-            this.own = ROOT + module;
+    private static Map<String, List<String>> readLayers() {
+        Properties layers = new Properties();
+        try (InputStream in = ArchitectureTest.class.getResourceAsStream("/layers.properties")) {
+            layers.load(in);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
+        return layers.stringPropertyNames().stream()
+                .collect(Collectors.toMap(
+                        name -> name, name -> List.of(layers.getProperty(name).split(" +"))));
+    }
 
-        @Override
-        public boolean test(JavaClass type) {
-            return type.getPackageName().startsWith("io.highwater")
-                    && !type.getPackageName().startsWith(own);
-        }
+    private static String layerOf(JavaClass type) {
+        return type.getPackageName().substring(ROOT.length());
+    }
+
+    private static boolean mayUse(String from, String to) {
+        return from.equals(to)
+                || ALLOWED.getOrDefault(from, List.of()).stream()
+                        .anyMatch(allowed -> allowed.equals(to) || (!isFacade(from, allowed) && mayUse(allowed, to)));
+    }
+
+    /** What the control plane builds on Kafka's server modules must not get out. */
+    private static boolean isFacade(String from, String used) {
+        return from.startsWith("broker.")
+                && Set.of("controlplane.boot", "controlplane.format").contains(used);
     }
 }
