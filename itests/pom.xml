@@ -13,6 +13,8 @@
   <description>Integration tests with Kafka clients and real brokers.</description>
 
   <properties>
+    <!-- These tests often wait, so three JVMs fit on two cores. -->
+    <forkCount>3</forkCount>
     <!-- How often KilledBrokerIT kills a broker under load. -->
     <highwater.kills>3</highwater.kills>
     <!-- SoakIT: number of faults, seconds between them, records per second. -->

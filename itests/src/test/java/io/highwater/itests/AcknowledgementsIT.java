@@ -36,11 +36,11 @@ import org.junit.jupiter.api.TestInfo;
         brokers = 3,
         config = {
             "auto.leader.rebalance.enable=false",
+            "replica.lag.time.max.ms=3600000",
             // The active controller stays the same, also if this process is paused for some seconds.
             "controller.quorum.fetch.timeout.ms=30000"
         })
 class AcknowledgementsIT {
-    private static final Duration LATE = Duration.ofMillis(300);
 
     private final HighwaterTestCluster cluster;
     private String topic = "";
@@ -92,14 +92,22 @@ class AcknowledgementsIT {
         try (KafkaProducer<String, String> producer = producer(Map.of())) {
             producer.send(new ProducerRecord<>(topic, "0")).get();
             cluster.await(topic, 0, fullyReplicated());
-            try (Fault slow = fetches(third).delay(LATE)) {
-                await().until(() -> slow.hits() > 0);
+            Future<RecordMetadata> sent;
+            try (HeldRequests slow = fetches(third).hold();
+                    HeldRequests fast = fetches(second).hold()) {
+                slow.await(1);
+                fast.await(1);
+                sent = producer.send(new ProducerRecord<>(topic, "1"));
+                cluster.await(topic, 0, logEndOffset(leader, 2));
 
-                long startNanos = System.nanoTime();
-                producer.send(new ProducerRecord<>(topic, "1")).get();
+                fast.release(2); // one fetch gets the record, the next tells the leader
+                fast.await(1);
 
-                assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(LATE);
+                assertThat(cluster.state(topic, 0).logEndOffset(second)).isEqualTo(2);
+                assertThat(cluster.state(topic, 0).highWatermark()).isEqualTo(1);
+                assertThat(sent).isNotDone();
             }
+            assertThat(sent.get().offset()).isEqualTo(1);
         }
     }
 

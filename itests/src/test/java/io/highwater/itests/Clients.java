@@ -87,7 +87,9 @@ public final class Clients {
     public static List<ConsumerRecord<String, String>> readAll(
             String servers, String topic, Map<String, String> settings) {
         List<ConsumerRecord<String, String>> records = new ArrayList<>();
-        try (KafkaConsumer<String, String> consumer = consumer(servers, settings)) {
+        Map<String, String> all = new HashMap<>(settings);
+        all.putIfAbsent("fetch.max.wait.ms", "10"); // closing waits for the last fetch
+        try (KafkaConsumer<String, String> consumer = consumer(servers, all)) {
             List<TopicPartition> partitions = new ArrayList<>();
             for (PartitionInfo info : consumer.partitionsFor(topic)) {
                 partitions.add(new TopicPartition(topic, info.partition()));

@@ -9,7 +9,6 @@ import io.highwater.testkit.HighwaterTestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -43,9 +42,7 @@ class CompactedReplicasIT {
             cluster.broker(3).kill();
             updates.write(UPDATES);
             // The file is missing for a moment while a compacted segment replaces the old ones.
-            await().atMost(Duration.ofSeconds(30))
-                    .ignoreException(NoSuchFileException.class)
-                    .until(() -> firstSegmentBytes(1) < 100_000);
+            await().ignoreException(NoSuchFileException.class).until(() -> firstSegmentBytes(1) < 100_000);
 
             cluster.broker(3).start();
             cluster.await(TOPIC, 0, fullyReplicated());

@@ -3,6 +3,8 @@ package io.highwater.itests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.testkit.HighwaterCluster;
+import io.highwater.testkit.HighwaterTestCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -25,6 +27,7 @@ import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +40,7 @@ class CompactionIT {
     private static final int SEGMENT_BYTES = 1 << 20;
 
     @Test
+    @Tag("long")
     void theNewestValueOfEachKeyStaysAtItsOffset(@TempDir Path directory) throws Exception {
         try (BrokerProcess broker = new BrokerProcess(directory)) {
             broker.startHighwater();
@@ -80,15 +84,13 @@ class CompactionIT {
     }
 
     @Test
-    void aRecordWithoutAKeyIsRefused(@TempDir Path directory) {
-        try (BrokerProcess broker = new BrokerProcess(directory)) {
-            broker.startHighwater();
-            broker.createTopic(TOPIC, Map.of("cleanup.policy", "compact"));
+    @HighwaterCluster
+    void aRecordWithoutAKeyIsRefused(HighwaterTestCluster cluster) {
+        cluster.createTopic(TOPIC, 1, 1, Map.of("cleanup.policy", "compact"));
 
-            assertThatThrownBy(() ->
-                            Clients.write(broker.address(), List.of(new ProducerRecord<>(TOPIC, "value")), Map.of()))
-                    .hasRootCauseInstanceOf(InvalidRecordException.class);
-        }
+        assertThatThrownBy(() -> Clients.write(
+                        cluster.bootstrapServers(), List.of(new ProducerRecord<>(TOPIC, "value")), Map.of()))
+                .hasRootCauseInstanceOf(InvalidRecordException.class);
     }
 
     private static void compactWithoutRest(String servers) throws Exception {

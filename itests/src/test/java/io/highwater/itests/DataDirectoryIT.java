@@ -13,6 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -36,10 +38,18 @@ class DataDirectoryIT {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource(End.class)
-    void kafkaReadsHighwatersDirectoryAndHighwaterReadsWhatKafkaAdded(End end, @TempDir Path directory)
-            throws Exception {
+    @Test
+    void kafkaAndHighwaterReadEachOthersRecordsAfterAStop(@TempDir Path directory) throws Exception {
+        goToKafkaAndBack(End.STOPPED, directory);
+    }
+
+    @Test
+    @Tag("long")
+    void kafkaAndHighwaterReadEachOthersRecordsAfterAKill(@TempDir Path directory) throws Exception {
+        goToKafkaAndBack(End.KILLED, directory);
+    }
+
+    private static void goToKafkaAndBack(End end, Path directory) throws IOException {
         try (BrokerProcess broker = new BrokerProcess(directory)) {
             broker.startHighwater();
             List<String> written = writeInEveryCodec(broker);
@@ -59,6 +69,7 @@ class DataDirectoryIT {
 
     @ParameterizedTest
     @EnumSource(End.class)
+    @Tag("long")
     void highwaterReadsKafkasDirectory(End end, @TempDir Path directory) {
         try (BrokerProcess broker = new BrokerProcess(directory)) {
             broker.formatWithKafka();
@@ -80,6 +91,7 @@ class DataDirectoryIT {
      */
     @ParameterizedTest
     @EnumSource(End.class)
+    @Tag("long")
     void openTransactionsTravelWithTheirDirectory(End end, @TempDir Path directory) {
         try (BrokerProcess broker = new BrokerProcess(directory)) {
             broker.startHighwater();

@@ -10,12 +10,12 @@ import io.highwater.testkit.HighwaterTestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.TopicPartitionReplica;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,6 +53,7 @@ class DirectoriesIT {
     }
 
     @Test
+    @Tag("long")
     void replicasThatLoseTheirFilesHandOverAndAreCopiedAnew(@TempDir Path temporary) throws Exception {
         Path data = temporary.resolve("data");
         try (HighwaterTestCluster cluster = HighwaterTestCluster.builder()
@@ -81,6 +82,7 @@ class DirectoriesIT {
     }
 
     @Test
+    @Tag("long")
     void theLastInSyncReplicaDoesNotLeadWithoutItsFiles(@TempDir Path temporary) throws Exception {
         Path data = temporary.resolve("data");
         try (HighwaterTestCluster cluster = HighwaterTestCluster.builder()
@@ -121,14 +123,13 @@ class DirectoriesIT {
                 .alterReplicaLogDirs(Map.of(replica, to.toString()))
                 .all()
                 .get();
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> to.toString()
-                        .equals(Clients.admin(cluster)
-                                .describeReplicaLogDirs(List.of(replica))
-                                .all()
-                                .get()
-                                .get(replica)
-                                .getCurrentReplicaLogDir()));
+        await().until(() -> to.toString()
+                .equals(Clients.admin(cluster)
+                        .describeReplicaLogDirs(List.of(replica))
+                        .all()
+                        .get()
+                        .get(replica)
+                        .getCurrentReplicaLogDir()));
     }
 
     /** Replaces the directory by a file, so that nothing can be written there, while the broker may be writing. */

@@ -218,7 +218,7 @@ class ElectionsIT {
 
     /** Any broker may answer, and it may have older metadata than the others. */
     private static ConditionFactory soon() {
-        return await().atMost(Duration.ofSeconds(30));
+        return await();
     }
 
     private static PartitionCondition eligible(Integer... brokerIds) {

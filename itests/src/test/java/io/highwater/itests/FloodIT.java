@@ -22,7 +22,14 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.junit.jupiter.api.Test;
 
 /** Followers get what they need, whatever clients do and whichever quotas they have. */
-@HighwaterCluster(brokers = 2, config = "replica.lag.time.max.ms=5000")
+@HighwaterCluster(
+        brokers = 2,
+        config = {
+            // The follower stays in sync however slow it is, so each acknowledgement needs its fetch.
+            "replica.lag.time.max.ms=3600000",
+            "broker.session.timeout.ms=3600000",
+            "highwater.controller.disconnect.grace.ms=-1"
+        })
 class FloodIT {
     private static final String TOPIC = "flooded";
     private static final int RECORD_BYTES = 10_000;

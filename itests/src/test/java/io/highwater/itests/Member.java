@@ -55,6 +55,8 @@ final class Member implements AutoCloseable {
                 protocol.name(),
                 "auto.offset.reset",
                 "earliest",
+                "fetch.max.wait.ms",
+                "50",
                 "metadata.max.age.ms",
                 "1000",
                 "enable.auto.commit",

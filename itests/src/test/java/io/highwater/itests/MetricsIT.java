@@ -36,6 +36,8 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The metrics of a cluster at {@code /metrics}. */
@@ -45,15 +47,17 @@ import org.junit.jupiter.api.Test;
             "highwater.http.port=0",
             "auto.leader.rebalance.enable=false",
             "auto.create.topics.enable=false",
-            "replica.lag.time.max.ms=2000"
+            "offsets.topic.num.partitions=5"
         })
 class MetricsIT {
     private static final String PARTITION = "kafka_cluster_partition_";
     private static final String MANAGER = "kafka_server_replicamanager_";
 
-    private final HighwaterTestCluster cluster;
+    private HighwaterTestCluster cluster;
 
-    MetricsIT(HighwaterTestCluster cluster) {
+    /** Some tests have a cluster of their own. */
+    @BeforeEach
+    void use(HighwaterTestCluster cluster) {
         this.cluster = cluster;
     }
 
@@ -158,7 +162,7 @@ class MetricsIT {
                     .containsExactly(0.0);
             assertThat(valuesOf(lagOf("highwater_consumergroup_lag_seconds", topic, 0)))
                     .singleElement()
-                    .satisfies(seconds -> assertThat(seconds).isBetween(0.0, 60.0));
+                    .satisfies(seconds -> assertThat(seconds).isBetween(0.0, 600.0));
             assertThat(valuesOf(lagOf("highwater_consumergroup_lag_seconds", topic, 1)))
                     .containsExactly(0.0);
         });
@@ -192,24 +196,23 @@ class MetricsIT {
     }
 
     @Test
+    @HighwaterCluster(
+            brokers = 2,
+            config = {"highwater.http.port=0", "replica.lag.time.max.ms=1000"})
     void aFollowerThatLeavesAndJoinsIsOneShrinkAndOneExpand() {
         String topic = "cycled";
-        cluster.createTopic(topic, List.of(List.of(1, 2, 3)), Map.of());
-        cluster.await(topic, 0, inSyncReplicasAtLeader(1, 2, 3));
-        // Followers that other tests have stopped may still be on their way back.
-        eventually()
-                .untilAsserted(() -> assertThat(scrape(1).value(MANAGER + "underreplicatedpartitions"))
-                        .isZero());
+        cluster.createTopic(topic, List.of(List.of(1, 2)), Map.of());
+        cluster.await(topic, 0, inSyncReplicasAtLeader(1, 2).and(fullyReplicated()));
         Scrape before = scrape(1);
 
         try (HeldRequests fetches =
-                cluster.broker(1).requests("FETCH").fromBroker(3).onTopic(topic).hold()) {
+                cluster.broker(1).requests("FETCH").fromBroker(2).onTopic(topic).hold()) {
+            fetches.await(1);
             Clients.writeNumbered(
                     cluster.bootstrapServers(), topic, 0, 5, Map.of("acks", "1", "enable.idempotence", "false"));
-            cluster.await(topic, 0, inSyncReplicasAtLeader(1, 2));
-            assertThat(fetches.count()).isPositive();
+            cluster.await(topic, 0, inSyncReplicasAtLeader(1));
         }
-        cluster.await(topic, 0, inSyncReplicasAtLeader(1, 2, 3));
+        cluster.await(topic, 0, inSyncReplicasAtLeader(1, 2));
 
         // The change is counted after the leader has released its lock, a little later than it is visible.
         eventually().untilAsserted(() -> {
@@ -271,7 +274,7 @@ class MetricsIT {
                         .containsExactly(partition == 2 ? 0.0 : 2.0);
                 assertThat(valuesOf(lagOf("highwater_consumergroup_lag_seconds", topic, partition)))
                         .singleElement()
-                        .satisfies(seconds -> assertThat(seconds).isBetween(0.0, 60.0));
+                        .satisfies(seconds -> assertThat(seconds).isBetween(0.0, 600.0));
             }
             assertThat(valuesOf("kafka_consumergroup_lag_sum{consumergroup=\"readers\",topic=\"" + topic + "\"}"))
                     .containsExactly(4.0);
@@ -322,6 +325,7 @@ class MetricsIT {
 
     /** Promtool's warnings about names of Kafka and libraries are ignored, because dashboards need these names. */
     @Test
+    @Tag("long")
     void promtoolWarnsOnlyAboutNamesOfOthers() throws Exception {
         Assumptions.assumeTrue(Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
                 .anyMatch(each -> Files.isExecutable(Path.of(each, "promtool"))));

@@ -23,7 +23,6 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +31,7 @@ import org.junit.jupiter.api.TestInfo;
 /** Writes and deletions while fewer replicas are in sync than {@code min.insync.replicas}. */
 @HighwaterCluster(
         brokers = 3,
-        config = {"auto.leader.rebalance.enable=false", "replica.lag.time.max.ms=2000"})
+        config = {"auto.leader.rebalance.enable=false", "replica.lag.time.max.ms=3600000"})
 class MinInSyncIT {
     private final HighwaterTestCluster cluster;
     private String topic = "";
@@ -71,24 +70,30 @@ class MinInSyncIT {
         assertThat(Clients.readValues(cluster.bootstrapServers(), topic)).hasSize(4);
     }
 
-    /** The high watermark does not move while too few replicas are in sync, so the producer waits until its timeout. */
+    /** The high watermark does not move while too few replicas are in sync, so the producer waits. */
     @Test
-    void aRecordAppendedBeforeAReplicaLeavesIsNotAcknowledged() {
+    void aRecordAppendedBeforeAReplicaLeavesIsAcknowledgedOnlyWhenItIsBack() throws Exception {
         write(0, 3);
-        try (HeldRequests fetches = cluster.broker(1)
-                        .requests("FETCH")
-                        .fromBroker(2)
-                        .onTopic(topic)
-                        .hold();
-                KafkaProducer<String, String> producer = producerWithoutRetries()) {
-            fetches.await(1);
+        try (KafkaProducer<String, String> producer = producerWithoutRetries()) {
+            Future<RecordMetadata> unsure;
+            try (HeldRequests fetches = cluster.broker(1)
+                    .requests("FETCH")
+                    .fromBroker(2)
+                    .onTopic(topic)
+                    .hold()) {
+                fetches.await(1);
+                unsure = producer.send(new ProducerRecord<>(topic, "unsure"));
+                cluster.await(topic, 0, logEndOffset(1, 4));
 
-            Future<RecordMetadata> unsure = producer.send(new ProducerRecord<>(topic, "unsure"));
+                cluster.broker(2).stop();
+                cluster.await(topic, 0, inSyncReplicasAtLeader(1));
+            }
+            assertThat(Clients.readValues(cluster.bootstrapServers(), topic)).hasSize(3);
+            assertThat(unsure).isNotDone();
 
-            cluster.await(topic, 0, inSyncReplicasAtLeader(1));
-            assertThat(cluster.state(topic, 0).logEndOffset(1)).isEqualTo(4);
-            assertThat(cluster.state(topic, 0).highWatermark()).isEqualTo(3);
-            assertThatThrownBy(unsure::get).hasCauseInstanceOf(TimeoutException.class);
+            cluster.broker(2).start();
+
+            assertThat(unsure.get().offset()).isEqualTo(3);
         }
         cluster.await(topic, 0, inSyncReplicasAtLeader(1, 2).and(highWatermark(4)));
     }
@@ -157,7 +162,7 @@ class MinInSyncIT {
     private KafkaProducer<String, String> producerWithoutRetries() {
         return Clients.producer(
                 cluster.bootstrapServers(),
-                Map.of("retries", "0", "enable.idempotence", "false", "acks", "all", "request.timeout.ms", "5000"));
+                Map.of("retries", "0", "enable.idempotence", "false", "acks", "all", "request.timeout.ms", "90000"));
     }
 
     private Future<DeletedRecords> deleteBefore(long offset) {

@@ -17,11 +17,13 @@ import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.consumer.GroupProtocol;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Highwater and Kafka brokers replicate from each other, with either kind of controller. */
+@Tag("long")
 class MixedClusterIT {
     private static final String LED_BY_KAFKA = "led-by-kafka";
     private static final String LED_BY_HIGHWATER = "led-by-highwater";
@@ -91,10 +93,12 @@ class MixedClusterIT {
                 .map(cluster::process)
                 .filter(NodeProcess::isRunning)
                 .toList();
-        followers.forEach(NodeProcess::pause);
-        // A fetch that is in flight may copy the first of them, but not the last.
+
         try (KafkaProducer<String, String> producer =
                 Clients.producer(cluster.address(leader), Map.of("acks", "1", "enable.idempotence", "false"))) {
+            producer.partitionsFor(topic);
+            followers.forEach(NodeProcess::pause);
+            // A fetch that is in flight may copy the first of them, but not the last.
             for (int i = 0; i < 3; i++) {
                 producer.send(new ProducerRecord<>(topic, LOST + i)).get();
             }

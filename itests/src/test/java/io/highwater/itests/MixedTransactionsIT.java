@@ -14,10 +14,12 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Highwater and Kafka brokers take part in the same transactions, and either kind coordinates them. */
+@Tag("long")
 class MixedTransactionsIT {
     private static final String LED_BY_KAFKA = "led-by-kafka";
     private static final String LED_BY_HIGHWATER = "led-by-highwater";

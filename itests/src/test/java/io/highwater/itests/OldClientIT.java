@@ -23,6 +23,8 @@ class OldClientIT {
         String old = Path.of(System.getProperty("highwater.oldClient"), "*").toString();
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
                         "-cp",
                         own + File.pathSeparator + old,
                         OldClientProgram.class.getName(),

@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +33,6 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.apache.kafka.common.errors.NoReassignmentInProgressException;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -86,7 +84,7 @@ class ReassignmentIT {
 
         assertThat(Clients.readValues(cluster.bootstrapServers(), topic)).isEqualTo(sent);
         assertThat(reassignments()).isEmpty();
-        soon().untilAsserted(() -> assertThat(directories(1)).isEmpty());
+        await().untilAsserted(() -> assertThat(directories(1)).isEmpty());
         assertThat(directories(3)).containsExactly(topic + "-0");
     }
 
@@ -109,7 +107,7 @@ class ReassignmentIT {
             cluster.await(topic, 0, replicas(1, 2).and(inSyncReplicas(1, 2)));
             assertThat(reassignments()).isEmpty();
         }
-        soon().untilAsserted(() -> assertThat(directories(3)).isEmpty());
+        await().untilAsserted(() -> assertThat(directories(3)).isEmpty());
         assertThatThrownBy(() -> alter(Optional.empty())).hasCauseInstanceOf(NoReassignmentInProgressException.class);
         assertThat(Clients.readValues(cluster.bootstrapServers(), topic)).hasSize(5);
     }
@@ -146,7 +144,7 @@ class ReassignmentIT {
         reassign(3);
         cluster.await(topic, 0, replicas(3).and(PartitionCondition.leader(3)));
         cluster.broker(1).start();
-        soon().untilAsserted(() -> assertThat(directories(2)).isEmpty());
+        await().untilAsserted(() -> assertThat(directories(2)).isEmpty());
         assertThat(directories(1)).doesNotContain(topic + "-0");
         assertThat(Clients.readValues(cluster.bootstrapServers(), topic)).isEqualTo(written);
     }
@@ -169,7 +167,7 @@ class ReassignmentIT {
 
         cluster.await(topic, 1, fullyReplicated());
         cluster.await(topic, 2, fullyReplicated());
-        soon().until(() -> Clients.described(Clients.admin(cluster), topic).size() == 3);
+        await().until(() -> Clients.described(Clients.admin(cluster), topic).size() == 3);
         assertThat(cluster.state(topic, 1).assignedReplicas()).containsExactly(3, 1);
         assertThat(cluster.state(topic, 2).assignedReplicas()).containsExactly(2, 3);
         for (int partition = 0; partition < 3; partition++) {
@@ -186,7 +184,7 @@ class ReassignmentIT {
 
         Clients.admin(cluster).deleteTopics(List.of(topic)).all().get();
 
-        soon().untilAsserted(() -> {
+        await().untilAsserted(() -> {
             for (TestBroker broker : cluster.brokers()) {
                 assertThat(directories(broker.id())).isEmpty();
             }
@@ -265,9 +263,5 @@ class ReassignmentIT {
         return PartitionCondition.of(
                 "replicas " + List.of(brokerIds),
                 state -> state.assignedReplicas().equals(List.of(brokerIds)));
-    }
-
-    private static ConditionFactory soon() {
-        return await().atMost(Duration.ofSeconds(30));
     }
 }

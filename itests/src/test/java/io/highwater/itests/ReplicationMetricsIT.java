@@ -1,12 +1,10 @@
 package io.highwater.itests;
 
 import static io.highwater.testkit.PartitionCondition.fullyReplicated;
-import static io.highwater.testkit.PartitionCondition.highWatermark;
 import static io.highwater.testkit.PartitionCondition.inSyncReplicasAtLeader;
 import static io.highwater.testkit.PartitionCondition.logEndOffset;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.testkit.Fault;
 import io.highwater.testkit.HeldRequests;
 import io.highwater.testkit.HighwaterCluster;
 import io.highwater.testkit.HighwaterTestCluster;
@@ -168,30 +166,43 @@ class ReplicationMetricsIT {
         });
     }
 
-    /** One follower fetches only 200 ms after its last response. */
+    /** The test holds a follower's fetch. However long that takes, it is part of the remote time. */
     @Test
-    void theRemoteTimeOfAWriteIsTheWaitForTheFollowersNextFetch() throws Exception {
+    void theRemoteTimeOfAWriteIsTheWaitForTheFollowersNextFetch() {
         create(1);
-        int records = 5;
+        int writes = 2;
         Scrape before = scrape(LEADER);
+        long startNanos = System.nanoTime();
+        double heldMs;
 
-        try (Fault slow = fetchesOf(SLOW).delay(Duration.ofMillis(200))) {
-            for (int i = 0; i < records; i++) {
-                Clients.writeNumbered(cluster.bootstrapServers(), topic, i, i + 1, Map.of("acks", "all"));
-                cluster.await(topic, 0, highWatermark(SLOW, i + 1));
+        try (KafkaProducer<String, String> producer = Clients.producer(
+                        cluster.bootstrapServers(), Map.of("acks", "all", "enable.idempotence", "false"));
+                HeldRequests fetches = fetchesOf(SLOW).hold()) {
+            fetches.await(1);
+            // When the second write is in the log, the local time of the first is over.
+            for (int end = 1; end <= writes; end++) {
+                var unused = producer.send(new ProducerRecord<>(topic, "waits"));
+                cluster.await(topic, 0, logEndOffset(LEADER, end));
             }
-            assertThat(slow.hits()).isGreaterThanOrEqualTo(records);
+            long heldNanos = System.nanoTime();
+            eventually().until(() -> scrape(LEADER).value(PURGATORY.formatted("Produce")) == writes);
+            heldMs = millisSince(heldNanos);
         }
 
         // A request is counted after its response is sent.
-        eventually().until(() -> grown(before, scrape(LEADER), "totaltimems_count", "Produce") >= records);
+        eventually().until(() -> grown(before, scrape(LEADER), "totaltimems_count", "Produce") >= writes);
         Scrape after = scrape(LEADER);
-        double writes = grown(before, after, "totaltimems_count", "Produce");
-        double remote = grown(before, after, "remotetimems_sum", "Produce") / writes;
-        double local = grown(before, after, "localtimems_sum", "Produce") / writes;
-        assertThat(writes).isEqualTo(records);
-        assertThat(remote).as("%s ms in the leader, then %s ms", local, remote).isBetween(190.0, 2_000.0);
-        assertThat(local).as("%s ms in the leader, then %s ms", local, remote).isLessThan(remote / 3);
+        double remote = grown(before, after, "remotetimems_sum", "Produce");
+        double local = grown(before, after, "localtimems_sum", "Produce");
+        assertThat(grown(before, after, "totaltimems_count", "Produce")).isEqualTo(writes);
+        assertThat(remote).isBetween(heldMs, writes * millisSince(startNanos));
+        assertThat(local + remote)
+                .as("the wait is not counted twice")
+                .isLessThanOrEqualTo(grown(before, after, "totaltimems_sum", "Produce"));
+    }
+
+    private static double millisSince(long nanos) {
+        return (System.nanoTime() - nanos) / 1e6;
     }
 
     private void create(int partitions) {

@@ -7,7 +7,6 @@ import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.StopRequest;
 import io.highwater.broker.config.BrokerConfig;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -21,7 +20,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.common.Uuid;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,7 +56,7 @@ class SeparateRolesIT {
         broker(2, ports.get(4), controllers);
         String servers = "127.0.0.1:" + ports.get(3) + ",127.0.0.1:" + ports.get(4);
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
-            soon().until(() -> voters(admin).equals(Set.of(10, 12)));
+            await().until(() -> voters(admin).equals(Set.of(10, 12)));
             admin.addRaftVoter(
                             11,
                             observer(admin, 11).replicaDirectoryId(),
@@ -70,7 +68,7 @@ class SeparateRolesIT {
             first.stop();
             running.remove(first);
 
-            soon().ignoreExceptions().until(() -> quorum(admin).leaderId() != 10);
+            await().ignoreExceptions().until(() -> quorum(admin).leaderId() != 10);
             admin.createTopics(List.of(new NewTopic("grown", 2, (short) 2)))
                     .all()
                     .get();
@@ -106,7 +104,7 @@ class SeparateRolesIT {
         settings.put("highwater.cluster.id", clusterId);
         settings.put("highwater.http.port", "-1");
         settings.put("controller.quorum.election.timeout.ms", "300");
-        settings.put("controller.quorum.fetch.timeout.ms", "1000");
+        settings.put("controller.quorum.fetch.timeout.ms", "4000");
         BrokerConfig config = BrokerConfig.of(settings);
         Broker.format(config);
         Broker started = Broker.start(config, "a test", new StopRequest());
@@ -126,15 +124,11 @@ class SeparateRolesIT {
 
     /** Waits for a leader that knows the observer; a new one does not, until the observer has asked it for records. */
     private static QuorumInfo.ReplicaState observer(Admin admin, int id) {
-        return soon().until(
+        return await().until(
                         () -> quorum(admin).observers().stream()
                                 .filter(each -> each.replicaId() == id)
                                 .findFirst(),
                         Optional::isPresent)
                 .orElseThrow();
-    }
-
-    private static ConditionFactory soon() {
-        return await().atMost(Duration.ofSeconds(30));
     }
 }

@@ -9,6 +9,7 @@ import io.highwater.testkit.HighwaterTestCluster;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The current Java clients work. */
-@HighwaterCluster
+@HighwaterCluster(
+        config = {
+            "group.consumer.min.heartbeat.interval.ms=200",
+            "group.consumer.heartbeat.interval.ms=200",
+            "group.consumer.assignment.interval.ms=0"
+        })
 class StockClientsIT {
     private static final int MEBIBYTE = 1 << 20;
 
@@ -104,14 +110,18 @@ class StockClientsIT {
         String topic = "shared-" + protocol;
         cluster.createTopic(topic, 4);
         Set<String> written = new HashSet<>(Clients.writeNumbered(servers, topic, 0, 200, Map.of()));
-        Map<String, String> group =
-                Map.of("group.id", "sharing-" + protocol, "group.protocol", protocol, "enable.auto.commit", "false");
+        Map<String, String> group = new HashMap<>(
+                Map.of("group.id", "sharing-" + protocol, "group.protocol", protocol, "enable.auto.commit", "false"));
+        group.put("fetch.max.wait.ms", "50");
+        if (protocol.equals("classic")) {
+            group.put("heartbeat.interval.ms", "200");
+        }
         Set<String> read = new HashSet<>();
         try (KafkaConsumer<String, String> one = Clients.consumer(servers, group);
                 KafkaConsumer<String, String> other = Clients.consumer(servers, group)) {
             one.subscribe(List.of(topic));
             other.subscribe(List.of(topic));
-            Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> {
+            Awaitility.await().until(() -> {
                 one.poll(Duration.ofMillis(50)).forEach(record -> read.add(record.value()));
                 other.poll(Duration.ofMillis(50)).forEach(record -> read.add(record.value()));
                 return one.assignment().size() == 2 && positions(one) + positions(other) == 200;
@@ -126,7 +136,7 @@ class StockClientsIT {
         List<String> readOn = new ArrayList<>();
         try (KafkaConsumer<String, String> later = Clients.consumer(servers, group)) {
             later.subscribe(List.of(topic));
-            Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> {
+            Awaitility.await().until(() -> {
                 later.poll(Duration.ofMillis(50)).forEach(record -> readOn.add(record.value()));
                 return readOn.size() >= 20;
             });
@@ -166,7 +176,7 @@ class StockClientsIT {
                                 new AlterConfigOp(new ConfigEntry("retention.ms", ""), AlterConfigOp.OpType.DELETE))))
                 .all()
                 .get();
-        Awaitility.await().atMost(Duration.ofSeconds(10)).untilAsserted(() -> {
+        Awaitility.await().untilAsserted(() -> {
             var config = admin.describeConfigs(List.of(resource)).all().get().get(resource);
             assertThat(config.get("segment.bytes").value()).isEqualTo("2097152");
             assertThat(config.get("segment.bytes").source()).isEqualTo(ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG);
@@ -204,7 +214,6 @@ class StockClientsIT {
         admin.deleteTopics(List.of(topic)).all().get();
 
         Awaitility.await()
-                .atMost(Duration.ofSeconds(10))
                 .untilAsserted(() -> assertThatThrownBy(() -> admin.describeTopics(List.of(topic))
                                 .allTopicNames()
                                 .get())

@@ -40,6 +40,7 @@ import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
@@ -49,18 +50,19 @@ import org.junit.jupiter.api.TestInfo;
  */
 @HighwaterCluster(
         brokers = 3,
-        config = {"auto.leader.rebalance.enable=false", "replica.lag.time.max.ms=8000"})
+        config = {"auto.leader.rebalance.enable=false", "replica.lag.time.max.ms=3600000"})
 class StoriesIT {
     private static final String ONE_BATCH_MS = "50";
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private final HighwaterTestCluster cluster;
+    private HighwaterTestCluster cluster;
     private String topic = "";
     private int first;
     private int second;
     private int third;
 
-    StoriesIT(HighwaterTestCluster cluster) {
+    /** Some tests have a cluster of their own. */
+    @BeforeEach
+    void use(HighwaterTestCluster cluster) {
         this.cluster = cluster;
     }
 
@@ -92,6 +94,10 @@ class StoriesIT {
     }
 
     @Test
+    @HighwaterCluster(
+            brokers = 3,
+            config = {"auto.leader.rebalance.enable=false", "replica.lag.time.max.ms=8000"})
+    @Tag("long")
     void theSlowFollower() throws Exception {
         createTopic(1);
         PartitionState before;
@@ -103,6 +109,8 @@ class StoriesIT {
             consumer.assign(List.of(new TopicPartition(topic, 0)));
             consumer.seek(new TopicPartition(topic, 0), 5_000);
             asleep.await(1);
+            HeldRequests proposals =
+                    cluster.controller().requests("ALTER_PARTITION").hold();
 
             List<Future<RecordMetadata>> sent = send(producer, 5_000, 5_300);
 
@@ -115,6 +123,7 @@ class StoriesIT {
                     .as("the end for consumers")
                     .containsExactly(5_000L);
 
+            proposals.close();
             PartitionState without = cluster.await(
                     topic, 0, watch.over(inSyncReplicasAtLeader(1, 2).and(highWatermark(5_300))));
             for (Future<RecordMetadata> one : sent) {
@@ -179,14 +188,17 @@ class StoriesIT {
         assertThat(epochsOfBatches(third)).startsWith(before.leaderEpoch()).endsWith(after.leaderEpoch());
         for (int broker : List.of(first, second, third)) {
             // The broker writes this file after the records.
-            await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(replica(broker).resolve("leader-epoch-checkpoint"))
-                            .hasContent("0\n2\n%d 0\n%d 995\n".formatted(before.leaderEpoch(), after.leaderEpoch())));
+            await().untilAsserted(() -> assertThat(replica(broker).resolve("leader-epoch-checkpoint"))
+                    .hasContent("0\n2\n%d 0\n%d 995\n".formatted(before.leaderEpoch(), after.leaderEpoch())));
             assertThat(log(broker)).as("broker %d", broker).hasSameBinaryContentAs(log(second));
         }
     }
 
     @Test
+    @HighwaterCluster(
+            brokers = 3,
+            config = {"auto.leader.rebalance.enable=false", "replica.lag.time.max.ms=8000"})
+    @Tag("long")
     void theIsolatedLeader() throws Exception {
         createTopicLedByAnotherBrokerThanTheController();
         write(0, 10);
@@ -196,7 +208,9 @@ class StoriesIT {
                 cluster.broker(second).address() + "," + cluster.broker(third).address();
         Map<String, String> one = new HashMap<>(withoutRetries());
         one.put("acks", "1");
-        try (KafkaProducer<String, String> acksAll = Clients.producer(isolated, withoutRetries());
+        Map<String, String> all = new HashMap<>(withoutRetries());
+        all.put("request.timeout.ms", "8000");
+        try (KafkaProducer<String, String> acksAll = Clients.producer(isolated, all);
                 KafkaProducer<String, String> wantsOne = Clients.producer(isolated, one);
                 KafkaConsumer<String, String> consumer = Clients.consumer(isolated, Map.of())) {
             acksAll.partitionsFor(topic);
@@ -216,9 +230,8 @@ class StoriesIT {
 
             cluster.await(topic, 0, leader(second));
             Clients.write(others, List.of(new ProducerRecord<>(topic, "kept")), Map.of());
-            await().atMost(TIMEOUT)
-                    .until(() -> cluster.lastEvents().stream()
-                            .anyMatch(event -> event.contains("broker " + first + "  " + topic + "-0 proposed")));
+            await().until(() -> cluster.lastEvents().stream()
+                    .anyMatch(event -> event.contains("broker " + first + "  " + topic + "-0 proposed")));
             PartitionState two = cluster.state(topic, 0);
             assertThat(two.leaderEpoch()).isEqualTo(before.leaderEpoch() + 1);
             assertThat(two.highWatermark()).isEqualTo(11);
@@ -361,9 +374,7 @@ class StoriesIT {
                 "linger.ms",
                 ONE_BATCH_MS,
                 "request.timeout.ms",
-                "8000",
-                "delivery.timeout.ms",
-                "9000");
+                "90000");
     }
 
     /** Where the three logs end, and the high watermark. */

@@ -21,17 +21,21 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.kstream.JoinWindows;
 import org.apache.kafka.streams.kstream.KStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka Streams with {@code exactly_once_v2}, through the death of brokers and the loss of its state. */
-@HighwaterCluster(brokers = 3, config = "transaction.state.log.num.partitions=1")
+@HighwaterCluster(
+        brokers = 3,
+        config = {"transaction.state.log.num.partitions=1", "offsets.topic.num.partitions=3"})
 class StreamsIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final List<String> WORDS = List.of("offset", "epoch", "leader", "replica", "commit");
@@ -59,7 +63,7 @@ class StreamsIT {
         awaitCounts();
         cluster.broker(2).start();
         writeLines();
-        first.close();
+        first.close(CloseOptions.groupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP));
         KafkaStreams second = start("word-count", wordCount(), newState);
         writeLines();
         awaitCounts();
@@ -76,6 +80,7 @@ class StreamsIT {
 
     /** The coordinator of the transactions dies when it has decided to commit one, before all its partitions know. */
     @Test
+    @Tag("long")
     void everyPairInTheWindowIsJoinedOnce(@TempDir Path state) {
         createTopics("orders", "payments", "pairs");
         KafkaStreams streams = start("join", join(), state);
@@ -117,8 +122,6 @@ class StreamsIT {
                 "3",
                 "commit.interval.ms",
                 "100",
-                "session.timeout.ms",
-                "6000", // Streams does not leave its group when it stops
                 "statestore.cache.max.bytes",
                 "0", // every count is written
                 "default.key.serde",

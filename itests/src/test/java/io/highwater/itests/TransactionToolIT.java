@@ -25,10 +25,12 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Kafka's tool {@code kafka-transactions}. Leaders do not ask coordinators here, so a transaction can be left hanging. */
 @HighwaterCluster(brokers = 3, config = "transaction.partition.verification.enable=false")
+@Tag("long")
 class TransactionToolIT {
     private static final String ID = "transfers-1";
 

@@ -31,24 +31,23 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /** The HTTP API: every broker has the state of the whole cluster. */
 @HighwaterCluster(
         brokers = 3,
-        config = {
-            "highwater.http.port=0",
-            // A paused broker is fenced after four of these. So long a write waits for it, and can be seen waiting.
-            "broker.heartbeat.interval.ms=2500",
-            "broker.session.timeout.ms=30000"
-        })
+        config = {"highwater.http.port=0", "offsets.topic.num.partitions=3", "transaction.state.log.num.partitions=3"})
 class HttpApiIT {
-    private final HighwaterTestCluster cluster;
-    private final String topic;
-    private final String path;
+    private HighwaterTestCluster cluster;
+    private String topic;
+    private String path;
 
-    HttpApiIT(HighwaterTestCluster cluster, TestInfo test) {
+    /** Some tests have a cluster of their own. */
+    @BeforeEach
+    void use(HighwaterTestCluster cluster, TestInfo test) {
         this.cluster = cluster;
         this.topic = test.getTestMethod().orElseThrow().getName();
         this.path = "/api/partitions/" + topic + "/0";
@@ -82,6 +81,15 @@ class HttpApiIT {
     }
 
     @Test
+    @HighwaterCluster(
+            brokers = 3,
+            config = {
+                "highwater.http.port=0",
+                // A paused broker is fenced after four of these. So long a write waits for it, and can be seen waiting.
+                "broker.heartbeat.interval.ms=2500",
+                "broker.session.timeout.ms=30000"
+            })
+    @Tag("long")
     void aPausedFollowerDelaysAWriteAndLeavesTheIsrWithAReason() throws Exception {
         cluster.createTopic(topic, List.of(List.of(1, 2, 3)), Map.of());
         write("a");

@@ -18,6 +18,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The JDK's classes have a wider margin, which still shows one object for each tenant on each broker.
  */
 @EnabledOnOs(OS.LINUX)
+@Tag("long")
 class LeaksIT {
     /** A topic that all tenants write to. It also keeps the connections between the brokers open. */
     static final String LASTING = "lasting";

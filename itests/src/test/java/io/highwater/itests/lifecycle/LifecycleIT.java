@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -50,6 +51,7 @@ class LifecycleIT {
     private final Coverage coverage = new Coverage();
 
     @Test
+    @Tag("long")
     void acknowledgedRecordsAreKeptAndDeletedOnesAreNot() {
         run(
                 LongStream.rangeClosed(1, SEEDS_OF_A_BUILD),
@@ -57,6 +59,7 @@ class LifecycleIT {
     }
 
     @Test
+    @Tag("long")
     void oldClustersKeepTheirRecordsAndClients() {
         run(
                 LongStream.of(1, 6),

@@ -25,7 +25,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  */
 final class AccessProgram {
     static final String DONE = "done";
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private AccessProgram() {}
 
@@ -63,6 +63,7 @@ final class AccessProgram {
         Properties all = new Properties();
         all.putAll(settings);
         all.put("group.id", "readers");
+        all.put("fetch.max.wait.ms", "10"); // closing waits for the last fetch
         try (KafkaConsumer<String, String> consumer =
                 new KafkaConsumer<>(all, new StringDeserializer(), new StringDeserializer())) {
             List<TopicPartition> partitions = List.of(new TopicPartition(topic, 0));

@@ -25,10 +25,12 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker gets a new certificate while clients write and read over TLS. */
+@Tag("long")
 class CertificateChangeIT {
     private static final String KEYSTORE = "listener.name.ssl.ssl.keystore.location";
 

@@ -24,10 +24,12 @@ import javax.net.ssl.TrustManager;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes bind to names and call each other by names that only the JDK's resolver knows. */
+@Tag("long")
 class HostNamesIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 

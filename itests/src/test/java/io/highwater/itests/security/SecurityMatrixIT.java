@@ -33,6 +33,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -88,6 +89,7 @@ class SecurityMatrixIT {
     }
 
     @Test
+    @Tag("long")
     void javaClients28() throws Exception {
         String old = Path.of(System.getProperty("highwater.oldClient"), "*").toString();
 
@@ -95,6 +97,7 @@ class SecurityMatrixIT {
     }
 
     @Test
+    @Tag("long")
     void librdkafka() {
         assumeTrue(Kcat.isInstalled(), "kcat is not installed");
 
@@ -102,6 +105,7 @@ class SecurityMatrixIT {
     }
 
     @Test
+    @Tag("long")
     void librdkafkaWithScram() {
         assumeTrue(Kcat.isInstalled() && Kcat.hasRightScram(), "kcat with librdkafka 2.6.1 or later is not installed");
 
@@ -143,6 +147,7 @@ class SecurityMatrixIT {
         }
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
                         ownClasses() + File.pathSeparator + classPath,

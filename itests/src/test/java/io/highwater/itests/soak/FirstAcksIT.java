@@ -12,12 +12,15 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * How long a producer with acks=all waits when a broker is killed. The median is checked: a busy machine may be slow
- * once, but a cluster that waits for the end of a session is slow each time.
+ * How long a producer with acks=all waits when a broker is killed. Measurements check the median: a busy machine
+ * may be slow once, but a cluster that waits for the end of a session is slow each time.
  */
 class FirstAcksIT {
     private static final TopicPartition PARTITION = new TopicPartition("first-acks", 0);
@@ -25,7 +28,42 @@ class FirstAcksIT {
     private static final long LEADER_MS = 3_000;
     private static final long FOLLOWER_MS = 1_000;
 
+    /** Each way to notice a death by a timeout takes longer than the test waits. */
+    private static final String NO_TIMEOUTS = """
+        broker.heartbeat.interval.ms=600000
+        broker.session.timeout.ms=3600000
+        controller.quorum.fetch.timeout.ms=3600000
+        replica.lag.time.max.ms=3600000
+        """;
+
+    enum Killed {
+        LEADER,
+        FOLLOWER,
+        LEADER_AND_CONTROLLER
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void writesContinueWithoutWaitingForATimeout(Killed role, @TempDir Path directory) throws Exception {
+        try (SoakCluster cluster = SoakCluster.direct(directory, NO_TIMEOUTS);
+                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+                AckStream acks = start(cluster, admin)) {
+            int controller = controller(admin);
+            int killed = role == Killed.LEADER_AND_CONTROLLER ? controller : other(Set.of(controller), 0);
+            leadBy(admin, role == Killed.FOLLOWER ? controller : killed);
+            acks.awaitMore(100);
+
+            node(cluster, killed).kill();
+
+            Conditions.awaitIsr(admin, PARTITION.topic(), SoakCluster.SIZE - 1);
+            acks.awaitOtherLeader(killed);
+            acks.awaitMore(100);
+        }
+    }
+
     @Test
+    @Tag("measure")
     void theFirstAcknowledgementComesSoonAfterTheDeathOfALeader(@TempDir Path directory) throws Exception {
         try (SoakCluster cluster = SoakCluster.direct(directory);
                 Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
@@ -46,6 +84,7 @@ class FirstAcksIT {
     }
 
     @Test
+    @Tag("measure")
     void theDeathOfAFollowerDelaysAcknowledgementsLittle(@TempDir Path directory) throws Exception {
         try (SoakCluster cluster = SoakCluster.direct(directory);
                 Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
@@ -72,6 +111,7 @@ class FirstAcksIT {
 
     /** Has no limit, because the quorum first elects a controller, after its own timeouts. */
     @Test
+    @Tag("measure")
     void writesContinueAfterTheDeathOfALeaderThatIsTheActiveController(@TempDir Path directory) throws Exception {
         try (SoakCluster cluster = SoakCluster.direct(directory);
                 Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));

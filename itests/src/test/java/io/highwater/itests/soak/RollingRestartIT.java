@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,9 +18,30 @@ class RollingRestartIT {
     private static final int RATE = 1_000;
     private static final long LONGEST_MS = 1_000;
 
+    /** Only a controlled shutdown can move the partitions of a broker here. */
     @Test
-    void noSendFailsAndNoPartitionIsLeaderlessForASecond(@TempDir Path directory) throws Exception {
-        try (SoakCluster cluster = new SoakCluster(directory);
+    @Tag("long")
+    void eachBrokerHandsItsPartitionsOverAndNoSendFails(@TempDir Path directory) throws Exception {
+        restartAll(directory, """
+            broker.session.timeout.ms=3600000
+            replica.lag.time.max.ms=3600000
+            highwater.controller.disconnect.grace.ms=-1
+            highwater.isr.disconnect.grace.ms=-1
+            """);
+    }
+
+    @Test
+    @Tag("measure")
+    void noPartitionIsLeaderlessForASecond(@TempDir Path directory) throws Exception {
+        LeaderlessTimer watch = restartAll(directory, "");
+
+        assertThat(watch.answers()).as("looks at the leaders").isGreaterThan(50);
+        assertThat(watch.longestLeaderlessMs()).isLessThan(LONGEST_MS);
+    }
+
+    /** Fails unless each record is stored once, in order. */
+    private static LeaderlessTimer restartAll(Path directory, String settings) throws Exception {
+        try (SoakCluster cluster = SoakCluster.direct(directory, settings);
                 Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
             cluster.awaitBrokers(admin);
             admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) SoakCluster.SIZE)
@@ -31,12 +53,13 @@ class RollingRestartIT {
             load.start();
             try (watch) {
                 for (SoakNode node : cluster.nodes()) {
-                    load.awaitMore(2 * RATE);
+                    load.awaitMore(RATE);
                     node.stop();
+                    Conditions.awaitIsr(admin, TOPIC, SoakCluster.SIZE - 1);
                     node.start();
                     Conditions.awaitFullIsr(admin, TOPIC);
                 }
-                load.awaitMore(2 * RATE);
+                load.awaitMore(RATE);
             }
             load.stop();
             Ledger.Findings findings = load.readBack();
@@ -49,8 +72,7 @@ class RollingRestartIT {
                     .as("%s", findings)
                     .containsOnly(0L);
             assertThat(findings.stored()).isEqualTo(findings.sent());
-            assertThat(watch.answers()).as("looks at the leaders").isGreaterThan(50);
-            assertThat(watch.longestLeaderlessMs()).isLessThan(LONGEST_MS);
+            return watch;
         }
     }
 }

@@ -11,14 +11,16 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three brokers with a producer with acks=all, a consumer, administrative changes and constant faults. No acknowledged
  * record may be lost, no record may be stored twice or in another order, and no consumer may have read a record that is
- * missing at the end. Short in every build; the profile {@code soak} runs for half an hour.
+ * missing at the end. Short in CI; the profile {@code soak} runs for half an hour.
  */
+@Tag("long")
 class SoakIT {
     private static final String TOPIC = "soak";
     private static final int PARTITIONS = 6;

@@ -11,14 +11,16 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Money moves between accounts in transactions while brokers are killed, stopped and paused and connections cut. After
- * each fault no money is made or lost, nothing aborted is read, and every transactional id goes on. Short in every
- * build; the profile {@code soak} runs for half an hour.
+ * each fault no money is made or lost, nothing aborted is read, and every transactional id goes on. Short in
+ * CI; the profile {@code soak} runs for half an hour.
  */
+@Tag("long")
 class TransfersIT {
     private static final String TOPIC = "accounts";
     private static final int PARTITIONS = 6;
@@ -88,6 +90,6 @@ class TransfersIT {
     }
 
     private void goOn() throws Exception {
-        pause.await(1, TimeUnit.SECONDS);
+        pause.await(Conditions.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 }

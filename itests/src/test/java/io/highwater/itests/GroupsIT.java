@@ -49,12 +49,12 @@ import org.junit.jupiter.params.provider.EnumSource;
             "group.consumer.heartbeat.interval.ms=200",
             "group.consumer.assignment.interval.ms=0"
         })
-class GroupsTest {
+class GroupsIT {
     private final HighwaterTestCluster cluster;
     private String topic = "";
     private String group = "";
 
-    GroupsTest(HighwaterTestCluster cluster) {
+    GroupsIT(HighwaterTestCluster cluster) {
         this.cluster = cluster;
     }
 
