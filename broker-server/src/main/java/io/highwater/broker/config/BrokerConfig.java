@@ -1,9 +1,7 @@
 package io.highwater.broker.config;
 
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.types.Password;
@@ -72,12 +69,7 @@ public final class BrokerConfig {
      * @throws IOException if the file cannot be read
      */
     public static BrokerConfig load(@Nullable Path file, Map<String, String> overrides) throws IOException {
-        if (file == null) {
-            return of(Defaults.singleNode(overrides));
-        }
-        Map<String, String> settings = new LinkedHashMap<>(read(file));
-        settings.putAll(overrides);
-        return of(settings);
+        return of(file == null ? Defaults.singleNode(overrides) : SettingsFile.read(file, overrides));
     }
 
     /**
@@ -251,7 +243,14 @@ public final class BrokerConfig {
     }
 
     private static Path absolute(String directory) {
-        return Path.of(directory).toAbsolutePath().normalize();
+        try {
+            return Path.of(directory).toAbsolutePath().normalize();
+        } catch (InvalidPathException e) {
+            throw new InvalidSettingException(
+                    "log.dirs",
+                    "the log directory " + directory
+                            + " is no valid path; letters outside ASCII need a locale such as LANG=C.UTF-8");
+        }
     }
 
     /** {@code metadata.log.dir}, or else the first of {@link #logDirs}. */
@@ -276,10 +275,12 @@ public final class BrokerConfig {
         Map<String, Integer> byAddress = new LinkedHashMap<>();
         for (String entry : Listeners.entries(getString(name))) {
             int colon = entry.lastIndexOf(':');
-            if (colon <= 0 || !entry.substring(colon + 1).matches("\\d{1,9}")) {
+            if (colon <= 0 || !entry.substring(colon + 1).trim().matches("\\d{1,9}")) {
                 throw new InvalidSettingException(name, name + " has the entry " + entry + "; allowed is HOST:COUNT");
             }
-            byAddress.put(entry.substring(0, colon), Integer.valueOf(entry.substring(colon + 1)));
+            byAddress.put(
+                    entry.substring(0, colon).trim(),
+                    Integer.valueOf(entry.substring(colon + 1).trim()));
         }
         return byAddress;
     }
@@ -399,19 +400,5 @@ public final class BrokerConfig {
             throw new IllegalStateException(name + " has no value");
         }
         return value;
-    }
-
-    private static Map<String, String> read(Path file) throws IOException {
-        Properties properties = new Properties();
-        try (Reader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-            properties.load(reader);
-        } catch (IllegalArgumentException e) {
-            throw new IOException(file + " is not a properties file: " + e.getMessage(), e);
-        }
-        Map<String, String> settings = new LinkedHashMap<>();
-        properties.stringPropertyNames().stream()
-                .sorted()
-                .forEach(name -> settings.put(name, properties.getProperty(name)));
-        return settings;
     }
 }

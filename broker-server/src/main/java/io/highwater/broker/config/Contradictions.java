@@ -1,7 +1,6 @@
 package io.highwater.broker.config;
 
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -10,9 +9,6 @@ import java.util.Set;
  * Refuses combinations of settings that contradict each other, and settings that this version cannot fulfil safely.
  */
 final class Contradictions {
-    private static final List<String> LISTS_WITHOUT_REPEATS =
-            List.of("process.roles", Listeners.CONTROLLER_NAMES, "log.dir", "log.dirs");
-
     private final BrokerConfig config;
 
     private Contradictions(BrokerConfig config) {
@@ -39,10 +35,6 @@ final class Contradictions {
                 "broker.id",
                 "broker.id=" + config.getInt("broker.id") + " is another than node.id=" + config.nodeId()
                         + "; they are two names of one setting");
-        for (String list : LISTS_WITHOUT_REPEATS) {
-            Set<String> seen = new HashSet<>();
-            config.getList(list).forEach(each -> require(seen.add(each), list, list + " names " + each + " twice"));
-        }
         require(
                 !config.getList("process.roles").isEmpty(),
                 "process.roles",
@@ -200,6 +192,9 @@ final class Contradictions {
     }
 
     private void log() {
+        // It would be the working directory.
+        String dirs = config.isSet("log.dirs") ? "log.dirs" : "log.dir";
+        require(!config.getList(dirs).contains(""), dirs, dirs + " has an empty entry; remove the extra comma");
         require(!config.logDirs().isEmpty(), "log.dirs", "log.dirs is empty; a node needs at least one directory");
         List<String> cordoned = config.getList(BrokerConfig.CORDONED_LOG_DIRS);
         require(

@@ -66,7 +66,9 @@ final class Defaults {
         String nodeId = settings.get("node.id");
         String brokerId = settings.get("broker.id");
         if (brokerId == null && nodeId != null) {
-            all.put("broker.id", nodeId);
+            all.put(
+                    "broker.id",
+                    String.valueOf(SettingTable.BROKER.get("node.id").parse(nodeId)));
         } else if (nodeId == null && brokerId != null) {
             all.put("node.id", brokerId);
         }

@@ -23,8 +23,8 @@ final class Listeners {
 
     static final String CONTROLLER_NAMES = "controller.listener.names";
 
-    private static final Pattern ENDPOINT =
-            Pattern.compile("([^:/]*)://(?:\\[([0-9a-zA-Z.%:_-]*)]|([^:\\[\\]]*)):(-?\\d+)");
+    private static final Pattern ENDPOINT = Pattern.compile(
+            "([^:/]*)://(?:\\[([0-9a-zA-Z.%:_-]*)]|([^:\\[\\]\\s]*|(?:\\p{XDigit}*:){2}[0-9a-zA-Z.%:_-]*)):(-?\\d+)");
 
     private Listeners() {}
 

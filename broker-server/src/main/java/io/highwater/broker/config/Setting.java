@@ -1,5 +1,6 @@
 package io.highwater.broker.config;
 
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import org.apache.kafka.common.config.ConfigDef;
@@ -67,7 +68,7 @@ public record Setting(
     }
 
     /**
-     * The typed value of a text, as Kafka reads it (trimmed; lists by comma).
+     * The typed value of a text, as Kafka reads it (trimmed; lists by comma, each entry once).
      *
      * @throws InvalidSettingException if it is of another type or not allowed
      */
@@ -81,7 +82,8 @@ public record Setting(
 
     private @Nullable Object typed(@Nullable String text) {
         try {
-            return type == ConfigDef.Type.CLASS ? trimmed(text) : ConfigDef.parseType(name, text, type);
+            Object value = type == ConfigDef.Type.CLASS ? trimmed(text) : ConfigDef.parseType(name, text, type);
+            return value instanceof List<?> list ? List.copyOf(new LinkedHashSet<>(list)) : value;
         } catch (ConfigException e) {
             throw refusal(text, "not a value of type " + type.name().toLowerCase(Locale.ROOT));
         }

@@ -35,7 +35,6 @@ class ContradictionsTest {
                 arguments("process.roles", "process.roles", "process.roles is missing"),
                 arguments("process.roles", "process.roles=", "process.roles is empty"),
                 arguments("process.roles", "process.roles=broker,zoo", "allowed is list, broker, controller"),
-                arguments("process.roles", "process.roles=broker,broker", "names broker twice"),
                 arguments("node.id", "node.id", "node.id is missing"),
                 arguments("node.id", "node.id=-1", "node.id=-1 is not allowed; allowed is int, 0 or more"),
                 arguments("broker.id", "broker.id=2", "is another than node.id=1"),
@@ -110,7 +109,6 @@ class ContradictionsTest {
                 arguments("log.retention.ms", "log.retention.hours=0", "-1 for ever"),
                 arguments("segment.ms", "log.roll.ms=0", "1 or more"),
                 arguments("log.dirs", "log.dirs=", "log.dirs is empty"),
-                arguments("log.dirs", "log.dirs=/a,/a", "names /a twice"),
                 arguments("log.cleaner.dedupe.buffer.size", "log.cleaner.threads=128", "more than 1 MiB"),
                 arguments("replica.fetch.wait.max.ms", "replica.lag.time.max.ms=100", "must not be more than"),
                 arguments(
