@@ -41,6 +41,7 @@
     <module>itests/old-client</module>
     <module>itests/kafka-reference</module>
     <module>itests</module>
+    <module>benchmark</module>
   </modules>
 
   <!-- Not part of every build, because they need Chromium, download much or take long. -->

@@ -1,0 +1,133 @@
+package io.highwater.benchmark;
+
+import io.highwater.benchmark.measure.ProcFiles;
+import io.highwater.benchmark.nodes.Product;
+import io.highwater.benchmark.nodes.Workspace;
+import io.highwater.benchmark.report.FigureRow;
+import io.highwater.benchmark.report.FigureTable;
+import io.highwater.benchmark.report.PerformancePage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.utils.Utils;
+
+/** Runs the chosen sections, and reports each as it ends. A section that fails does not stop the others. */
+public final class BenchmarkMain {
+    /** If other programs take more, the figures say little. */
+    private static final double MAX_OTHER_CORES = 0.25;
+
+    private final Path home;
+    private final BenchmarkOptions options;
+    private final PerformancePage page;
+    private final ProgressLines progress = new ProgressLines();
+
+    private BenchmarkMain(Path home, BenchmarkOptions options) {
+        this.home = home;
+        this.options = options;
+        page = new PerformancePage(home);
+    }
+
+    public static void main(String[] words) {
+        try {
+            BenchmarkOptions options = BenchmarkOptions.parse(System.getenv(), words);
+            if (options.list()) {
+                options.sections()
+                        .forEach(section -> section.scenarios()
+                                .forEach(scenario -> System.out.println(section.name() + "/" + scenario.name())));
+                return;
+            }
+            System.exit(new BenchmarkMain(Path.of(System.getProperty("benchmark.home", ".")), options).run() ? 0 : 1);
+        } catch (IllegalArgumentException e) {
+            System.err.println("benchmark: " + e.getMessage() + " (see --help)");
+            System.exit(2);
+        } catch (Exception e) {
+            System.err.println("benchmark: " + causes(e));
+            System.exit(1);
+        }
+    }
+
+    private boolean run() throws Exception {
+        Path target = home.resolve("benchmark/target");
+        Path place = Workspace.place(options.data(), target);
+        if (options.whyPrintOnly() == null) {
+            page.checkMarkers(options.sections().stream().map(Section::name).toList());
+        } else {
+            progress.print("no document is changed, because " + options.whyPrintOnly());
+        }
+        Product highwater = built("Highwater", home);
+        Product baseline = options.against() == null ? Product.kafka(home) : built("Baseline", options.against());
+
+        Path logs = Files.createTempDirectory(target, "logs-");
+        System.setProperty("benchmark.logs", logs.toString()); // for logback.xml
+        Workspace workspace = new Workspace(place, logs);
+        Runtime.getRuntime().addShutdownHook(new Thread(workspace::close));
+        progress.print("data in " + place + " on " + workspace.fileSystem() + ", logs in " + logs);
+        SectionRunner runner = new SectionRunner(workspace, baseline, highwater, options.port(), progress);
+        List<String> failed = new ArrayList<>();
+        for (Section section : options.sections()) {
+            try {
+                measureAndReport(runner, section);
+            } catch (Exception e) {
+                if (workspace.isClosed()) {
+                    return false; // by Ctrl-C
+                }
+                failed.add(section.name());
+                progress.print(section.name() + " FAILED: " + causes(e));
+                Files.writeString(workspace.log(section.name() + "-failure"), Utils.stackTrace(e));
+            }
+        }
+        if (!failed.isEmpty()) {
+            progress.print("FAILED: " + String.join(" ", failed) + "; the logs are in " + logs);
+            return false;
+        }
+        Utils.delete(logs.toFile());
+        progress.print("done");
+        return true;
+    }
+
+    private void measureAndReport(SectionRunner runner, Section section) throws Exception {
+        long startNanos = System.nanoTime();
+        double othersBefore = ProcFiles.otherCpuSeconds();
+        List<FigureRow> rows = runner.run(section);
+        double otherCores =
+                Math.max(0, ProcFiles.otherCpuSeconds() - othersBefore) / ((System.nanoTime() - startNanos) / 1e9);
+        String machine = ProcFiles.processor() + ", " + Runtime.getRuntime().availableProcessors() + " cores, JDK "
+                + System.getProperty("java.version") + ", " + runner.workspace().fileSystem();
+        FigureTable table =
+                new FigureTable(runner.baseline().name(), rows, options.command(section), machine, otherCores);
+        System.out.println("\n" + table.markdown());
+        if (otherCores > MAX_OTHER_CORES) {
+            progress.print("WARNING: other programs were busy; repeat " + section.name() + " on a quiet machine");
+        }
+        if (options.whyPrintOnly() == null) {
+            page.write(section.name(), table);
+            progress.print(section.name() + ": written to " + PerformancePage.PAGE);
+        }
+    }
+
+    /** Runs the launcher once, so that it builds now if it must. */
+    private static Product built(String name, Path checkout) throws Exception {
+        String launcher = checkout.resolve("bin/highwater").toString();
+        int exit = new ProcessBuilder(launcher, "version")
+                .inheritIO()
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start()
+                .waitFor();
+        if (exit != 0) {
+            throw new IOException(launcher + " exited with " + exit);
+        }
+        return Product.highwater(name, checkout);
+    }
+
+    private static String causes(Throwable failure) {
+        Throwable cause = failure.getCause();
+        if (failure instanceof ExecutionException && cause != null) {
+            return causes(cause);
+        }
+        boolean ours = failure.getClass() == IOException.class || failure instanceof IllegalStateException;
+        return (ours ? failure.getMessage() : failure.toString()) + (cause == null ? "" : ": " + causes(cause));
+    }
+}

@@ -1,0 +1,133 @@
+package io.highwater.benchmark;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import joptsimple.OptionException;
+import joptsimple.OptionParser;
+import joptsimple.OptionSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The command line, which {@code bin/benchmark --help} explains.
+ *
+ * @param whyPrintOnly why the figures are not written to the documents; null if they are
+ */
+record BenchmarkOptions(
+        Sections factors,
+        List<Section> sections,
+        @Nullable Path against,
+        @Nullable Path data,
+        int port,
+        boolean list,
+        @Nullable String whyPrintOnly) {
+    /** The brokers inherit these, and then do not have their default settings. */
+    private static final List<String> TUNING =
+            List.of("JAVA_OPTS", "HIGHWATER_HEAP", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
+
+    /** Throws {@link IllegalArgumentException} with a message for the user. */
+    static BenchmarkOptions parse(Map<String, String> environment, String... words) {
+        OptionParser parser = new OptionParser(false);
+        Stream.of("against", "data", "length", "size", "port")
+                .forEach(name -> parser.accepts(name).withRequiredArg());
+        parser.accepts("print");
+        parser.accepts("list");
+        try {
+            OptionSet given = parser.parse(words);
+            Sections factors = new Sections(factor(given, "length"), factor(given, "size"));
+            List<String> names =
+                    given.nonOptionArguments().stream().map(Object::toString).toList();
+            Path against = path(given, "against");
+            if (against != null && !Files.isExecutable(against.resolve("bin/highwater"))) {
+                throw new IllegalArgumentException(
+                        "--against takes a checkout, but " + against + " has no bin/highwater");
+            }
+            return new BenchmarkOptions(
+                    factors,
+                    choose(factors.all(), names),
+                    against,
+                    path(given, "data"),
+                    firstPort(given),
+                    given.has("list"),
+                    reasonToPrint(given, names, environment));
+        } catch (OptionException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    /** The command that repeats a section, without the paths of this machine. */
+    String command(Section section) {
+        return "bin/benchmark"
+                + (against == null ? "" : " --against DIR")
+                + (data == null ? "" : " --data DIR")
+                + (factors.length() == 1 ? "" : " --length " + factors.length())
+                + (factors.size() == 1 ? "" : " --size " + factors.size())
+                + " " + section.name();
+    }
+
+    private static List<Section> choose(List<Section> all, List<String> names) {
+        List<String> known = new ArrayList<>();
+        List<Section> chosen = new ArrayList<>();
+        for (Section section : all) {
+            known.add(section.name());
+            List<Section.Scenario> scenarios = new ArrayList<>();
+            for (Section.Scenario scenario : section.scenarios()) {
+                String name = section.name() + "/" + scenario.name();
+                known.add(name);
+                if (names.isEmpty() || names.contains(section.name()) || names.contains(name)) {
+                    scenarios.add(scenario);
+                }
+            }
+            if (!scenarios.isEmpty()) {
+                chosen.add(section.with(scenarios));
+            }
+        }
+        for (String name : names) {
+            if (!known.contains(name)) {
+                throw new IllegalArgumentException("no section or scenario '" + name + "': --list prints them");
+            }
+        }
+        return chosen;
+    }
+
+    private static @Nullable String reasonToPrint(
+            OptionSet given, List<String> names, Map<String, String> environment) {
+        if (given.has("print") || given.has("against")) {
+            return given.has("print") ? "--print is given" : "--against is given";
+        }
+        if (names.stream().anyMatch(name -> name.contains("/"))) {
+            return "single scenarios are chosen";
+        }
+        return TUNING.stream()
+                .filter(name -> !environment.getOrDefault(name, "").isBlank())
+                .map(name -> name + " is set")
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static double factor(OptionSet given, String name) {
+        String text = Objects.toString(given.valueOf(name), "1");
+        double factor = text.matches("\\d*\\.?\\d+") ? Double.parseDouble(text) : 0;
+        if (factor < 0.01 || factor > 100) {
+            throw new IllegalArgumentException("--" + name + " takes a factor from 0.01 to 100, not '" + text + "'");
+        }
+        return factor;
+    }
+
+    private static int firstPort(OptionSet given) {
+        String text = Objects.toString(given.valueOf("port"), "23000");
+        int port = text.matches("\\d{1,5}") ? Integer.parseInt(text) : 0;
+        if (port < 1024 || port > 65_500) {
+            throw new IllegalArgumentException("--port takes a number from 1024 to 65500, not '" + text + "'");
+        }
+        return port;
+    }
+
+    private static @Nullable Path path(OptionSet given, String name) {
+        return given.has(name) ? Path.of(given.valueOf(name).toString()) : null;
+    }
+}

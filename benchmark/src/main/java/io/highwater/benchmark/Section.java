@@ -1,0 +1,24 @@
+package io.highwater.benchmark;
+
+import io.highwater.benchmark.load.MeasuredLoad;
+import io.highwater.benchmark.measure.Alternation;
+import io.highwater.benchmark.nodes.MeasuredCluster;
+import java.util.List;
+
+/**
+ * One table of the performance page.
+ *
+ * @param freshNodes whether each scenario gets new clusters; otherwise each warms them up for the next
+ */
+record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Scenario> scenarios) {
+    /** A load, with its name on the command line and its title in the table. */
+    record Scenario(String name, String title, Alternation alternation, OnCluster<MeasuredLoad> load) {}
+
+    interface OnCluster<T> {
+        T open(MeasuredCluster cluster) throws Exception;
+    }
+
+    Section with(List<Scenario> chosen) {
+        return new Section(name, nodes, tls, freshNodes, chosen);
+    }
+}

@@ -1,0 +1,124 @@
+package io.highwater.benchmark;
+
+import io.highwater.benchmark.Section.OnCluster;
+import io.highwater.benchmark.Section.Scenario;
+import io.highwater.benchmark.load.ConsumeLoad;
+import io.highwater.benchmark.load.FailoverLoad;
+import io.highwater.benchmark.load.FailoverLoad.Outage;
+import io.highwater.benchmark.load.FailoverLoad.Victim;
+import io.highwater.benchmark.load.FixedRateLoad;
+import io.highwater.benchmark.load.GrowingGroups;
+import io.highwater.benchmark.load.GrowingPartitions;
+import io.highwater.benchmark.load.GrowingProducerIds;
+import io.highwater.benchmark.load.GrowingSegments;
+import io.highwater.benchmark.load.GrowthLoad;
+import io.highwater.benchmark.load.ProduceLoad;
+import io.highwater.benchmark.load.StartLoad;
+import io.highwater.benchmark.load.TransactionLoad;
+import io.highwater.benchmark.measure.Alternation;
+import io.highwater.benchmark.report.FigureRow;
+import java.util.List;
+
+/**
+ * All that is measured. A new scenario is a {@link MeasuredLoad} and a line here.
+ *
+ * @param length the factor for times and repetitions
+ * @param size the factor for what grows
+ */
+record Sections(double length, double size) {
+    private static final int GROWTH_TURNS = 10;
+
+    List<Section> all() {
+        return List.of(
+                new Section("one-node", 1, false, false, oneNode()),
+                new Section("tls", 1, true, false, List.of(produce(30, 15), consume())),
+                new Section("replicas", 3, false, false, List.of(produce(60, 20), latency(1000, 20))),
+                new Section(
+                        "start",
+                        1,
+                        false,
+                        true,
+                        List.of(new Scenario("empty", "first record", repeated(5), StartLoad::new))),
+                new Section("failover", 3, false, false, failovers()),
+                new Section("growth", 1, false, true, growths()));
+    }
+
+    private List<Scenario> oneNode() {
+        return List.of(
+                produce(30, 20),
+                consume(),
+                new Scenario(
+                        "small-records", "produce 100 bytes", timed(4, 8), cluster -> new ProduceLoad(cluster, 100)),
+                latency(20_000, 10),
+                latency(1000, 3),
+                new Scenario(
+                        "transactions", "transactions", timed(12, 10), cluster -> new TransactionLoad(cluster, false)),
+                new Scenario(
+                        "offsets",
+                        "transactions with offsets",
+                        timed(6, 8),
+                        cluster -> new TransactionLoad(cluster, true)),
+                new Scenario(
+                        "many-producers",
+                        "100 producers, 1,000 partitions, 2,000 records/s",
+                        timed(8, 8),
+                        cluster -> new FixedRateLoad(cluster, 2000, 1000, 100)));
+    }
+
+    private List<Scenario> failovers() {
+        return List.of(
+                failover("leader killed", Victim.LEADER, Outage.KILL),
+                failover("controller killed", Victim.ACTIVE_CONTROLLER, Outage.KILL),
+                failover("clean stop", Victim.LEADER, Outage.CLEAN_STOP),
+                failover("leader frozen", Victim.LEADER, Outage.FREEZE),
+                failover("controller frozen", Victim.ACTIVE_CONTROLLER, Outage.FREEZE));
+    }
+
+    private List<Scenario> growths() {
+        return List.of(
+                growth("groups", 50_000, GrowingGroups::new),
+                growth("partitions", 5000, GrowingPartitions::new),
+                growth("segments", 10_000, GrowingSegments::new),
+                growth("producer ids", 300_000, GrowingProducerIds::new));
+    }
+
+    private Scenario produce(int warmUpSeconds, int seconds) {
+        return new Scenario(
+                "produce", "produce", timed(warmUpSeconds, seconds), cluster -> new ProduceLoad(cluster, 1024));
+    }
+
+    private Scenario consume() {
+        return new Scenario("consume", "consume", timed(8, 10), ConsumeLoad::new);
+    }
+
+    private Scenario latency(int perSecond, int warmUpSeconds) {
+        return new Scenario(
+                "latency-" + perSecond,
+                FigureRow.number(perSecond) + " records/s",
+                timed(warmUpSeconds, 12),
+                cluster -> new FixedRateLoad(cluster, perSecond, 1, 1));
+    }
+
+    private Scenario failover(String title, Victim victim, Outage outage) {
+        return new Scenario(
+                title.replace(' ', '-'), title, repeated(1), cluster -> new FailoverLoad(cluster, victim, outage));
+    }
+
+    /** The first tenth is the warm-up. */
+    private Scenario growth(String things, int count, OnCluster<GrowthLoad.Growing> growing) {
+        int stepsPerTurn = (int) Math.max(1, Math.round(count * size / GROWTH_TURNS / GrowthLoad.STEP));
+        return new Scenario(
+                things.replace(' ', '-'),
+                FigureRow.number(stepsPerTurn * GrowthLoad.STEP * GROWTH_TURNS) + " " + things,
+                new Alternation(1, 0, GROWTH_TURNS - 1, 0),
+                cluster -> new GrowthLoad(cluster, growing.open(cluster), stepsPerTurn));
+    }
+
+    private Alternation timed(int warmUpSeconds, int seconds) {
+        return new Alternation(1, warmUpSeconds * length, 1, seconds * length);
+    }
+
+    private Alternation repeated(int rounds) {
+        return new Alternation(0, 0, (int) Math.ceil(rounds * length), 0);
+    }
+}

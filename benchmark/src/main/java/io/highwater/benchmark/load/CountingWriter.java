@@ -1,0 +1,82 @@
+package io.highwater.benchmark.load;
+
+import io.highwater.benchmark.nodes.MeasuredTopic;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.jspecify.annotations.Nullable;
+
+/** Sends random records to a topic, counts them, and reports each failure. Used by one thread at a time. */
+final class CountingWriter {
+    static final int KIB = 1024;
+
+    private final MeasuredTopic topic;
+    private final List<Producer<byte[], byte[]>> producers;
+    private final byte[] value;
+    private final AtomicReference<Exception> failure = new AtomicReference<>();
+    private long sent;
+
+    CountingWriter(MeasuredTopic topic, List<Producer<byte[], byte[]>> producers, int recordBytes) {
+        this.topic = topic;
+        this.producers = producers;
+        value = new byte[recordBytes];
+        new Random(0).nextBytes(value);
+    }
+
+    /** Writes to each partition once, so that no turn pays for connections and metadata. */
+    void connect() {
+        for (int partition = 0; partition < topic.partitionCount(); partition++) {
+            send(partition, () -> {});
+        }
+        flush();
+    }
+
+    /** Lets the first producer choose the partition. */
+    void send() {
+        send(null, () -> {});
+    }
+
+    /** Each partition has one of the producers, whose thread runs {@code onAck}. */
+    void send(@Nullable Integer partition, Runnable onAck) {
+        checkFailure();
+        var producer = producers.get(partition == null ? 0 : partition % producers.size());
+        var unused = producer.send(new ProducerRecord<>(topic.name(), partition, null, value), (metadata, error) -> {
+            if (error == null) {
+                onAck.run();
+            } else {
+                failure.compareAndSet(null, error);
+            }
+        });
+        sent++;
+    }
+
+    void flush() {
+        producers.forEach(Producer::flush);
+        checkFailure();
+    }
+
+    long sent() {
+        return sent;
+    }
+
+    MeasuredTopic topic() {
+        return topic;
+    }
+
+    boolean hasSent(byte[] received) {
+        return Arrays.equals(value, received);
+    }
+
+    void verify() throws Exception {
+        MeasuredLoad.expect("records in " + topic.name(), sent, topic.records());
+    }
+
+    private void checkFailure() {
+        if (failure.get() != null) {
+            throw new IllegalStateException("a write to " + topic.name() + " failed", failure.get());
+        }
+    }
+}

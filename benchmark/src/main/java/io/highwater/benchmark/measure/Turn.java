@@ -1,0 +1,54 @@
+package io.highwater.benchmark.measure;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.HdrHistogram.Histogram;
+
+/** The figures of one turn of one cluster, by their names in the table. */
+public final class Turn {
+    /** How long a steady load runs in a turn. Short, so that both clusters meet the same speed of the machine. */
+    public static final double SECONDS = 0.4;
+
+    private final Map<String, Reading> readings = new LinkedHashMap<>();
+    private double jitCores;
+
+    /** An empty histogram for microseconds, precise to 1 %. */
+    public static Histogram latencies() {
+        return new Histogram(2);
+    }
+
+    /** A turn that is meant to find the brokers warm: their JIT compilers tell whether it did. */
+    public static Turn warm(Stopwatch.Cost cost) {
+        Turn turn = new Turn();
+        turn.jitCores = cost.brokerJit() / cost.seconds();
+        return turn;
+    }
+
+    public Turn value(String figure, double value) {
+        return quotient(figure, value, 1);
+    }
+
+    public Turn quotient(String figure, double amount, double per) {
+        readings.put(figure, new Reading.Quotient(amount, per));
+        return this;
+    }
+
+    public Turn percentile(String figure, Histogram micros, double percent) {
+        readings.put(figure, new Reading.Percentile(micros, percent));
+        return this;
+    }
+
+    public List<String> figures() {
+        return List.copyOf(readings.keySet());
+    }
+
+    public static double jitCores(List<Turn> turns) {
+        return turns.stream().mapToDouble(turn -> turn.jitCores).average().orElse(0);
+    }
+
+    Reading reading(String figure) {
+        return Objects.requireNonNull(readings.get(figure), figure);
+    }
+}

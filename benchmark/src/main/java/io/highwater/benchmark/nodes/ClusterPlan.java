@@ -1,0 +1,108 @@
+package io.highwater.benchmark.nodes;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
+
+/** The ports and settings of a cluster whose nodes are broker and controller. Both products get the same. */
+public record ClusterPlan(int nodes, boolean tls, int firstPort) {
+    /** The ports that a cluster of three nodes takes, rounded up. */
+    public static final int PORTS = 10;
+
+    private static final String HOST = "127.0.0.1";
+
+    /** For clients, the controller, and HTTP. */
+    private static final int PORTS_PER_NODE = 3;
+
+    /** Of a key that is made for one run. */
+    private static final String PASSWORD = Uuid.randomUuid().toString();
+
+    int port(int id) {
+        return firstPort + PORTS_PER_NODE * (id - 1);
+    }
+
+    /** Otherwise the load could go to a broker that is not ours. */
+    void checkPortsAreFree() throws IOException {
+        for (int port = firstPort; port < port(nodes + 1); port++) {
+            try (ServerSocket socket = new ServerSocket()) {
+                socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            } catch (IOException e) {
+                throw new IOException("cannot listen on port " + port + " (--port chooses others)", e);
+            }
+        }
+    }
+
+    List<String> keyCommand(Path keyStore) {
+        return List.of(
+                Workspace.javaTool("keytool"),
+                "-genkeypair",
+                "-keyalg",
+                "EC",
+                "-dname",
+                "CN=benchmark",
+                "-ext",
+                "san=ip:" + HOST,
+                "-keystore",
+                keyStore.toString(),
+                "-storepass",
+                PASSWORD);
+    }
+
+    Properties nodeSettings(int id, Path data, Path keyStore) {
+        Map<String, Object> settings = new HashMap<>();
+        settings.put("process.roles", "broker,controller");
+        settings.put("node.id", id);
+        settings.put("log.dirs", data);
+        settings.put("controller.quorum.voters", eachNode(node -> node + "@" + HOST + ":" + (port(node) + 1)));
+        settings.put("controller.listener.names", "CONTROLLER");
+        settings.put("inter.broker.listener.name", "CLIENTS");
+        settings.put(
+                "listeners", "CLIENTS://" + HOST + ":" + port(id) + ",CONTROLLER://" + HOST + ":" + (port(id) + 1));
+        settings.put("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,CLIENTS:" + (tls ? "SSL" : "PLAINTEXT"));
+        settings.put("highwater.http.port", port(id) + 2);
+        settings.put("default.replication.factor", nodes);
+        settings.put("offsets.topic.replication.factor", nodes);
+        settings.put("transaction.state.log.replication.factor", nodes);
+        settings.put("min.insync.replicas", nodes / 2 + 1);
+        settings.put("transaction.state.log.min.isr", nodes / 2 + 1);
+        // Deleted topics free their space at once, not after a minute.
+        settings.put("log.segment.delete.delay.ms", 100);
+        settings.put("log.initial.task.delay.ms", 100);
+        if (tls) {
+            settings.putAll(store("keystore", keyStore));
+            settings.putAll(store("truststore", keyStore));
+        }
+        Properties properties = new Properties();
+        settings.forEach((name, value) -> properties.setProperty(name, value.toString()));
+        return properties;
+    }
+
+    Map<String, Object> clientSettings(Path keyStore) {
+        Map<String, Object> settings = new HashMap<>();
+        settings.put("bootstrap.servers", eachNode(node -> HOST + ":" + port(node)));
+        if (tls) {
+            settings.put("security.protocol", "SSL");
+            settings.put("ssl.cipher.suites", "TLS_AES_256_GCM_SHA384");
+            settings.putAll(store("truststore", keyStore));
+        }
+        return settings;
+    }
+
+    private static Map<String, String> store(String kind, Path file) {
+        return Map.of("ssl." + kind + ".location", file.toString(), "ssl." + kind + ".password", PASSWORD);
+    }
+
+    private String eachNode(Function<Integer, String> text) {
+        return IntStream.rangeClosed(1, nodes).boxed().map(text).collect(Collectors.joining(","));
+    }
+}

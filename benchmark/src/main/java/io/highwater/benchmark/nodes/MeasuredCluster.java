@@ -1,0 +1,137 @@
+package io.highwater.benchmark.nodes;
+
+import io.highwater.benchmark.measure.ProcFiles;
+import io.highwater.benchmark.measure.Stopwatch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewTopic;
+
+/** The nodes of one product, with the clients and topics of the current scenario. */
+public final class MeasuredCluster implements AutoCloseable {
+    private static final String TOPIC_PREFIX = "benchmark-";
+
+    private final Workspace workspace;
+    private final Product product;
+    private final ClusterPlan plan;
+    private final Path directory;
+    private final Path keyStore;
+    private final OpenClients clients;
+    private final List<MeasuredNode> nodes = new ArrayList<>();
+    private final List<String> topics = new ArrayList<>();
+    private int topicsCreated;
+
+    public MeasuredCluster(Workspace workspace, Product product, ClusterPlan plan) throws IOException {
+        this.workspace = workspace;
+        this.product = product;
+        this.plan = plan;
+        directory = workspace.newDirectory();
+        keyStore = directory.resolve("key.p12");
+        clients = new OpenClients(plan.clientSettings(keyStore));
+    }
+
+    /** Formats and starts the nodes. The names of their logs begin with the label. */
+    public void start(String label) throws Exception {
+        plan.checkPortsAreFree();
+        if (plan.tls()) {
+            workspace.run(plan.keyCommand(keyStore), workspace.log("keytool"));
+        }
+        for (int id = 1; id <= plan.nodes(); id++) {
+            Path log = workspace.log(label + "-" + name().replace(' ', '-') + "-node-" + id);
+            MeasuredNode node =
+                    new MeasuredNode(workspace, product, directory.resolve("node-" + id), log, plan.port(id));
+            node.configure(plan.nodeSettings(id, node.data(), keyStore));
+            node.format();
+            nodes.add(node);
+        }
+        for (MeasuredNode node : nodes) {
+            node.start();
+        }
+    }
+
+    public void awaitReady() throws Exception {
+        for (MeasuredNode node : nodes) {
+            node.awaitListening();
+        }
+        Poll.until(
+                "all nodes of " + name() + " to be unfenced",
+                () -> clients.admin().describeCluster().nodes().get().size() == size());
+    }
+
+    /** Creates a topic with a replica on each node, and waits until all its leaders serve. */
+    public MeasuredTopic createTopic(int partitions, Map<String, String> settings) throws Exception {
+        String name = TOPIC_PREFIX + topicsCreated++;
+        clients.admin()
+                .createTopics(List.of(new NewTopic(name, partitions, (short) size()).configs(settings)))
+                .all()
+                .get();
+        topics.add(name);
+        MeasuredTopic topic = new MeasuredTopic(clients.admin(), name, partitions);
+        Poll.until("the leaders of " + name, () -> topic.records() == 0);
+        return topic;
+    }
+
+    /** Closes the clients and deletes the topics. Waits until the files are gone, so that no turn pays for it. */
+    public void clear() throws Exception {
+        clients.closeAll();
+        if (topics.isEmpty()) {
+            return;
+        }
+        clients.admin().deleteTopics(topics).all().get();
+        topics.clear();
+        for (MeasuredNode node : nodes) {
+            Poll.until("deleted topics to leave " + node.data(), () -> {
+                try (Stream<Path> files = Files.list(node.data())) {
+                    return files.noneMatch(file -> file.getFileName().toString().startsWith(TOPIC_PREFIX));
+                }
+            });
+        }
+    }
+
+    public String name() {
+        return product.name();
+    }
+
+    public int size() {
+        return plan.nodes();
+    }
+
+    /** Ids begin at 1. */
+    public MeasuredNode node(int id) {
+        return nodes.get(id - 1);
+    }
+
+    public OpenClients clients() {
+        return clients;
+    }
+
+    public Stopwatch stopwatch() throws IOException {
+        return new Stopwatch(nodes.stream().map(MeasuredNode::pid).toList());
+    }
+
+    public double memoryMiB() throws IOException {
+        double bytes = 0;
+        for (MeasuredNode node : nodes) {
+            bytes += (double) ProcFiles.anonymousBytes(node.pid());
+        }
+        return bytes / (1 << 20);
+    }
+
+    /** Says how a node ended, if one did so by itself. */
+    public Optional<String> crash() {
+        return nodes.stream().flatMap(node -> node.crash().stream()).findFirst();
+    }
+
+    @Override
+    public void close() {
+        nodes.forEach(MeasuredNode::kill);
+        Thread.interrupted(); // set by a crash; clients cannot close with it
+        workspace.delete(directory);
+        clients.closeAll();
+    }
+}

@@ -1,0 +1,122 @@
+package io.highwater.benchmark.nodes;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One broker process. If it ends by itself, the thread that started it is interrupted, and need not wait for timeouts. */
+public final class MeasuredNode {
+    private final Workspace workspace;
+    private final Product product;
+    private final Path data;
+    private final Path settingsFile;
+    private final Path log;
+    private final int port;
+
+    /** Null while the node is not meant to run. */
+    private @Nullable Process process;
+
+    MeasuredNode(Workspace workspace, Product product, Path data, Path log, int port) {
+        this.workspace = workspace;
+        this.product = product;
+        this.data = data;
+        this.settingsFile = Path.of(data + ".properties");
+        this.log = log;
+        this.port = port;
+    }
+
+    void configure(Properties settings) throws IOException {
+        try (var out = Files.newOutputStream(settingsFile)) {
+            settings.store(out, null);
+        }
+    }
+
+    /** Deletes the data of the stopped node, and formats its directory. */
+    public void format() throws Exception {
+        workspace.delete(data);
+        workspace.run(withSettings(product.format()), log);
+    }
+
+    public synchronized void start() throws IOException {
+        Thread owner = Thread.currentThread();
+        process = workspace.start(withSettings(product.start()), log);
+        var unused = process.onExit().thenRun(() -> interruptIfCrashed(owner));
+    }
+
+    public void awaitListening() throws Exception {
+        Poll.until(product.name() + " to listen on port " + port, () -> {
+            try {
+                connect().close();
+                return true;
+            } catch (IOException notYet) {
+                return false;
+            }
+        });
+    }
+
+    public void kill() {
+        release().ifPresent(Workspace::kill);
+    }
+
+    /** Sends SIGTERM, and waits for the end. */
+    public void stop() throws Exception {
+        Process stopping = release().orElseThrow();
+        try {
+            stopping.destroy();
+            Poll.until(product.name() + " to stop", () -> !stopping.isAlive());
+        } finally {
+            Workspace.kill(stopping);
+        }
+    }
+
+    public void signal(String name) throws Exception {
+        workspace.run(List.of("bash", "-c", "kill -" + name + " " + pid()), log);
+    }
+
+    public Socket connect() throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        socket.setSoTimeout(Poll.MAX_SECONDS * 1000);
+        socket.setTcpNoDelay(true);
+        return socket;
+    }
+
+    public synchronized long pid() {
+        return Objects.requireNonNull(process, "the node is stopped").pid();
+    }
+
+    public Path data() {
+        return data;
+    }
+
+    /** Says how the node ended, if it did so by itself. */
+    synchronized Optional<String> crash() {
+        return process == null || process.isAlive()
+                ? Optional.empty()
+                : Optional.of(product.name() + " exited with " + process.exitValue() + " (see " + log + ")");
+    }
+
+    private synchronized void interruptIfCrashed(Thread owner) {
+        if (crash().isPresent()) {
+            owner.interrupt();
+        }
+    }
+
+    private synchronized Optional<Process> release() {
+        Optional<Process> released = Optional.ofNullable(process);
+        process = null;
+        return released;
+    }
+
+    private List<String> withSettings(List<String> command) {
+        return Stream.concat(command.stream(), Stream.of(settingsFile.toString()))
+                .toList();
+    }
+}

@@ -1,0 +1,63 @@
+package io.highwater.benchmark.nodes;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A broker, and the commands that format and start it. Each command takes the settings file as its last word. */
+public record Product(String name, List<String> format, List<String> start) {
+    private static final String CLUSTER_ID = "SGlnaHdhdGVyQmVuY2htYQ";
+
+    /** As in Kafka's start script, but without JMX and the log of collections. */
+    private static final List<String> KAFKA_JVM = List.of(
+            "-Xms1G",
+            "-Xmx1G",
+            "-XX:+UseG1GC",
+            "-XX:MaxGCPauseMillis=20",
+            "-XX:InitiatingHeapOccupancyPercent=35",
+            "-XX:+ExplicitGCInvokesConcurrent",
+            "-XX:MaxInlineLevel=15",
+            "-Djava.awt.headless=true");
+
+    public static Product highwater(String name, Path checkout) {
+        String launcher = checkout.resolve("bin/highwater").toAbsolutePath().toString();
+        return new Product(name, List.of(launcher, "format", "-t", CLUSTER_ID, "-c"), List.of(launcher, "start", "-c"));
+    }
+
+    /** The Kafka that the build of this checkout has downloaded. */
+    public static Product kafka(Path checkout) throws IOException {
+        Path jars = checkout.resolve("itests/kafka-reference/target/lib");
+        String classPath = jars + "/*:" + checkout.resolve("benchmark/target/dist/kafka-logging") + "/*";
+        String java = Workspace.javaTool("java");
+        List<String> start = new ArrayList<>(List.of(java, "-cp", classPath, "-Dlog4j2.level=INFO"));
+        start.addAll(KAFKA_JVM);
+        start.add("kafka.Kafka");
+        List<String> format = List.of(
+                java,
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                classPath,
+                "kafka.tools.StorageTool",
+                "format",
+                "-t",
+                CLUSTER_ID,
+                "-c");
+        return new Product("Kafka " + kafkaVersion(jars), format, start);
+    }
+
+    private static String kafkaVersion(Path jars) throws IOException {
+        try (Stream<Path> files = Files.list(jars)) {
+            List<String> versions = files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.startsWith("kafka_"))
+                    .map(name -> name.substring(name.indexOf('-') + 1, name.lastIndexOf('.')))
+                    .toList();
+            if (versions.size() != 1) {
+                throw new IOException(jars + " must hold one version of Kafka, not " + versions + ": delete it");
+            }
+            return versions.get(0);
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.highwater.benchmark.report;
+
+import io.highwater.benchmark.measure.Alternation;
+import io.highwater.benchmark.measure.Estimate;
+import io.highwater.benchmark.measure.Turn;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** One row of a table, as it is printed. */
+public record FigureRow(String scenario, String figure, String baseline, String highwater, String ratio) {
+    /** Marks the figures of brokers whose JIT compilers were still busy. */
+    static final String NOT_WARM = "†";
+
+    private static final double MAX_WARM_JIT_CORES = 0.1;
+
+    public static List<FigureRow> of(String scenario, Alternation.Rounds rounds) {
+        List<FigureRow> rows = new ArrayList<>();
+        for (String figure : rounds.baseline().get(0).figures()) {
+            Estimate estimate = Estimate.of(figure, rounds.baseline(), rounds.highwater());
+            Estimate.Interval interval = estimate.interval();
+            String spread = interval == null ? "" : " (" + factor(interval.low()) + "–" + factor(interval.high()) + ")";
+            rows.add(new FigureRow(
+                    scenario,
+                    figure,
+                    cell(estimate.baseline(), rounds.baseline()),
+                    cell(estimate.highwater(), rounds.highwater()),
+                    factor(estimate.ratio()) + spread));
+        }
+        return rows;
+    }
+
+    /** At least three significant digits. */
+    public static String number(double value) {
+        return String.format(Locale.ROOT, value >= 100 ? "%,.0f" : "%.3g", value);
+    }
+
+    static double value(String cell) {
+        return Double.parseDouble(cell.replace(NOT_WARM, "").replace(",", ""));
+    }
+
+    private static String cell(double value, List<Turn> turns) {
+        return number(value) + (Turn.jitCores(turns) > MAX_WARM_JIT_CORES ? NOT_WARM : "");
+    }
+
+    private static String factor(double ratio) {
+        return ratio >= 1 ? number(ratio) : String.format(Locale.ROOT, "%.2g", ratio);
+    }
+}

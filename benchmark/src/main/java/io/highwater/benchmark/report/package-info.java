@@ -1,0 +1,5 @@
+/** Writes the tables of {@code docs/performance.md}, and draws the README's chart from those tables. */
+@NullMarked
+package io.highwater.benchmark.report;
+
+import org.jspecify.annotations.NullMarked;
