@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *     Kafka's storage tool
  * @param scramUsers {@code --add-scram USER}, which can be repeated
  * @param format {@code --format}
+ * @param bootstrapServer {@code --bootstrap-server HOST:PORT}
+ * @param commandConfig {@code --command-config FILE}
  */
 record Arguments(
         @Nullable Path file,
@@ -32,7 +34,9 @@ record Arguments(
         @Nullable String clusterId,
         @Nullable InitialVoters voters,
         List<String> scramUsers,
-        boolean format) {
+        boolean format,
+        @Nullable String bootstrapServer,
+        @Nullable Path commandConfig) {
 
     /** The command line is invalid; the message says why. */
     static final class WrongUsageException extends Exception {
@@ -54,6 +58,8 @@ record Arguments(
         InitialVoters voters = null;
         List<String> scramUsers = new ArrayList<>();
         boolean format = false;
+        String bootstrapServer = null;
+        Path commandConfig = null;
         Map<String, String> settings = new LinkedHashMap<>();
         for (int at = from; at < words.length; at++) {
             String option = words[at];
@@ -61,6 +67,8 @@ record Arguments(
                 case "-c", "--config" -> file = path(value(words, at++));
                 case "-t", "--cluster-id" -> clusterId = value(words, at++);
                 case "--set" -> set(settings, value(words, at++));
+                case "--bootstrap-server" -> bootstrapServer = value(words, at++);
+                case "--command-config" -> commandConfig = path(value(words, at++));
                 case "--format" -> format = true;
                 case "-S", "--add-scram" -> scramUsers.add(value(words, at++));
                 case "--standalone" -> voters = InitialVoters.standalone();
@@ -71,7 +79,14 @@ record Arguments(
                             option.startsWith("-") ? "unknown option " + option : "unknown argument " + option);
             }
         }
-        return new Arguments(file, settings, clusterId, voters, scramUsers, format);
+        if (bootstrapServer == null && commandConfig != null) {
+            throw new WrongUsageException("--command-config needs --bootstrap-server");
+        }
+        if (bootstrapServer != null && (file != null || !settings.isEmpty())) {
+            throw new WrongUsageException(
+                    "--bootstrap-server takes no settings of a node; those of a client go into --command-config FILE");
+        }
+        return new Arguments(file, settings, clusterId, voters, scramUsers, format, bootstrapServer, commandConfig);
     }
 
     /**

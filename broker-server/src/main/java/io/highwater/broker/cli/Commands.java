@@ -35,6 +35,10 @@ public final class Commands {
             "  --no-initial-controllers     this controller joins an existing quorum",
             "  -S USER, --add-scram USER    a first user, as SCRAM-SHA-512=[name=NAME,password=PASSWORD]; can be repeated",
             "",
+            "with doctor only:",
+            "  --bootstrap-server HOST:PORT ask a running Kafka cluster whether Highwater can take it over",
+            "  --command-config FILE        the client's settings for that, such as TLS and a login",
+            "",
             "with start only:",
             "  --format                     format empty log directories first. Only for a node's first start:",
             "                               later, an empty directory may be a disk that is not mounted");
@@ -102,6 +106,9 @@ public final class Commands {
             if (arguments.format() && !words[0].equals("start")) {
                 throw new WrongUsageException("--format is for start");
             }
+            if (arguments.bootstrapServer() != null && !words[0].equals("doctor")) {
+                throw new WrongUsageException("--bootstrap-server is for doctor");
+            }
             return command.run(arguments);
         } catch (WrongUsageException e) {
             err.println("highwater: " + e.getMessage()
@@ -120,7 +127,11 @@ public final class Commands {
         return switch (name) {
             case "start" -> new StartCommand();
             case "format" -> new FormatCommand(out);
-            case "doctor" -> new DoctorCommand(out);
+            case "doctor" ->
+                arguments -> (arguments.bootstrapServer() == null
+                                ? new DoctorCommand(out)
+                                : new ClusterDoctorCommand(out))
+                        .run(arguments);
             case "version", "--version" -> new VersionCommand(out);
             case "apis" ->
                 arguments -> {

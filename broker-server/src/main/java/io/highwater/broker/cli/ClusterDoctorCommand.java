@@ -1,0 +1,77 @@
+package io.highwater.broker.cli;
+
+import io.highwater.broker.boot.Reason;
+import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.broker.config.SettingsFile;
+import io.highwater.broker.takeover.ClusterFacts;
+import io.highwater.broker.takeover.ClusterSurvey;
+import io.highwater.broker.takeover.TakeoverRules;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+
+/** {@code highwater doctor --bootstrap-server}: says whether Highwater can take over a running Kafka cluster. */
+final class ClusterDoctorCommand implements Command {
+    private static final String DEFAULT_TIMEOUT_MS = "20000";
+
+    private final PrintStream out;
+
+    ClusterDoctorCommand(PrintStream out) {
+        this.out = out;
+    }
+
+    @Override
+    public int run(Arguments arguments) throws InterruptedException {
+        ClusterFacts facts = survey(Objects.requireNonNull(arguments.bootstrapServer()), arguments.commandConfig());
+        TakeoverRules rules = new TakeoverRules(facts);
+        out.printf(
+                "Cluster %s: brokers %d, topics %d, groups %d, features %s%n",
+                facts.clusterId(),
+                facts.brokers().size(),
+                facts.topics().size(),
+                facts.groups().size(),
+                facts.features());
+        rules.warnings().forEach(warning -> out.println("warning: " + warning));
+        rules.errors().forEach(error -> out.println("error: " + error));
+        out.println("Brokers show no secrets and no files: also run highwater doctor -c FILE on each stopped node.");
+        if (rules.errors().isEmpty()) {
+            out.println("Highwater can take this cluster over.");
+            return 0;
+        }
+        out.println(
+                facts.failures().isEmpty()
+                        ? "Highwater cannot take this cluster over as it is."
+                        : "The check is incomplete.");
+        return 1;
+    }
+
+    private ClusterFacts survey(String servers, @Nullable Path file) throws InterruptedException {
+        Map<String, Object> settings = new HashMap<>();
+        try {
+            settings.putAll(file == null ? Map.of() : SettingsFile.read(file, Map.of()));
+        } catch (IOException e) {
+            throw new StartRefusedException("cannot read " + file + ": " + Reason.of(e), e);
+        }
+        settings.put("bootstrap.servers", servers);
+        Object timeoutMs = settings.getOrDefault(
+                "request.timeout.ms", settings.getOrDefault("default.api.timeout.ms", DEFAULT_TIMEOUT_MS));
+        settings.putIfAbsent("request.timeout.ms", timeoutMs);
+        settings.putIfAbsent("default.api.timeout.ms", timeoutMs);
+        out.println("Connecting to " + servers);
+        try (Admin admin = Admin.create(settings)) {
+            return new ClusterSurvey(admin, out::println).read();
+        } catch (ExecutionException | KafkaException e) {
+            throw new StartRefusedException(
+                    "cannot read the cluster at " + servers + " (TLS and logins need --command-config FILE): "
+                            + Reason.of(Objects.requireNonNullElse(e.getCause(), e)),
+                    e);
+        }
+    }
+}
