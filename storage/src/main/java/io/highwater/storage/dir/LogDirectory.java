@@ -26,7 +26,8 @@ public final class LogDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
 
     /** Known directories that do not belong to a partition of this broker. */
-    private static final Set<String> NOT_PARTITIONS = Set.of("remote-log-index-cache", "__cluster_metadata-0");
+    private static final Set<String> NOT_PARTITIONS =
+            Set.of("remote-log-index-cache", "__cluster_metadata-0", "lost+found");
 
     private final Path path;
     private final DirectoryLock lock;
@@ -57,6 +58,12 @@ public final class LogDirectory implements AutoCloseable {
     public static List<LogDirectory> openAll(List<Path> paths, int nodeId, @Nullable String clusterId)
             throws DirectoryRefusedException {
         return new LogDirectoryOpener(nodeId, clusterId).openAll(paths);
+    }
+
+    /** The checks with which {@link #openAll} begins. Changes nothing. */
+    public static void checkAll(List<Path> paths, int nodeId, @Nullable String clusterId)
+            throws DirectoryRefusedException {
+        var unused = new LogDirectoryOpener(nodeId, clusterId).inspectAll(paths);
     }
 
     public Path path() {
@@ -142,12 +149,17 @@ public final class LogDirectory implements AutoCloseable {
      * @throws DirectoryRefusedException if a directory in it has a name that is not a partition's, or it cannot be read
      */
     public List<PartitionDirectory> partitionDirectories() throws DirectoryRefusedException {
+        return partitionDirectories(path);
+    }
+
+    /** The same for a log directory that is not open. */
+    public static List<PartitionDirectory> partitionDirectories(Path path) throws DirectoryRefusedException {
         List<PartitionDirectory> found = new ArrayList<>();
         try (Stream<Path> entries = Files.list(path)) {
             for (Path entry : (Iterable<Path>) entries::iterator) {
                 if (Files.isDirectory(entry)
                         && !NOT_PARTITIONS.contains(entry.getFileName().toString())) {
-                    found.add(parse(entry));
+                    found.add(parse(path, entry));
                 }
             }
         } catch (IOException e) {
@@ -282,7 +294,7 @@ public final class LogDirectory implements AutoCloseable {
         return path.toString();
     }
 
-    private PartitionDirectory parse(Path entry) throws DirectoryRefusedException {
+    private static PartitionDirectory parse(Path path, Path entry) throws DirectoryRefusedException {
         PartitionDirectory parsed = PartitionDirectory.parse(entry);
         if (parsed == null) {
             throw new DirectoryRefusedException(

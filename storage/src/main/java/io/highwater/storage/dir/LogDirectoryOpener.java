@@ -41,11 +41,16 @@ final class LogDirectoryOpener {
         this.clusterId = clusterId;
     }
 
-    List<LogDirectory> openAll(List<Path> paths) throws DirectoryRefusedException {
+    List<@Nullable DirectoryIdentity> inspectAll(List<Path> paths) throws DirectoryRefusedException {
         List<@Nullable DirectoryIdentity> identities = new ArrayList<>();
         for (Path path : paths) {
             identities.add(inspect(path));
         }
+        return identities;
+    }
+
+    List<LogDirectory> openAll(List<Path> paths) throws DirectoryRefusedException {
+        List<@Nullable DirectoryIdentity> identities = inspectAll(paths);
         boolean complete = false;
         try {
             for (int i = 0; i < paths.size(); i++) {

@@ -30,6 +30,7 @@ class PartitionDirectoriesTest extends LogDirectoryFixture {
                     "lost-1." + hex + "-stray",
                     "moving-2." + hex + "-future",
                     "remote-log-index-cache",
+                    "lost+found",
                     "__cluster_metadata-0")) {
                 Files.createDirectory(directory.path().resolve(name));
             }
@@ -49,7 +50,6 @@ class PartitionDirectoriesTest extends LogDirectoryFixture {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "lost+found",
                 "plain",
                 "plain-",
                 "-0",
