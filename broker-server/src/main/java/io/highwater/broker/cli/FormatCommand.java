@@ -34,6 +34,10 @@ final class FormatCommand implements Command {
             for (LogDirectoryIdentity directory : identity.directories()) {
                 out.println("  " + directory.path() + " (directory id " + directory.id() + ")");
             }
+            if (clusterId == null && (config.quorumVoters().size() > 1 || arguments.voters() != null)) {
+                out.println(
+                        "All nodes of a cluster need the same id: format the others with -t " + identity.clusterId());
+            }
             return 0;
         } catch (ControlPlaneException e) {
             throw new StartRefusedException(Reason.of(e), e);

@@ -118,6 +118,17 @@ final class FormattedDirectories {
         return rules.likelyVoters();
     }
 
+    /** Nodes that format themselves would each invent another cluster id. */
+    void requireClusterIdUnlessAlone(@Nullable String wished) {
+        if (lacksClusterId(wished) && settings.isController() && !rules.isOnlyVoter()) {
+            throw rules.unknownCluster();
+        }
+    }
+
+    private boolean lacksClusterId(@Nullable String wished) {
+        return wished == null && found.clusterId().isEmpty();
+    }
+
     private void requireCluster(@Nullable String wished) {
         found.clusterId().filter(own -> wished != null && !wished.equals(own)).ifPresent(own -> {
             throw foreign("the log directories belong to cluster " + own + ", not to " + wished
@@ -170,6 +181,9 @@ final class FormattedDirectories {
                 .filter(DirectoryContent::holdsData)
                 .collect(Collectors.toCollection(TreeSet::new));
         if (withData.isEmpty()) {
+            if (lacksClusterId(wishedClusterId) && !rules.foundsCluster(voters)) {
+                throw rules.unknownCluster();
+            }
             String clusterId = found.clusterId()
                     .orElseGet(() -> wishedClusterId == null ? Uuid.randomUuid().toString() : wishedClusterId);
             return formatEmpty(clusterId, voters, scramUsers);

@@ -31,7 +31,7 @@ public final class NodeFormat {
      * Formats the directories that are not formatted yet, for the feature levels of release 4.4. One with data gets its
      * old directory id back, from the metadata log.
      *
-     * @param clusterId the cluster; null for the one of the other directories or, if there are none, a new one
+     * @param clusterId the cluster; null for the one of the other directories or, on one of the first voters, a new one
      * @param voters the first voters; ignored if {@code controller.quorum.voters} is set
      * @throws ControlPlaneException if all are formatted already, or one cannot be written
      */
@@ -55,10 +55,12 @@ public final class NodeFormat {
     }
 
     /**
-     * As {@link #format(NodeSettings, String, InitialVoters)}, with the voters that {@link #readOrFormat} would assume.
+     * As {@link #format(NodeSettings, String, InitialVoters)}, with the voters that {@link #readOrFormat} would assume. Only the single voter of a quorum gets a new cluster id.
      */
     public static NodeIdentity format(NodeSettings settings, @Nullable String clusterId) {
-        return format(settings, clusterId, null, List.of());
+        FormattedDirectories directories = FormattedDirectories.load(settings);
+        directories.requireClusterIdUnlessAlone(clusterId);
+        return directories.format(clusterId, directories.likelyVoters(), List.of());
     }
 
     /**
@@ -66,7 +68,7 @@ public final class NodeFormat {
      * of its quorum or no controller. On a first start without {@code controller.quorum.voters} it becomes the only
      * voter of a dynamic quorum.
      *
-     * @param clusterId the cluster that empty directories join, or null for a new one
+     * @param clusterId the cluster that empty directories join, or null; then a single voter begins a new one
      * @throws ControlPlaneException as {@link #check}; then nothing was written
      */
     public static NodeIdentity readOrFormat(NodeSettings settings, @Nullable String clusterId) {

@@ -62,6 +62,9 @@ final class StartRules {
             throw refused(list(withData) + " has lost its meta.properties: it holds data, but not whose. If it is this"
                     + " node's, " + formatCommand + " writes the file again");
         }
+        if (!settings.isController() && formatted.isEmpty() && clusterId == null) {
+            throw unknownCluster();
+        }
         if (!unformatted.isEmpty() && settings.isController()) {
             checkEmpty(formatted, unformatted, formatCommand);
             if (!settings.isBroker() && formatted.isEmpty() && clusterId != null) {
@@ -115,12 +118,24 @@ final class StartRules {
         }
     }
 
+    /** Whether this node is among the first voters. Any other one joins a cluster, which has its id already. */
+    boolean foundsCluster(InitialVoters voters) {
+        return settings.isController()
+                && (!config.staticVoters().isEmpty() || voters.kind() != InitialVoters.Kind.JOINING);
+    }
+
+    ControlPlaneException unknownCluster() {
+        return refused(list(settings.allDirectories())
+                + " is not formatted, and this node needs the cluster id of the other nodes (cluster.id in their meta.properties); if its disk is not mounted, mount it; otherwise run "
+                + FORMAT + " -t CLUSTER_ID, or set highwater.cluster.id");
+    }
+
     /** The first voters if none were given. */
     InitialVoters likelyVoters() {
         return settings.isController() && isAloneByAddress() ? InitialVoters.standalone() : InitialVoters.joining();
     }
 
-    private boolean isOnlyVoter() {
+    boolean isOnlyVoter() {
         return config.staticVoters().isEmpty()
                 ? isAloneByAddress()
                 : config.staticVoters().keySet().equals(Set.of(settings.nodeId()));

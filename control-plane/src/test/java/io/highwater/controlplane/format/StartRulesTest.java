@@ -296,6 +296,24 @@ class StartRulesTest {
         assertThatThrownBy(() -> NodeFormat.format(broker(a), null)).hasMessageContaining("-t CLUSTER_ID");
     }
 
+    @Test
+    void aNodeThatJoinsAClusterInventsNoClusterId() {
+        assertRefused(broker(a), null, "-t CLUSTER_ID", "highwater.cluster.id");
+        for (NodeSettings joining : List.of(broker(a), controller(THREE, a))) {
+            assertThatThrownBy(() -> NodeFormat.format(joining, null)).hasMessageContaining("-t CLUSTER_ID");
+        }
+        assertThatThrownBy(() -> NodeFormat.format(controller(Map.of(), a), null, InitialVoters.joining()))
+                .hasMessageContaining("-t CLUSTER_ID");
+        assertThat(a).doesNotExist();
+    }
+
+    @Test
+    void theCommandGivesTheFirstOfSeveralVotersANewClusterId() {
+        assertThat(NodeFormat.format(controller(THREE, a), null, null, List.of())
+                        .clusterId())
+                .hasSize(22);
+    }
+
     private NodeSettings controller(Map<String, String> properties, Path... directories) {
         return settings(properties, Role.BROKER, Role.CONTROLLER)
                 .logDirectories(directories)
