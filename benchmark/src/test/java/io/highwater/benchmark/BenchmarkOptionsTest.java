@@ -1,0 +1,74 @@
+package io.highwater.benchmark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.highwater.benchmark.report.PerformancePage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class BenchmarkOptionsTest {
+    @Test
+    void withoutWordsAllSectionsRunAndHaveTheirPlaceInTheDocuments() throws IOException {
+        BenchmarkOptions options = parse();
+        List<String> names = options.sections().stream().map(Section::name).toList();
+
+        assertThat(options.whyPrintOnly()).isNull();
+        assertThat(Files.readString(Path.of("../bin/benchmark")))
+                .contains("Sections: " + String.join(", ", names) + ".");
+        new PerformancePage(Path.of("..")).checkMarkers(names);
+    }
+
+    @Test
+    void scenariosAreChosenByName() {
+        assertThat(parse("one-node/transactions", "tls").sections())
+                .flatExtracting(Section::scenarios)
+                .extracting(Section.Scenario::name)
+                .containsExactly("transactions", "produce", "consume");
+    }
+
+    @Test
+    void onlyWholeSectionsBesideKafkaWithDefaultSettingsAreWritten() {
+        assertThat(parse("tls").whyPrintOnly()).isNull();
+        assertThat(parse("tls/produce").whyPrintOnly()).contains("single scenarios");
+        assertThat(parse("--against", "..").whyPrintOnly()).contains("--against");
+        assertThat(BenchmarkOptions.parse(Map.of("HIGHWATER_HEAP", "3g")).whyPrintOnly())
+                .contains("HIGHWATER_HEAP");
+    }
+
+    @Test
+    void factorsShowInTheTableAndPathsDoNot() {
+        BenchmarkOptions options = parse("--size", "2", "--data", "/mnt/disk", "growth");
+        Section growth = options.sections().get(0);
+
+        assertThat(options.command(growth)).isEqualTo("bin/benchmark --data DIR --size 2.0 growth");
+        assertThat(growth.scenarios().get(0).title()).isEqualTo("100,000 groups");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--length 0, --length takes a factor",
+        "--size NaN, --size takes a factor",
+        "--port 80, --port takes a number",
+        "--port, requires an argument",
+        "--size 1 --size 2, multiple arguments",
+        "--fast, fast is not a recognized option",
+        "tls/groups, no section or scenario",
+        "--against src, has no bin/highwater"
+    })
+    void wrongUsageIsExplained(String line, String message) {
+        assertThatThrownBy(() -> parse(line.split(" ")))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(message);
+    }
+
+    private static BenchmarkOptions parse(String... words) {
+        return BenchmarkOptions.parse(Map.of(), words);
+    }
+}

@@ -1,0 +1,24 @@
+package io.highwater.benchmark.measure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class AlternationTest {
+    @Test
+    void theWarmUpIsLeftOutAndTheOrderChangesWithEachRound() throws Exception {
+        AtomicInteger calls = new AtomicInteger();
+        Callable<Turn> numbered = () -> new Turn().value("x", calls.incrementAndGet());
+
+        Alternation.Rounds rounds = new Alternation(1, 0, 3, 0).run(numbered, numbered, (phase, percent) -> {});
+
+        assertThat(rounds.baseline())
+                .extracting(turn -> turn.reading("x").value())
+                .containsExactly(3.0, 6.0, 7.0);
+        assertThat(rounds.highwater())
+                .extracting(turn -> turn.reading("x").value())
+                .containsExactly(4.0, 5.0, 8.0);
+    }
+}

@@ -1,0 +1,42 @@
+package io.highwater.benchmark.nodes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class WorkspaceTest {
+    @Test
+    void closingLeavesOnlyTheLogs(@TempDir Path data, @TempDir Path logs) throws IOException {
+        Workspace workspace = new Workspace(data, logs);
+        Files.writeString(workspace.newDirectory().resolve("segment"), "records");
+        Process process = workspace.start(List.of("cat"), workspace.log("node"));
+
+        workspace.close();
+
+        assertThat(process.isAlive()).isFalse();
+        assertThat(data).isEmptyDirectory();
+        assertThat(workspace.log("node")).exists();
+        assertThatThrownBy(() -> workspace.start(List.of("cat"), workspace.log("late")))
+                .hasMessageContaining("stopping");
+    }
+
+    @Test
+    void aProgramThatFailsIsNamedWithItsLog(@TempDir Path data) throws IOException {
+        try (Workspace workspace = new Workspace(data, data)) {
+            assertThatThrownBy(() -> workspace.run(List.of("false"), workspace.log("format")))
+                    .hasMessageContainingAll("false exited with 1", "format.log");
+        }
+    }
+
+    @Test
+    void aChosenPlaceThatIsMissingIsNotReplaced(@TempDir Path data) {
+        assertThatThrownBy(() -> Workspace.place(data.resolve("missing"), data))
+                .hasMessageContaining("missing is not a writable directory");
+    }
+}

@@ -1,0 +1,93 @@
+package io.highwater.benchmark.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.highwater.benchmark.measure.Alternation;
+import io.highwater.benchmark.measure.Stopwatch;
+import io.highwater.benchmark.measure.Turn;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PerformancePageTest {
+    private Path home;
+    private PerformancePage page;
+
+    @BeforeEach
+    void writeEmptyDocuments(@TempDir Path directory) throws IOException {
+        home = directory;
+        page = new PerformancePage(home);
+        Files.createDirectories(home.resolve("docs/images"));
+        Files.writeString(home.resolve("README.md"), block("chart"));
+        Files.writeString(
+                home.resolve(PerformancePage.PAGE),
+                block("one-node") + block("start") + block("failover") + block("growth"));
+    }
+
+    @Test
+    void aSectionReplacesOnlyItsOwnTable() throws IOException {
+        page.write("start", table("first record", "time, s", 9, 8));
+        page.write("failover", table("leader killed", "wait, s", 10, 0.5));
+
+        page.write("start", table("first record", "time, s", 4, 2));
+
+        assertThat(Files.readString(home.resolve(PerformancePage.PAGE)))
+                .startsWith(block("one-node"))
+                .endsWith(block("growth"))
+                .contains("| time, s | 4.00† | 2.00 | 0.50 (0.50–0.50) |", "| 10.0† | 0.500 |")
+                .doesNotContain("9.00");
+    }
+
+    @Test
+    void theChartShowsTheTablesOfEarlierRunsToo() throws Exception {
+        page.write("growth", table("50,000 groups", "p99, ms", 400, 1200));
+
+        new PerformancePage(home).write("start", table("first record", "time, s", 4, 2));
+
+        Path chart = home.resolve(PerformancePage.CHART);
+        assertThat(DocumentBuilderFactory.newInstance()
+                        .newDocumentBuilder()
+                        .parse(chart.toFile())
+                        .getDocumentElement()
+                        .getTextContent())
+                .contains("Kafka 4.4.0", "Growth to 50,000 groups", "1,200 ms", "4.00 s†", "R&D <1>");
+        assertThat(Files.readString(chart))
+                .containsPattern("'highwater' .* width='105'")
+                .containsPattern("'baseline' .* width='70'");
+        assertThat(Files.readString(home.resolve("README.md")))
+                .contains("2.00 s against 4.00 s", PerformancePage.CHART);
+    }
+
+    @Test
+    void aTableIsReadBackAsItWasWritten() {
+        FigureTable table = table("produce", "CPU, s/GB", 3, 1);
+
+        assertThat(FigureTable.parse(table.markdown())).contains(table);
+    }
+
+    @Test
+    void aMissingMarkerIsNamed() {
+        assertThatThrownBy(() -> page.checkMarkers(List.of("tls")))
+                .hasMessageEndingWith("lacks the line <!--benchmark:tls-->");
+    }
+
+    private static FigureTable table(String scenario, String figure, double kafka, double highwater) {
+        Turn compiling =
+                Turn.warm(new Stopwatch.Cost(1, 1, 0.5, 1)).value("other", 1).value(figure, kafka);
+        Turn warm = new Turn().value("other", 1).value(figure, highwater);
+        var rounds = new Alternation.Rounds(Collections.nCopies(5, compiling), Collections.nCopies(5, warm));
+        return new FigureTable(
+                "Kafka 4.4.0", FigureRow.of(scenario, rounds), "bin/benchmark", "R&D <1>, 2 cores", 0.25);
+    }
+
+    private static String block(String name) {
+        return "About " + name + "\n<!--benchmark:" + name + "-->\n<!--/benchmark:" + name + "-->\n";
+    }
+}
