@@ -30,6 +30,9 @@ public record BrokerView(
         Map<String, Endpoint> endpoints,
         List<Uuid> directories) {
 
+    private static final Uuid NOT_ASSIGNED_YET = new Uuid(0, 1);
+    private static final Uuid LOST = new Uuid(0, 2);
+
     public BrokerView {
         endpoints = Map.copyOf(endpoints);
         directories = List.copyOf(directories);
@@ -55,5 +58,13 @@ public record BrokerView(
         return endpoint == null
                 ? Optional.empty()
                 : Optional.of(new Node(id, endpoint.host(), endpoint.port(), rack, fenced));
+    }
+
+    /** Whether a replica in this log directory can be used. An old broker registers no log directories. */
+    public boolean isOnline(Uuid directory) {
+        if (directory.equals(Uuid.ZERO_UUID) || directory.equals(NOT_ASSIGNED_YET)) {
+            return true;
+        }
+        return !directory.equals(LOST) && (directories.isEmpty() || directories.contains(directory));
     }
 }

@@ -31,7 +31,7 @@ final class MetricFamilies {
             String[] words = line.split(" ", 4);
             if (line.startsWith("# HELP ")) {
                 current = families.computeIfAbsent(words[2], name -> new Family());
-                current.help = words[3];
+                current.help = words[3].replaceFirst("^Kafka's \\S+ \\S+$", ""); // only repeats the name
             } else if (line.startsWith("# TYPE ")) {
                 current.type = words[3];
             } else {

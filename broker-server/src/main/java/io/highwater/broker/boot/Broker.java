@@ -251,7 +251,7 @@ public final class Broker {
                 settings, identity, stopRequest::byFault, testHooks.peerAddresses(), testHooks.authorizer());
         steps.done("the control plane", controlPlane::close);
         metrics.add(new ControlPlaneMetrics(controlPlane::measurements));
-        metrics.add(new ClusterMetrics(controlPlane::image, controlPlane::isActiveController));
+        metrics.add(new ClusterMetrics(config.nodeId(), controlPlane::image, controlPlane::isActiveController));
         NetworkContext network = NetworkSettings.context(config, metrics, controlPlane.authorizer());
         Certificates certificates = new Certificates(config);
         steps.done("updates of certificates", certificates::close);

@@ -208,7 +208,11 @@ final class BrokerAssembly {
                 partitions,
                 coordinators,
                 groups,
-                new IsrWatch(atStart.nodeId(), status.journal(), status.isrHistory()),
+                new IsrWatch(
+                        atStart.nodeId(),
+                        status.journal(),
+                        status.isrHistory(),
+                        node.metrics().replicas().isrChanges()),
                 node.network()::follow);
         steps.done("following the metadata", feed::stop);
         status.serves(config, partitions, groups, transactions);

@@ -4,6 +4,8 @@ import io.highwater.broker.journal.IsrHistory;
 import io.highwater.broker.journal.IsrMessages;
 import io.highwater.broker.journal.Journal;
 import io.highwater.broker.journal.JournalEntry.Kind;
+import io.highwater.broker.metrics.IsrChangeMetrics;
+import io.highwater.broker.metrics.IsrChangeMetrics.ChangeCause;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageChange;
@@ -32,11 +34,16 @@ final class IsrWatch implements ImageListener {
     private final int nodeId;
     private final Journal journal;
     private final IsrHistory history;
+    private final IsrChangeMetrics metrics;
 
-    IsrWatch(int nodeId, Journal journal, IsrHistory history) {
+    /** Why the controller removed a replica. */
+    private record Removal(ChangeCause cause, String text) {}
+
+    IsrWatch(int nodeId, Journal journal, IsrHistory history, IsrChangeMetrics metrics) {
         this.nodeId = nodeId;
         this.journal = journal;
         this.history = history;
+        this.metrics = metrics;
     }
 
     @Override
@@ -67,12 +74,16 @@ final class IsrWatch implements ImageListener {
         boolean byTheController = before.leader() != after.leader();
         List<String> causes = new ArrayList<>();
         for (int id : removed) {
-            String cause = cause(id, after, image);
+            Removal cause = cause(id, after, image);
             byTheController |= cause != null;
-            String reason =
-                    cause != null ? cause : "the leader, broker " + before.leader() + ", asked to remove broker " + id;
+            String reason = cause != null
+                    ? cause.text()
+                    : "the leader, broker " + before.leader() + ", asked to remove broker " + id;
             causes.add(reason);
             history.onRemoved(after.topicPartition(), id, reason);
+        }
+        if (countsHere(after, image)) {
+            count(before, after, image);
         }
         // Changes that the leader requested are logged by the leader.
         if (byTheController && after.leader() == nodeId && !(removed.isEmpty() && added.isEmpty())) {
@@ -88,19 +99,57 @@ final class IsrWatch implements ImageListener {
         return partition.inSyncReplicas().isEmpty() ? "none" : IsrMessages.list(partition.inSyncReplicas());
     }
 
+    /** One broker counts a change: the leader, or without one the active broker with the lowest id. */
+    private boolean countsHere(PartitionView after, ClusterImage image) {
+        if (after.leader() != PartitionView.NO_LEADER) {
+            return after.leader() == nodeId;
+        }
+        return image.brokers().stream()
+                        .filter(BrokerView::active)
+                        .mapToInt(BrokerView::id)
+                        .min()
+                        .orElse(-1)
+                == nodeId;
+    }
+
+    private void count(PartitionView before, PartitionView after, ClusterImage image) {
+        for (int id : without(after.inSyncReplicas(), before.inSyncReplicas())) {
+            boolean elected = id == after.leader() && !before.addingReplicas().contains(id);
+            metrics.onChanged(elected ? ChangeCause.ELECTED : ChangeCause.CAUGHT_UP);
+        }
+        for (int id : without(before.inSyncReplicas(), after.inSyncReplicas())) {
+            Removal removal = cause(id, after, image);
+            if (removal != null) {
+                metrics.onChanged(removal.cause());
+            } else if (before.leader() != after.leader()) {
+                metrics.onChanged(ChangeCause.LEADER_CHANGED);
+            } else {
+                metrics.onRemovedAsRequested(after.topicPartition());
+            }
+        }
+    }
+
     /** Why the controller removed the replica; null if the leader requested it. */
-    private static @Nullable String cause(int id, PartitionView after, ClusterImage image) {
+    private static @Nullable Removal cause(int id, PartitionView after, ClusterImage image) {
         BrokerView broker = image.broker(id);
         if (broker == null) {
-            return "broker " + id + " is not registered any more";
+            return new Removal(ChangeCause.UNREGISTERED, "broker " + id + " is not registered any more");
+        }
+        // Before fencing, with which a controlled shutdown ends.
+        if (broker.inControlledShutdown()) {
+            return new Removal(ChangeCause.SHUTDOWN, "broker " + id + " is shutting down");
         }
         if (broker.fenced()) {
-            return "the controller has fenced broker " + id;
+            return new Removal(ChangeCause.FENCED, "the controller has fenced broker " + id);
         }
-        if (broker.inControlledShutdown()) {
-            return "broker " + id + " is shutting down";
+        if (!after.assignedTo(id)) {
+            return new Removal(ChangeCause.REASSIGNED, "broker " + id + " is not assigned to it any more");
         }
-        return after.assignedTo(id) ? null : "broker " + id + " is not assigned to it any more";
+        return broker.isOnline(after.directoryOf(id))
+                ? null
+                : new Removal(
+                        ChangeCause.DIRECTORY_OFFLINE,
+                        "the log directory of the replica on broker " + id + " is offline");
     }
 
     private static List<Integer> without(List<Integer> all, List<Integer> some) {

@@ -4,6 +4,7 @@ import io.highwater.broker.journal.IsrHistory;
 import io.highwater.broker.journal.IsrMessages;
 import io.highwater.broker.journal.Journal;
 import io.highwater.broker.journal.JournalEntry.Kind;
+import io.highwater.broker.metrics.IsrChangeMetrics.ChangeCause;
 import io.highwater.broker.metrics.ReplicaMetrics;
 import io.highwater.broker.partition.PartitionEvents;
 import io.highwater.controlplane.InSyncReplicasAnswer;
@@ -61,6 +62,10 @@ final class PartitionEventLog implements PartitionEvents {
         String text = IsrMessages.proposed(proposal, settings);
         journal.add(kind, partition, proposal.leaderEpoch(), text, leaving(proposal), joining(proposal));
         leaving(proposal).forEach(broker -> isrHistory.onRemovalRequested(partition, broker, text));
+        if (!joins) {
+            ChangeCause cause = proposal.cause() == Cause.LAGGING ? ChangeCause.LAGGING : ChangeCause.DISCONNECTED;
+            metrics.isrChanges().onRemovalRequested(partition, cause);
+        }
         LOG.info("[{}] {}", partition, text);
     }
 
@@ -94,8 +99,7 @@ final class PartitionEventLog implements PartitionEvents {
 
     private void count(Cause cause) {
         switch (cause) {
-            case LAGGING -> metrics.shrunkByLag();
-            case DISCONNECTED -> metrics.shrunkByDisconnection();
+            case LAGGING, DISCONNECTED -> metrics.shrunk();
             case CAUGHT_UP -> metrics.expanded();
         }
     }
@@ -168,6 +172,7 @@ final class PartitionEventLog implements PartitionEvents {
 
     @Override
     public void onRemoved(TopicPartition partition) {
+        metrics.isrChanges().forget(partition);
         journal.add(Kind.REMOVED, partition, -1, "Removed from this broker");
         LOG.debug("[{}] was removed", partition);
     }

@@ -8,6 +8,7 @@ import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Looks once a minute for what makes records less safe, logs each new finding once, and counts them as a metric. One
+ * Looks once a minute for what makes records less safe, logs each new finding once, and counts them at each scrape. One
  * broker of the cluster counts each finding, so that the sum over brokers is right: the leader of the topic's first
  * partition, or for the whole cluster the active broker with the lowest id. {@link #look} by one thread at a time.
  */
@@ -34,7 +35,6 @@ public final class LintWatch implements SeriesSource {
     private final TopicSettings settings;
     private final LongSupplier wallClockMs;
     private Set<LintFinding> known = Set.of();
-    private volatile Map<String, Long> counts = Map.of();
 
     /** Has not looked yet. */
     public LintWatch(
@@ -47,23 +47,26 @@ public final class LintWatch implements SeriesSource {
 
     /** Looks once. */
     public void look() {
-        ClusterImage now = image.get();
-        Map<String, TopicAcks> acks = new TreeMap<>();
-        status.weakAcks().forEach(seen -> acks.put(seen.topic(), seen));
-        Set<LintFinding> found = new LinkedHashSet<>();
-        Map<String, Long> counted = new TreeMap<>();
-        for (LintFinding finding : new DurabilityLint(now, settings, acks, wallClockMs.getAsLong()).findings()) {
-            if (isOurs(now, finding)) {
-                found.add(finding);
-                counted.merge(finding.rule(), 1L, Long::sum);
-                if (!known.contains(finding)) {
-                    LOG.atLevel(finding.severity().equals("warning") ? Level.WARN : Level.INFO)
-                            .log("Durability: {}. To mend it: {}", finding.text(), finding.fix());
-                }
+        Set<LintFinding> found = new LinkedHashSet<>(ours());
+        for (LintFinding finding : found) {
+            if (!known.contains(finding)) {
+                LOG.atLevel(isWarning(finding) ? Level.WARN : Level.INFO)
+                        .log("Durability: {}. To mend it: {}", finding.text(), finding.fix());
             }
         }
         known = found;
-        counts = counted;
+    }
+
+    private List<LintFinding> ours() {
+        ClusterImage now = image.get();
+        Map<String, TopicAcks> acks = new TreeMap<>();
+        status.weakAcks().forEach(seen -> acks.put(seen.topic(), seen));
+        List<LintFinding> all = new DurabilityLint(now, settings, acks, wallClockMs.getAsLong()).findings();
+        return all.stream().filter(finding -> isOurs(now, finding)).toList();
+    }
+
+    private static boolean isWarning(LintFinding finding) {
+        return finding.severity().equals("warning");
     }
 
     private boolean isOurs(ClusterImage now, LintFinding finding) {
@@ -81,14 +84,18 @@ public final class LintWatch implements SeriesSource {
 
     @Override
     public void writeTo(SeriesWriter out) {
-        out.family(
-                NAME,
-                "gauge",
-                "What makes records less safe than they could be, see /api/lint; the sum over brokers counts each"
-                        + " once.");
-        Map<String, Long> now = counts;
+        List<LintFinding> found = ours();
+        writeCounts(out.gauge(NAME, "What makes records less safe, see /api/lint"), found);
+        writeCounts(
+                out.gauge("highwater_durability_lint_warnings", "Those that need action"),
+                found.stream().filter(LintWatch::isWarning).toList());
+    }
+
+    private static void writeCounts(SeriesWriter family, List<LintFinding> found) {
         for (LintRule rule : LintRule.values()) {
-            out.sample(now.getOrDefault(rule.label(), 0L), "rule", rule.label());
+            String label = rule.label();
+            family.sample(
+                    found.stream().filter(each -> each.rule().equals(label)).count(), "rule", label);
         }
     }
 }

@@ -7,38 +7,57 @@ import io.micrometer.core.instrument.binder.netty4.NettyEventExecutorMetrics;
 import io.netty.util.concurrent.EventExecutor;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
- * How busy the event loops are, from the CPU time of their threads. Corresponds to the idle ratios of Kafka's thread
+ * How busy the event loops are, from the CPU time of their threads or, if that is more, their {@link LoopDelay}. Corresponds to the idle ratios of Kafka's thread
  * pools.
  */
 public final class LoopMetrics implements SeriesSource, MeterBinder {
     private static final double NANOS_PER_SECOND = 1e9;
-    private static final String SAID =
-            ": 1 - share of time that event loops were busy (there are no such threads here)";
+    private static final String SAID = ", from event loops";
 
     private final List<EventExecutor> loops;
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
 
-    private final long startedAtNanos = System.nanoTime();
+    private final LongSupplier nanoClock;
+    private final long startedAtNanos;
 
-    /** The CPU time of each at the last scrape, in nanoseconds; empty before the first one. Guarded by this. */
-    private final List<ScrapeRate> rates = new ArrayList<>();
+    /** Empty until the metrics are first read: no timer wakes a loop before that. Guarded by this. */
+    private List<WatchedLoop> watched = List.of();
+
+    private record WatchedLoop(Thread thread, ScrapeRate cpuRate, LoopDelay delay, ScrapeRate delayRate) {}
 
     /** @param loops all event loops of the broker */
     public LoopMetrics(List<EventExecutor> loops) {
-        this.loops = loops;
+        this(loops, System::nanoTime);
     }
 
-    /** Their threads. Waits for those that have not started; not for event loops. */
-    private List<Thread> loopThreads() {
-        return loops.stream()
-                .map(loop ->
-                        loop.submit(Thread::currentThread).syncUninterruptibly().getNow())
-                .toList();
+    LoopMetrics(List<EventExecutor> loops, LongSupplier nanoClock) {
+        this.loops = loops;
+        this.nanoClock = nanoClock;
+        this.startedAtNanos = nanoClock.getAsLong();
+    }
+
+    /** The first call waits for each loop; not for event loops. */
+    private synchronized List<WatchedLoop> watched() {
+        if (watched.isEmpty()) {
+            watched = loops.stream().map(this::watch).toList();
+        }
+        return watched;
+    }
+
+    private WatchedLoop watch(EventExecutor loop) {
+        Thread thread = loop.submit(Thread::currentThread).syncUninterruptibly().getNow();
+        long nowNanos = nanoClock.getAsLong();
+        LoopDelay delay = new LoopDelay(nowNanos);
+        // Ends with the loop.
+        var unused = loop.scheduleWithFixedDelay(
+                () -> delay.onSample(nanoClock.getAsLong()), 0, LoopDelay.PERIOD_NANOS, TimeUnit.NANOSECONDS);
+        return new WatchedLoop(thread, new ScrapeRate(startedAtNanos), delay, new ScrapeRate(nowNanos));
     }
 
     private long busyNanos(Thread loop) {
@@ -48,7 +67,7 @@ public final class LoopMetrics implements SeriesSource, MeterBinder {
     @Override
     public void bindTo(MeterRegistry registry) {
         new NettyEventExecutorMetrics(loops).bindTo(registry);
-        List<Thread> busy = loopThreads();
+        List<Thread> busy = watched().stream().map(WatchedLoop::thread).toList();
         for (int i = 0; i < busy.size(); i++) {
             FunctionCounter.builder(
                             "highwater.event.loop.busy", busy.get(i), loop -> busyNanos(loop) / NANOS_PER_SECOND)
@@ -61,20 +80,15 @@ public final class LoopMetrics implements SeriesSource, MeterBinder {
 
     @Override
     public void writeTo(SeriesWriter out) {
-        long[] busy = loopThreads().stream().mapToLong(this::busyNanos).toArray();
-        double[] idle = idleShares(busy, System.nanoTime());
+        double[] idle = watched().stream().mapToDouble(this::idleShare).toArray();
         write(out, idle, Arrays.stream(idle).average().orElse(1));
     }
 
-    private synchronized double[] idleShares(long[] busy, long nowNanos) {
-        while (rates.size() < busy.length) {
-            rates.add(new ScrapeRate(startedAtNanos));
-        }
-        double[] idle = new double[busy.length];
-        for (int i = 0; i < busy.length; i++) {
-            idle[i] = Math.min(1, Math.max(0, 1 - rates.get(i).at(busy[i], nowNanos) / NANOS_PER_SECOND));
-        }
-        return idle;
+    private double idleShare(WatchedLoop loop) {
+        long nowNanos = nanoClock.getAsLong();
+        double onProcessor = loop.cpuRate().at(busyNanos(loop.thread()), nowNanos);
+        double delayed = loop.delayRate().at(loop.delay().delayedNanos(nowNanos), nowNanos);
+        return Math.max(0, 1 - Math.max(onProcessor, delayed) / NANOS_PER_SECOND);
     }
 
     private static void write(SeriesWriter out, double[] idle, double average) {

@@ -23,8 +23,8 @@ public final class ReplicaMetrics implements SeriesSource {
     private static final double MS_PER_SECOND = 1e3;
     private static final String FOLLOWER = "follower";
 
-    private final LongAdder laggards = new LongAdder();
-    private final LongAdder disconnected = new LongAdder();
+    private final IsrChangeMetrics isrChanges = new IsrChangeMetrics();
+    private final LongAdder shrinks = new LongAdder();
     private final LongAdder expands = new LongAdder();
     private final LongAdder elections = new LongAdder();
     private final LongAdder failedUpdates = new LongAdder();
@@ -47,14 +47,14 @@ public final class ReplicaMetrics implements SeriesSource {
         offline = newOffline;
     }
 
-    /** The controller has agreed to go on without a replica that had not caught up for too long. */
-    public void shrunkByLag() {
-        laggards.increment();
+    /** All changes of in-sync replicas, by cause. */
+    public IsrChangeMetrics isrChanges() {
+        return isrChanges;
     }
 
-    /** The controller has agreed to go on without a replica whose connection had gone. */
-    public void shrunkByDisconnection() {
-        disconnected.increment();
+    /** The controller has agreed to go on without a replica. */
+    public void shrunk() {
+        shrinks.increment();
     }
 
     /** The controller has agreed to take a replica in. */
@@ -283,17 +283,14 @@ public final class ReplicaMetrics implements SeriesSource {
     }
 
     private void writeChanges(SeriesWriter out) {
-        long byLag = laggards.sum();
-        long byDisconnection = disconnected.sum();
-        long joined = expands.sum();
         out.meter(
                 MANAGER + "isrshrinks",
-                "Removals from in-sync replicas that the controller agreed to",
-                family -> family.sample(byLag + byDisconnection));
+                "Removals from ISRs that this leader requested",
+                family -> family.sample(shrinks.sum()));
         out.meter(
                 MANAGER + "isrexpands",
-                "Additions to in-sync replicas that the controller agreed to",
-                family -> family.sample(joined));
+                "Additions to ISRs that this leader requested",
+                family -> family.sample(expands.sum()));
         out.meter(
                 MANAGER + "failedisrupdates",
                 "Changes of in-sync replicas that the controller refused",
@@ -302,9 +299,6 @@ public final class ReplicaMetrics implements SeriesSource {
                         "highwater_leader_elections_total",
                         "Times that this broker became the leader of a partition; in all brokers together, elections")
                 .sample(elections.sum());
-        out.counter("highwater_isr_changes_total", "Changes of in-sync replicas as this leader asked for, by cause")
-                .sample(byLag, "direction", "shrink", "reason", "lagging")
-                .sample(byDisconnection, "direction", "shrink", "reason", "disconnected")
-                .sample(joined, "direction", "expand", "reason", "caught_up");
+        isrChanges.writeTo(out);
     }
 }

@@ -6,6 +6,9 @@ import io.highwater.broker.api.TestCluster;
 import io.highwater.broker.journal.IsrHistory;
 import io.highwater.broker.journal.Journal;
 import io.highwater.broker.journal.JournalEntry;
+import io.highwater.broker.metrics.Dialects;
+import io.highwater.broker.metrics.IsrChangeMetrics.ChangeCause;
+import io.highwater.broker.metrics.Metrics;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageChange;
 import io.highwater.controlplane.PartitionChange;
@@ -24,7 +27,9 @@ class IsrWatchTest {
 
     private final Journal journal = new Journal(() -> 5);
     private final IsrHistory history = new IsrHistory(() -> 5);
-    private final IsrWatch watch = new IsrWatch(1, journal, history);
+    private final Metrics metrics = new Metrics(1, Dialects.usual());
+    private final IsrWatch watch =
+            new IsrWatch(1, journal, history, metrics.replicas().isrChanges());
 
     @Test
     void aRemovalByTheControllerIsAnEventOfTheLeader() {
@@ -63,6 +68,40 @@ class IsrWatchTest {
 
         assertThat(journal.newest(Journal.CAPACITY, any -> true)).isEmpty();
         assertThat(reason()).isEqualTo("the leader, broker 2, asked to remove broker 3");
+    }
+
+    @Test
+    void eachChangeIsCountedOnceWithItsCause() {
+        PartitionView whole = partition(1, List.of(1, 2, 3), 4);
+        PartitionView shrunk = partition(1, List.of(1, 2), 5);
+        metrics.replicas().isrChanges().onRemovalRequested(PARTITION, ChangeCause.LAGGING);
+
+        watch.onChange(change(false, whole, shrunk));
+        watch.onChange(change(false, shrunk, whole));
+        watch.onChange(change(true, whole, shrunk));
+        watch.onChange(change(true, partition(2, List.of(1, 2, 3), 4), partition(2, List.of(1, 2), 5)));
+
+        assertThat(counted()).containsExactly("lagging 1", "fenced 1", "caught_up 1");
+    }
+
+    @Test
+    void theLossOfTheLastReplicaAndTheNextElectionAreCounted() {
+        PartitionView offline = partition(PartitionView.NO_LEADER, List.of(), 5);
+
+        watch.onChange(change(true, partition(3, List.of(3), 4), offline));
+        watch.onChange(change(true, offline, partition(1, List.of(1), 6)));
+
+        assertThat(counted()).containsExactly("fenced 1", "elected 1");
+    }
+
+    private List<String> counted() {
+        try (metrics) {
+            return metrics.scrape()
+                    .lines()
+                    .filter(line -> line.startsWith("highwater_isr_changes_total") && !line.endsWith(" 0"))
+                    .map(line -> line.replaceFirst(".*reason=\"(\\w+)\"}", "$1"))
+                    .toList();
+        }
     }
 
     private String reason() {

@@ -91,17 +91,16 @@ class ReplicaMetricsTest {
     }
 
     @Test
-    void changesOfTheInSyncReplicasAreCountedByCause() {
-        metrics.replicas().shrunkByLag();
-        metrics.replicas().shrunkByDisconnection();
+    void changesThatTheLeaderRequestedAreCounted() {
+        metrics.replicas().shrunk();
+        metrics.replicas().shrunk();
         metrics.replicas().expanded();
         metrics.replicas().updateFailed();
 
         assertThat(metrics.scrape())
                 .contains("kafka_server_replicamanager_isrshrinks_total 2\n")
                 .contains("kafka_server_replicamanager_isrexpands_total 1\n")
-                .contains("kafka_server_replicamanager_failedisrupdates_total 1\n")
-                .contains("highwater_isr_changes_total{direction=\"shrink\",reason=\"disconnected\"} 1\n");
+                .contains("kafka_server_replicamanager_failedisrupdates_total 1\n");
     }
 
     @Test

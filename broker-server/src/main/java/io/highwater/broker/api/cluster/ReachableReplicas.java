@@ -15,8 +15,6 @@ import org.apache.kafka.common.Uuid;
  * @param listener the client's listener
  */
 record ReachableReplicas(ClusterImage image, String listener) {
-    private static final Uuid NOT_ASSIGNED_YET = new Uuid(0, 1);
-    private static final Uuid LOST = new Uuid(0, 2);
 
     /**
      * The leader's address for the client; empty if there is no leader, or if it does not have the client's listener.
@@ -55,14 +53,6 @@ record ReachableReplicas(ClusterImage image, String listener) {
         return broker == null
                 || broker.fenced()
                 || !broker.endpoints().containsKey(listener)
-                || !isOnline(directory, broker.directories());
-    }
-
-    /** An old broker registers no log directories. */
-    private static boolean isOnline(Uuid directory, List<Uuid> onlineDirectories) {
-        if (directory.equals(Uuid.ZERO_UUID) || directory.equals(NOT_ASSIGNED_YET)) {
-            return true;
-        }
-        return !directory.equals(LOST) && (onlineDirectories.isEmpty() || onlineDirectories.contains(directory));
+                || !broker.isOnline(directory);
     }
 }
