@@ -22,6 +22,19 @@ tests:
         eval_time: 3m
         exp_samples: []
 
+  - name: the only controller is dead, and is no broker
+    interval: 15s
+    input_series:
+      - {series: 'up{job="hw",instance="c1"}', values: '1 0x12'}
+      - {series: 'kafka_controller_kafkacontroller_activecontrollercount{job="hw",instance="c1"}', values: '1 stale'}
+      - {series: 'kafka_server_kafkaserver_brokerstate{job="hw",instance="b1"}', values: '3x12'}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 2m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="BrokerDown",alertstate="firing",job="hw",instance="c1",severity="page"}', value: 1}
+          - {labels: 'ALERTS{alertname="NoActiveController",alertstate="firing",job="hw",severity="page"}', value: 1}
+
   - name: a broker that does not get ready
     interval: 15s
     input_series:
@@ -209,13 +222,13 @@ tests:
         eval_time: 6m
         exp_samples: []
 
-  - name: in and out of sync
+  - name: in and out of sync again and again, unlike one crash with many partitions
     interval: 15s
     input_series:
-      - {series: 'kafka_server_replicamanager_isrshrinks_total{job="hw",instance="b1"}', values: '0+1x60'}
-      - {series: 'kafka_server_replicamanager_isrexpands_total{job="hw",instance="b1"}', values: '0+1x60'}
-      - {series: 'kafka_server_replicamanager_isrshrinks_total{job="hw",instance="b2"}', values: '0 3x60'}
-      - {series: 'kafka_server_replicamanager_isrexpands_total{job="hw",instance="b2"}', values: '0x60'}
+      - {series: 'highwater_isr_changes_total{direction="shrink",reason="fenced",job="hw",instance="b1"}', values: '0+1x60'}
+      - {series: 'highwater_isr_changes_total{direction="expand",reason="caught_up",job="hw",instance="b1"}', values: '0+1x60'}
+      - {series: 'highwater_isr_changes_total{direction="shrink",reason="fenced",job="hw",instance="b2"}', values: '0 110x60'}
+      - {series: 'highwater_isr_changes_total{direction="expand",reason="caught_up",job="hw",instance="b2"}', values: '0 0 110x60'}
     promql_expr_test:
       - expr: ALERTS{alertname="IsrChurn",alertstate="firing"}
         eval_time: 2m
@@ -488,8 +501,8 @@ tests:
   - name: the lint has found something, summed over brokers
     interval: 15s
     input_series:
-      - {series: 'highwater_durability_lint_findings{job="hw",instance="b1",rule="min-isr-one"}', values: '0x90'}
-      - {series: 'highwater_durability_lint_findings{job="hw",instance="b2",rule="min-isr-one"}', values: '2x90'}
+      - {series: 'highwater_durability_lint_warnings{job="hw",instance="b1",rule="min-isr-one"}', values: '0x90'}
+      - {series: 'highwater_durability_lint_warnings{job="hw",instance="b2",rule="min-isr-one"}', values: '2x90'}
     promql_expr_test:
       - expr: ALERTS{alertname="DurabilityLint",alertstate="firing"}
         eval_time: 14m

@@ -1,11 +1,11 @@
 # Alerts for a Highwater cluster. Severity: page = act at once, at any hour; warning = act today; info = no action needed yet.
-# One Prometheus job is one cluster. An instance counts as a broker if it reported a broker state within the last day.
+# One Prometheus job is one cluster. A job counts as one if any of its nodes reported a broker state within the last day.
 # Each expression is on one line, because the tests read this file line by line.
 groups:
   - name: highwater-availability
     rules:
       - alert: BrokerDown
-        expr: up == 0 and on (job, instance) last_over_time(kafka_server_kafkaserver_brokerstate[1d])
+        expr: up == 0 and on (job) last_over_time(kafka_server_kafkaserver_brokerstate[1d])
         for: 1m
         labels: {severity: page}
         annotations:
@@ -17,9 +17,9 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} is in state {{ $value }}"
-          description: "States: 1 starting, 2 opening its logs, 3 running, 6 in controlled shutdown, 7 stopping."
-          runbook: "/readyz says what it waits for. State 1 for long: it cannot reach or register with the controller. State 2: it recovers its logs after a crash; its log file shows the progress. State 6: the controller moves leadership to other brokers; if it stays in this state, a partition has no other in-sync replica."
+          summary: "{{ $labels.instance }} is {{ if eq $value 1.0 }}starting{{ else if eq $value 2.0 }}opening its logs{{ else if eq $value 6.0 }}handing over{{ else if eq $value 7.0 }}stopping{{ else }}not running{{ end }}"
+          description: "It has not been in the state running for five minutes."
+          runbook: "/readyz says what it waits for. Starting: it cannot reach or register with the controller. Opening its logs: it recovers them after a crash; its log file shows the progress. Handing over: the controller moves leadership to other brokers; if it stays in this state, a partition has no other in-sync replica."
       - alert: FencedBroker
         expr: max by (job) (kafka_controller_kafkacontroller_fencedbrokercount) > 0
         for: 1m
@@ -35,9 +35,9 @@ groups:
         annotations:
           summary: "{{ $value }} partitions of {{ $labels.job }} have no leader"
           description: "Nobody can write to them or read from them."
-          runbook: "kafka-topics --describe --unavailable-partitions lists them, /api/partitions/TOPIC/N says which replicas could lead. Bring one of the last in-sync or eligible (ELR) replicas back: then nothing is lost. Only if all of them are lost for good, make an unclean election with kafka-leader-election; it loses records."
+          runbook: "The Cluster dashboard and kafka-topics --describe --unavailable-partitions list them, /api/partitions/TOPIC/N says which replicas could lead. Bring one of the last in-sync or eligible (ELR) replicas back: then nothing is lost. Only if all of them are lost for good, make an unclean election with kafka-leader-election; it loses records."
       - alert: NoActiveController
-        expr: sum by (job) (kafka_controller_kafkacontroller_activecontrollercount) != 1
+        expr: (sum by (job) (kafka_controller_kafkacontroller_activecontrollercount) or 0 * max by (job) (last_over_time(kafka_controller_kafkacontroller_activecontrollercount[1d]) and on (job) up)) != 1
         for: 30s
         labels: {severity: page}
         annotations:
@@ -45,7 +45,7 @@ groups:
           description: "Without an active controller there are no elections, no new topics and no ISR changes. Two can be reported for one scrape interval after an election."
           runbook: "More than half of the controllers must run and reach each other: see kafka-metadata-quorum describe --status and the KRaft dashboard. Start the missing ones."
       - alert: UncleanLeaderElection
-        expr: sum by (job) (increase(kafka_controller_controllerstats_uncleanleaderelections_total[5m])) > 0
+        expr: max by (job) (increase(kafka_controller_controllerstats_uncleanleaderelections_total[5m])) > 0
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.job }}: a replica that missed committed records became leader"
@@ -77,7 +77,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} leads {{ $value }} partitions with replicas missing"
           description: "Some of their replicas are not in sync."
-          runbook: "/api/isr-changes says who was removed, when and why. disconnected: the broker died or cannot be reached. lagging: see FollowerLagGrowing. If all leaders removed the same broker, that broker has the problem. If one leader removed all its followers, check the leader's network and disk."
+          runbook: "/api/isr-changes says who was removed, when and why. fenced or disconnected: the broker died or cannot be reached. lagging: see FollowerLagGrowing. If all leaders removed the same broker, that broker has the problem. If one leader removed all its followers, check the leader's network and disk."
       - alert: HwStuck
         expr: (kafka_log_log_logendoffset - kafka_log_log_highwatermark) > 0 and changes(kafka_log_log_highwatermark[1m]) == 0 and on (job, instance, topic, partition) kafka_cluster_partition_replicascount > 0
         for: 10s
@@ -95,15 +95,15 @@ groups:
           description: "It fetches more slowly than producers write, or not at all."
           runbook: "Look at broker {{ $labels.follower }} on the Broker dashboard: idle share of its event loops, disk, network. Is it throttled (follower.replication.throttled.rate)? Does it have too many replicas? Its num.replica.fetchers and replica.fetch.max.bytes limit how much it can fetch."
       - alert: IsrChurn
-        expr: sum by (job, instance) (increase(kafka_server_replicamanager_isrshrinks_total[10m])) > 5 and sum by (job, instance) (increase(kafka_server_replicamanager_isrexpands_total[10m])) > 5
+        expr: max by (job, instance) (changes(highwater_isr_changes_total{direction="shrink",reason!~"shutdown|reassigned"}[10m])) > 2 and sum by (job, instance) (increase(highwater_isr_changes_total{direction="expand"}[10m])) > 2
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "Replicas leave and rejoin the ISR on {{ $labels.instance }} again and again"
-          description: "{{ $value | humanize }} removals in ten minutes, and as many returns."
+          description: "Replicas were removed {{ $value }} times in ten minutes, apart from shutdowns and reassignments."
           runbook: "/api/isr-changes groups them by replica and cause. Long pauses of a broker (JVM dashboard: time in collections), a slow disk, or a replica.lag.time.max.ms that is too short for the load."
       - alert: RefusedIsrChanges
-        expr: sum by (job, instance) (increase(kafka_server_replicamanager_failedisrupdates_total[10m])) > 10
+        expr: round(sum by (job, instance) (increase(kafka_server_replicamanager_failedisrupdates_total[10m]))) > 10
         for: 5m
         labels: {severity: info}
         annotations:
@@ -130,11 +130,11 @@ groups:
           description: "From the append to the leader's log until all in-sync replicas have it."
           runbook: "The slowest in-sync follower decides. Replication dashboard: which follower lags; then that broker's disk, CPU and network."
       - alert: ProduceSlow
-        expr: kafka_network_requestmetrics_totaltimems{request="Produce",quantile="0.99"} > 1000
+        expr: kafka_network_requestmetrics_totaltimems{request="Produce",quantile="0.99"} / 1000 > 1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Produce takes {{ $value | humanize }} ms on {{ $labels.instance }} (p99)"
+          summary: "Produce takes {{ $value | humanizeDuration }} on {{ $labels.instance }} (p99)"
           description: "From the last byte of the request until the response is written."
           runbook: "Broker dashboard, Produce by part: handler = CPU or disk of this broker; waiting for others = AckWaitSlow; waiting for earlier responses = one connection sends requests faster than they can be answered."
       - alert: EventLoopsBusy
@@ -144,13 +144,13 @@ groups:
         annotations:
           summary: "Event loops of {{ $labels.instance }} are idle only {{ $value | humanizePercentage }} of the time"
           description: "Below 20 %, responses are delayed."
-          runbook: "The Broker dashboard shows which requests take the time. Does this broker lead more partitions than others (PreferredReplicaImbalance)? Does one client fetch without waiting, or produce tiny batches (linger.ms, batch.size)? Otherwise the cluster needs more cores or more brokers."
+          runbook: "If the JVM dashboard shows the loops rarely on a processor, they wait: for a CPU limit, other processes, the disk or garbage collections. If not, the Broker dashboard shows which requests take the time. Does this broker lead more partitions than others (PreferredReplicaImbalance)? Does one client fetch without waiting, or produce tiny batches (linger.ms, batch.size)? Otherwise the cluster needs more cores or more brokers."
       - alert: CoordinatorSlow
-        expr: kafka_server_group_coordinator_metrics_event_queue_time_ms_p99 > 1000
+        expr: kafka_server_group_coordinator_metrics_event_queue_time_ms_p99 / 1000 > 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Group requests wait {{ $value | humanize }} ms on {{ $labels.instance }} (p99)"
+          summary: "Group requests wait {{ $value | humanizeDuration }} on {{ $labels.instance }} (p99)"
           description: "Members whose heartbeats are late by more than the session timeout are removed from their group."
           runbook: "Groups dashboard, coordinators: if replication takes long, see AckWaitSlow, for __consumer_offsets; otherwise look for too many commits (auto.commit.interval.ms, consumers that commit each record)?"
 
@@ -189,11 +189,11 @@ groups:
           description: "If it grows as in the last six hours."
           runbook: "As DiskSpaceLow, but less urgent. A new topic grows until its retention begins to delete segments; then this alert clears by itself."
       - alert: FlushSlow
-        expr: kafka_log_logflushstats_logflushrateandtimems{quantile="0.99"} > 1000
+        expr: kafka_log_logflushstats_logflushrateandtimems{quantile="0.99"} / 1000 > 1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "A flush takes {{ $value | humanize }} ms on {{ $labels.instance }} (p99)"
+          summary: "A flush takes {{ $value | humanizeDuration }} on {{ $labels.instance }} (p99)"
           description: "The disk is overloaded or failing."
           runbook: "iostat -x and the kernel's log on that machine. Records are safe by replication, not by flushes, but new segments and checkpoints wait for flushes."
 
@@ -229,7 +229,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refuses connections"
-          description: "max.connections or max.connections.per.ip is reached."
+          description: "max.connections.per.ip or the quota of an address is reached."
           runbook: "Clients by software on the Broker dashboard. Usual causes: a client that opens a connection for each record, or limits that are too low."
       - alert: LateTransactions
         expr: sum by (job, instance) (kafka_server_replicamanager_partitionswithlatetransactionscount) > 0
@@ -243,10 +243,10 @@ groups:
   - name: highwater-durability
     rules:
       - alert: DurabilityLint
-        expr: sum by (job, rule) (highwater_durability_lint_findings) > 0
+        expr: sum by (job, rule) (highwater_durability_lint_warnings) > 0
         for: 15m
         labels: {severity: info}
         annotations:
-          summary: "{{ $labels.job }}: {{ $value }} findings of {{ $labels.rule }}"
+          summary: "{{ $labels.job }}: {{ $value }} warnings of {{ $labels.rule }}"
           description: "Records are less safe than they could be."
           runbook: "/api/lint names the topics and producers, the reason, and the command that corrects it."

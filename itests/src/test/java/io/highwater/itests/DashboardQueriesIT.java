@@ -19,8 +19,11 @@ class DashboardQueriesIT {
     @HighwaterCluster(brokers = 3, config = "highwater.http.port=0")
     void everyQueryOfHighwatersDashboardsHasItsSeries(HighwaterTestCluster cluster) throws Exception {
         cluster.createTopic("orders", 3, 3, Map.of("min.insync.replicas", "2"));
-        List<PromQuery> queries =
-                Dashboards.everyQuery().stream().map(PromQuery::parse).toList();
+        List<PromQuery> queries = Dashboards.everyQuery().stream()
+                // A healthy cluster has no such series; PrometheusIT has offline partitions.
+                .filter(query -> !query.contains("highwater_partition_offline"))
+                .map(PromQuery::parse)
+                .toList();
 
         try (Traffic traffic = new Traffic(cluster, "orders")) {
             traffic.awaitReading();

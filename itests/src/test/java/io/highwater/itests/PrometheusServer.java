@@ -1,6 +1,7 @@
 package io.highwater.itests;
 
-import io.vertx.core.json.JsonArray;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,31 +15,34 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * A Prometheus process that scrapes every second and evaluates Highwater's alerts, with a {@code for} of one second.
+ * A Prometheus process with the configuration and the rules in {@code grafana/}. Only addresses, paths and times differ: it scrapes every two seconds, and alerts fire at once.
  */
 final class PrometheusServer implements AutoCloseable {
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
     private final int port;
+    private final Path log;
     private final Process process;
 
-    /** @param targets a JSON file with the scrape targets for Prometheus' file_sd_configs, which may change */
-    PrometheusServer(Path directory, Path targets) throws IOException {
+    /** @param targets host and port of each node */
+    PrometheusServer(Path directory, List<String> targets) throws IOException {
+        this.log = directory.resolve("log");
         this.port = Ports.free(1).get(0);
-        String rules = Files.readString(Dashboards.RULES).replaceAll("(?m)^( +)for: .*$", "$1for: 1s");
-        Files.writeString(directory.resolve("rules.yml"), rules);
-        Path config = Files.writeString(directory.resolve("prometheus.yml"), """
-            global: {scrape_interval: 1s, scrape_timeout: 1s, evaluation_interval: 1s}
-            rule_files: [rules.yml]
-            scrape_configs:
-              - job_name: highwater
-                file_sd_configs: [{files: ['%s'], refresh_interval: 1s}]
-            """.formatted(targets.toAbsolutePath()));
+        String rules = Files.readString(Dashboards.RULES).replaceAll("(?m)^ +for: .*$", "");
+        Files.writeString(directory.resolve(Dashboards.RULES.getFileName()), rules);
+        String settings = Files.readString(Dashboards.FOLDER.resolve("prometheus.yml"))
+                .replace("/etc/prometheus/rules/", "./")
+                .replace("interval: 5s", "interval: 2s")
+                .replaceAll("targets: .*", "targets: " + targets);
+        assertThat(settings).doesNotContain("broker-");
+        Path config = Files.writeString(directory.resolve("prometheus.yml"), settings);
         this.process = new ProcessBuilder(
                         "prometheus",
                         "--config.file=" + config,
@@ -46,14 +50,31 @@ final class PrometheusServer implements AutoCloseable {
                         "--web.listen-address=127.0.0.1:" + port,
                         "--log.level=warn")
                 .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("log").toFile())
+                .redirectOutput(log.toFile())
                 .start();
     }
 
-    /** The result of a query; fails if Prometheus refuses it. */
-    JsonArray query(String expression) {
+    /**
+     * The present result of a panel's query, with all values of the variables selected. Fails if Prometheus refuses it.
+     *
+     * @return the value of each series, by the values of its labels in the order of their names
+     */
+    Map<String, Double> query(String query) {
+        String expression = query.replace("\"$job\"", "\"highwater\"")
+                .replace("$__rate_interval", "1m")
+                .replace("$__range", "30m")
+                .replace("$__interval", "5s")
+                .replaceAll("\"\\$\\w+\"", "\".*\"");
         JsonObject data = get("query?query=" + URLEncoder.encode(expression, StandardCharsets.UTF_8));
-        return data.getJsonArray("result");
+        Map<String, Double> values = new TreeMap<>();
+        for (JsonObject series : Dashboards.objects(data, "result")) {
+            String labels = new TreeMap<>(series.getJsonObject("metric").getMap())
+                    .values().stream().map(Object::toString).collect(Collectors.joining(" "));
+            values.put(
+                    labels,
+                    Double.valueOf(series.getJsonArray("value").getString(1).replace("Inf", "Infinity")));
+        }
+        return values;
     }
 
     /** The names of the alerts that fire now. */
@@ -68,12 +89,14 @@ final class PrometheusServer implements AutoCloseable {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/api/v1/" + path))
                 .build();
         try {
+            if (!process.isAlive()) {
+                throw new IllegalStateException("Prometheus has ended: " + Files.readString(log));
+            }
             HttpResponse<String> answer = CLIENT.send(request, HttpResponse.BodyHandlers.ofString());
-            JsonObject body = new JsonObject(answer.body());
-            if (!"success".equals(body.getString("status"))) {
+            if (answer.statusCode() != 200) {
                 throw new AssertionError(path + " was answered " + answer.body());
             }
-            return body.getJsonObject("data");
+            return new JsonObject(answer.body()).getJsonObject("data");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

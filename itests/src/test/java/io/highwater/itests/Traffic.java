@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -24,8 +25,11 @@ final class Traffic implements AutoCloseable {
     private volatile boolean over;
 
     Traffic(HighwaterTestCluster cluster, String topic) throws InterruptedException {
-        causeError(cluster);
-        String servers = cluster.bootstrapServers();
+        this(cluster.bootstrapServers(), Clients.admin(cluster), topic);
+    }
+
+    Traffic(String servers, Admin admin, String topic) throws InterruptedException {
+        causeError(admin);
         writing = new Background<>(() -> {
             try (KafkaProducer<String, String> producer =
                     Clients.producer(servers, Map.of("acks", "all", "linger.ms", "20"))) {
@@ -53,12 +57,9 @@ final class Traffic implements AutoCloseable {
         }
     }
 
-    private static void causeError(HighwaterTestCluster cluster) throws InterruptedException {
+    private static void causeError(Admin admin) throws InterruptedException {
         try {
-            Clients.admin(cluster)
-                    .describeTopics(List.of("there-is-none"))
-                    .allTopicNames()
-                    .get();
+            admin.describeTopics(List.of("there-is-none")).allTopicNames().get();
             throw new AssertionError("the topic exists");
         } catch (ExecutionException expected) {
             // expected: the error is counted in the metrics
