@@ -3,16 +3,20 @@ package io.highwater.broker.disk;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.Callable;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Threads for work that may block. All work waits in one queue. If more than {@link #MAX_WAITING} tasks wait, new ones
+ * Threads for work that may block. Appends have threads and a queue of their own, so that they do not wait behind
+ * flushes. If more than {@link #MAX_WAITING} tasks wait, new ones
  * fail. Any thread may submit.
  */
 public final class DiskWorkers implements AutoCloseable {
@@ -21,19 +25,24 @@ public final class DiskWorkers implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskWorkers.class);
     private static final long CLOSE_WAIT_SECONDS = 30;
+    private static final long IDLE_SECONDS = 10;
 
     private final ScheduledThreadPoolExecutor executor;
+    private final ThreadPoolExecutor appenders;
 
     /** Starts {@code threads} workers. */
     public DiskWorkers(int threads) {
-        AtomicInteger number = new AtomicInteger();
-        executor = new ScheduledThreadPoolExecutor(threads, task -> {
-            Thread thread = new Thread(task, "highwater-disk-" + number.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        });
+        executor = new ScheduledThreadPoolExecutor(threads, named("highwater-disk-"));
         executor.setRemoveOnCancelPolicy(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        appenders = new ThreadPoolExecutor(
+                threads,
+                threads,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                named("highwater-append-"));
+        appenders.allowCoreThreadTimeOut(true);
     }
 
     /** Work that may wait for a disk. */
@@ -48,6 +57,15 @@ public final class DiskWorkers implements AutoCloseable {
      * exception or the queue is full.
      */
     public <T> Future<T> submit(Callable<T> work) {
+        return submitTo(executor, work);
+    }
+
+    /** As {@link #submit}, for an append that needs new files. */
+    public <T> Future<T> append(Callable<T> work) {
+        return submitTo(appenders, work);
+    }
+
+    private static <T> Future<T> submitTo(ThreadPoolExecutor executor, Callable<T> work) {
         Promise<T> promise = Promise.promise();
         Runnable task = () -> {
             try {
@@ -106,6 +124,11 @@ public final class DiskWorkers implements AutoCloseable {
     /** Accepts no more work, finishes submitted work and cancels scheduled work. Blocks. */
     @Override
     public void close() {
+        stop(appenders);
+        stop(executor);
+    }
+
+    private static void stop(ThreadPoolExecutor executor) {
         executor.shutdown();
         try {
             if (!executor.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
@@ -124,5 +147,14 @@ public final class DiskWorkers implements AutoCloseable {
         } catch (Throwable e) {
             LOG.error("{} failed", name, e);
         }
+    }
+
+    private static ThreadFactory named(String prefix) {
+        AtomicInteger number = new AtomicInteger();
+        return task -> {
+            Thread thread = new Thread(task, prefix + number.incrementAndGet());
+            thread.setDaemon(true);
+            return thread;
+        };
     }
 }

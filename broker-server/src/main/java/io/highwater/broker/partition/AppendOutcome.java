@@ -2,7 +2,9 @@ package io.highwater.broker.partition;
 
 import io.highwater.storage.log.AppendResult;
 import io.highwater.storage.log.ValidatedRecords;
+import io.vertx.core.Future;
 import java.util.List;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param logStartOffset of the partition at the time, -1 if not known
  * @param recordErrors the invalid records, if the error is about single records
  * @param errorMessage a sentence for the client, null if there is nothing to add to the error
+ * @param rest null, unless the records are valid and wait for new files: a worker has to call it for the real outcome
  */
 public record AppendOutcome(
         Errors error,
@@ -25,7 +28,8 @@ public record AppendOutcome(
         long logAppendTimeMs,
         long logStartOffset,
         List<BadRecord> recordErrors,
-        @Nullable String errorMessage) {
+        @Nullable String errorMessage,
+        @Nullable Supplier<Future<AppendOutcome>> rest) {
 
     /** Nothing was done yet, because the checks of the records would take too long on this thread. */
     public static final AppendOutcome POSTPONED = refused(Errors.NONE, "the checks were postponed");
@@ -35,14 +39,18 @@ public record AppendOutcome(
 
     /** Nothing was done, because of {@code error}. */
     public static AppendOutcome refused(Errors error, @Nullable String message) {
-        return new AppendOutcome(error, -1, -1, -1, -1, List.of(), message);
+        return new AppendOutcome(error, -1, -1, -1, -1, List.of(), message, null);
     }
 
     static AppendOutcome refused(ValidatedRecords refusal, long logStartOffset) {
         List<BadRecord> blamed = refusal.badRecords().stream()
                 .map(record -> new BadRecord(record.index(), record.message()))
                 .toList();
-        return new AppendOutcome(refusal.error(), -1, -1, -1, logStartOffset, blamed, refusal.message());
+        return new AppendOutcome(refusal.error(), -1, -1, -1, logStartOffset, blamed, refusal.message(), null);
+    }
+
+    static AppendOutcome waitingForFiles(Supplier<Future<AppendOutcome>> rest) {
+        return new AppendOutcome(Errors.NONE, -1, -1, -1, -1, List.of(), null, rest);
     }
 
     static AppendOutcome of(AppendResult result, long logStartOffset) {
@@ -54,7 +62,8 @@ public record AppendOutcome(
                 result.logAppendTimeMs(),
                 logStartOffset,
                 List.of(),
-                result.message());
+                result.message(),
+                null);
     }
 
     /**
@@ -62,11 +71,11 @@ public record AppendOutcome(
      */
     @SuppressWarnings("ReferenceEquality") // there is one such answer
     public boolean isPostponed() {
-        return this == POSTPONED;
+        return this == POSTPONED || rest != null;
     }
 
     AppendOutcome withError(Errors newError) {
         return new AppendOutcome(
-                newError, baseOffset, nextOffset, logAppendTimeMs, logStartOffset, recordErrors, errorMessage);
+                newError, baseOffset, nextOffset, logAppendTimeMs, logStartOffset, recordErrors, errorMessage, null);
     }
 }

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The follower's side of a partition: where it stands, and what it does with its leader's answers. The fetcher asks
  * {@link #next}, and brings the answer back together with the question, so that an answer that comes late changes
- * nothing. Any thread. Appends happen on the caller's thread, truncations on a disk worker. Hot: {@link #next}, {@link
- * #onAnswer}.
+ * nothing. Any thread. Appends happen on the caller's thread; those that need new files, and truncations, on a disk
+ * worker. Hot: {@link #next}, {@link #onAnswer}.
  */
 public final class FollowerSide {
     private static final Future<FetcherAction> GO_ON = Future.succeededFuture(FetcherAction.GO_ON);
@@ -87,7 +87,18 @@ public final class FollowerSide {
         // Reads every byte, and so comes before the lock.
         Answer taken =
                 new Answer(asked, answer, FetchedRecords.of(records, asked.leaderEpoch()), records.sizeInBytes());
-        lock.change(taken);
+        if (lock.change(taken) != null) {
+            return conclude(taken);
+        }
+        Answer kept = new Answer(asked, answer, taken.fetched.copy(), taken.fetchedBytes);
+        Future<Answer> appended = taken.needsWholeLog
+                ? tasks.submit(kept::appendToLentLog, kept)
+                : services.disk().append(kept::prepareAndAppend);
+        return appended.compose(this::conclude, this::diskFailed);
+    }
+
+    private Future<FetcherAction> conclude(Answer taken) {
+        FetchPosition asked = taken.asked;
         AppendResult result = taken.result;
         if (taken.bug != null) {
             tasks.directory().failed(log, taken.bug);
@@ -103,7 +114,7 @@ public final class FollowerSide {
                     .map(FetcherAction.GO_ON)
                     .recover(this::diskFailed);
         }
-        return carryOut(taken.step, asked, cause(answer), taken);
+        return carryOut(taken.step, asked, cause(taken.answer), taken);
     }
 
     /**
@@ -137,6 +148,7 @@ public final class FollowerSide {
         private FollowerAction step = FollowerAction.IGNORE;
         private @Nullable AppendResult result;
         private @Nullable RuntimeException bug;
+        private boolean needsWholeLog;
 
         Answer(FetchPosition asked, LeaderAnswer answer, FetchedRecords fetched, int fetchedBytes) {
             this.asked = asked;
@@ -151,21 +163,63 @@ public final class FollowerSide {
         }
 
         @Override
-        public Completions apply(ReplicaRole role, long nowMs) {
+        public @Nullable Completions apply(ReplicaRole role, long nowMs) {
+            if (!isToAppend(role)) {
+                return Completions.NOTHING;
+            }
+            if (fetched.isEmpty()) {
+                result = AppendResult.NOTHING;
+            } else if (tasks.directory().refusesRecords()) {
+                result = AppendResult.diskFailed(new IOException("no space left on device but for the metadata"));
+            } else {
+                long wallMs = services.clock().wallMs();
+                needsWholeLog = !log.preparation().canPrepare(fetched);
+                if (needsWholeLog || !log.preparation().isReadyFor(fetched, wallMs)) {
+                    step = FollowerAction.IGNORE;
+                    return null;
+                }
+                result = log.appendAsFollower(fetched, wallMs);
+            }
+            return onAppended(role);
+        }
+
+        Answer prepareAndAppend() throws IOException {
+            log.preparation().run(() -> lock.change(this));
+            return this;
+        }
+
+        Answer appendToLentLog() {
+            if (lock.change((role, nowMs) -> isToAppend(role) ? role.lendLog() : null) != null) {
+                try {
+                    log.preparation().awaitEnd();
+                    result = log.appendAsFollower(fetched, services.clock().wallMs());
+                } finally {
+                    returnLog((role, nowMs) -> {
+                        Completions left = role.endTruncation(); // wakes all readers
+                        onAppended(role);
+                        return left;
+                    });
+                }
+            }
+            return this;
+        }
+
+        private boolean isToAppend(ReplicaRole role) {
             FollowerReplica follower = role.follower();
-            if (follower == null) {
-                return Completions.NOTHING;
-            }
-            step = by(follower);
-            if (step.kind() != FollowerAction.Kind.APPEND) {
-                return Completions.NOTHING;
-            }
-            AppendResult appended = append(role, fetched, fetchedBytes);
-            result = appended;
+            step = follower == null ? FollowerAction.IGNORE : by(follower);
+            return step.kind() == FollowerAction.Kind.APPEND;
+        }
+
+        private Completions onAppended(ReplicaRole role) {
             fetcherLag = Math.max(0, answer.highWatermark() - log.logEndOffset());
-            return appended.isRefused()
-                    ? Completions.NOTHING
-                    : role.onFetched(answer.highWatermark(), answer.logStartOffset());
+            if (result == null || result.isRefused() || role.follower() == null) {
+                return Completions.NOTHING;
+            }
+            if (!fetched.isEmpty()) {
+                boolean isBeingAdded = role.published().assignment().isAdding(services.nodeId());
+                services.metrics().traffic().replicatedIn(fetchedBytes, isBeingAdded);
+            }
+            return role.onFetched(answer.highWatermark(), answer.logStartOffset());
         }
 
         @Override
@@ -173,21 +227,6 @@ public final class FollowerSide {
             bug = thrown;
             return Completions.NOTHING;
         }
-    }
-
-    private AppendResult append(ReplicaRole role, FetchedRecords fetched, int fetchedBytes) {
-        if (fetched.isEmpty()) {
-            return AppendResult.NOTHING;
-        }
-        if (tasks.directory().refusesRecords()) {
-            return AppendResult.diskFailed(new IOException("no space left on device but for the metadata"));
-        }
-        AppendResult result = log.appendAsFollower(fetched, services.clock().wallMs());
-        if (!result.isRefused()) {
-            boolean isBeingAdded = role.published().assignment().isAdding(services.nodeId());
-            services.metrics().traffic().replicatedIn(fetchedBytes, isBeingAdded);
-        }
-        return result;
     }
 
     private Future<FetcherAction> refused(FetchPosition asked, AppendResult result) {
@@ -251,6 +290,7 @@ public final class FollowerSide {
         if (!isTruncation(step)) {
             return FetcherAction.IGNORED;
         }
+        log.preparation().awaitEnd();
         long from = log.logEndOffset();
         try {
             long wallMs = services.clock().wallMs();
@@ -260,14 +300,18 @@ public final class FollowerSide {
                 log.truncateFullyAndStartAt(step.offset(), wallMs);
             }
         } finally {
-            lock.change((role, nowMs) -> role.endTruncation());
-            Runnable next = lock.ask(ReplicaRole::takeAfterTruncation);
-            if (next != null) {
-                next.run();
-            }
+            returnLog((role, nowMs) -> role.endTruncation());
         }
         services.events().onCut(log.topicPartition(), asked.leaderId(), step, from, cause);
         return FetcherAction.GO_ON;
+    }
+
+    private void returnLog(PartitionLock.Transition end) {
+        lock.change(end);
+        Runnable next = lock.ask(ReplicaRole::takeAfterTruncation);
+        if (next != null) {
+            next.run();
+        }
     }
 
     private static boolean isTruncation(FollowerAction step) {

@@ -11,7 +11,9 @@ import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.validation.ValidationBudget;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +64,7 @@ public final class LeaderSide {
      * @param acks 0, 1 or -1
      * @param timeoutMs how long acks=-1 may wait for the other replicas
      * @param budget for validation on this thread; beyond it the outcome is {@link AppendOutcome#POSTPONED}, and the
-     *     records are untouched
+     *     records are untouched. With such a budget, the thread creates no files either: see {@link AppendOutcome#rest}
      */
     public Future<AppendOutcome> produce(
             MemoryRecords records, long guard, short acks, int timeoutMs, ValidationBudget budget) {
@@ -91,12 +93,23 @@ public final class LeaderSide {
      */
     public Future<AppendOutcome> endTransaction(MemoryRecords marker, short transactionVersion, int timeoutMs) {
         return append(
-                marker,
-                AppendOrigin.marker(transactionVersion),
-                ACKS_ALL,
-                ANY_EPOCH,
-                timeoutMs,
-                ValidationBudget.unbounded());
+                        marker,
+                        AppendOrigin.marker(transactionVersion),
+                        ACKS_ALL,
+                        ANY_EPOCH,
+                        timeoutMs,
+                        ValidationBudget.postponedBeyond(Long.MAX_VALUE))
+                .compose(this::finishOnWorker);
+    }
+
+    private Future<AppendOutcome> finishOnWorker(AppendOutcome outcome) {
+        Supplier<Future<AppendOutcome>> rest = outcome.rest();
+        return rest == null
+                ? Future.succeededFuture(outcome)
+                : services.disk()
+                        .append(rest::get)
+                        .compose(written -> written)
+                        .otherwise(e -> AppendOutcome.refused(Errors.KAFKA_STORAGE_ERROR, e.getMessage()));
     }
 
     /**
@@ -142,12 +155,31 @@ public final class LeaderSide {
             return Future.succeededFuture(AppendOutcome.refused(validated, log.logStartOffset()));
         }
         Append append = new Append(validated, origin, acks, expectedEpoch, timeoutMs, wallMs);
-        lock.change(append);
+        int sizeBytes = records.sizeInBytes();
+        if (lock.change(append) != null) {
+            return conclude(append, sizeBytes);
+        }
+        return budget.isForEventLoop()
+                ? Future.succeededFuture(AppendOutcome.waitingForFiles(() -> prepareAndAppend(append, sizeBytes)))
+                : prepareAndAppend(append, sizeBytes);
+    }
+
+    /** Waits for the disk. */
+    private Future<AppendOutcome> prepareAndAppend(Append append, int sizeBytes) {
+        try {
+            log.preparation().run(() -> lock.change(append));
+        } catch (IOException | RuntimeException e) {
+            append.fail(e);
+        }
+        return conclude(append, sizeBytes);
+    }
+
+    private Future<AppendOutcome> conclude(Append append, int sizeBytes) {
         if (append.failure != null) {
             tasks.directory().failed(log, append.failure);
         }
         if (append.appendedRecords > 0) {
-            traffic.appended(records.sizeInBytes(), append.appendedRecords);
+            traffic.appended(sizeBytes, append.appendedRecords);
         } else if (append.committed == null) {
             countFailure(append.outcome.error());
         }
@@ -227,7 +259,7 @@ public final class LeaderSide {
         }
 
         @Override
-        public Completions apply(ReplicaRole role, long nowMs) {
+        public @Nullable Completions apply(ReplicaRole role, long nowMs) {
             Errors error = role.admit(acks);
             int leaderEpoch = role.published().role().leaderEpoch();
             if (error == Errors.NONE && expectedEpoch != ANY_EPOCH && expectedEpoch != leaderEpoch) {
@@ -236,6 +268,9 @@ public final class LeaderSide {
             if (error != Errors.NONE) {
                 outcome = AppendOutcome.refused(error, null);
                 return Completions.NOTHING;
+            }
+            if (!log.preparation().isReadyFor(validated, wallMs)) {
+                return null;
             }
             AppendResult result = log.append(validated, origin, leaderEpoch, wallMs);
             outcome = AppendOutcome.of(result, log.logStartOffset());
@@ -254,9 +289,13 @@ public final class LeaderSide {
 
         @Override
         public Completions onBug(RuntimeException bug) {
-            failure = bug;
-            outcome = AppendOutcome.refused(Errors.KAFKA_STORAGE_ERROR, bug.getMessage());
+            fail(bug);
             return Completions.NOTHING;
+        }
+
+        void fail(Exception cause) {
+            failure = cause;
+            outcome = AppendOutcome.refused(Errors.KAFKA_STORAGE_ERROR, cause.getMessage());
         }
     }
 

@@ -37,6 +37,14 @@ public final class LogMaintenance {
      * @throws UncheckedIOException if the disk failed
      */
     public void retain() {
+        try {
+            log.preparation().run(this::tryToRetain);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void tryToRetain() {
         lock.change((role, nowMs) -> {
             if (role.isLogLent()) {
                 return null;
@@ -104,6 +112,7 @@ public final class LogMaintenance {
      */
     private void take() {
         tasks.end();
-        lock.change((role, nowMs) -> role.beginClose());
+        lock.change((role, nowMs) -> role.lendLog());
+        log.preparation().awaitEnd();
     }
 }

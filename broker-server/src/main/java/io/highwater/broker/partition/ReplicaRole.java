@@ -300,8 +300,8 @@ final class ReplicaRole {
         return logLent;
     }
 
-    /** Gives the log to the thread that closes it. To be called after {@link #stop}. */
-    Completions beginClose() {
+    /** Gives the log to the thread that closes it after {@link #stop}, or changes it until {@link #endTruncation}. */
+    Completions lendLog() {
         logLent = true;
         return Completions.NOTHING;
     }

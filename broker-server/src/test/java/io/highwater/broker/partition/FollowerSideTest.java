@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.replication.EpochEnd;
 import io.highwater.replication.FetchPosition;
 import io.highwater.replication.LeaderAnswer;
+import io.highwater.replication.Leadership;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -169,6 +172,45 @@ class FollowerSideTest {
         assertThat(partition.state().fetcherLag()).isEqualTo(-1);
     }
 
+    @Test
+    void aWorkerRollsAndNeedsTheResponseNoLonger() {
+        Partition partition = follower(Map.of("internal.segment.bytes", "100"));
+        bring(partition, records(1, "a"), 0, 0);
+        CompletableFuture<Void> go = new CompletableFuture<>();
+        room.disk.append(go::join);
+        MemoryRecords response = records(1, 1, "b");
+
+        Future<FetcherAction> outcome = partition
+                .followerSide()
+                .onAnswer(
+                        Objects.requireNonNull(partition.followerSide().next()),
+                        new LeaderAnswer(null, 2, 0, null),
+                        response);
+        int segmentsMeanwhile = partition.log().segmentCount();
+        Arrays.fill(response.buffer().array(), (byte) 0);
+        go.complete(null);
+
+        assertThat(segmentsMeanwhile).isOne();
+        assertThat(outcome.await()).isEqualTo(FetcherAction.GO_ON);
+        partition.lead(new Leadership(2, 2, List.of(PartitionRoom.NODE), List.of(PartitionRoom.NODE)));
+        assertThat(room.read(partition, 1)).containsExactly("b");
+    }
+
+    @Test
+    void aResponseMayFillSeveralSegments() {
+        Partition partition = follower(Map.of("internal.segment.bytes", "100"));
+        ByteBuffer both = ByteBuffer.allocate(200)
+                .put(records(1, "a").buffer())
+                .put(records(1, 1, "b").buffer());
+
+        assertThat(bring(partition, MemoryRecords.readableRecords(both.flip()), 2, 0)
+                        .result())
+                .isEqualTo(FetcherAction.GO_ON);
+
+        assertThat(partition.log().segmentCount()).isEqualTo(2);
+        assertThat(partition.highWatermark()).isEqualTo(2);
+    }
+
     private Partition follower(Map<String, String> settings) {
         Partition partition = room.partition(0, settings);
         partition.follow(LEADER, 1, 1);
@@ -178,9 +220,11 @@ class FollowerSideTest {
     private static Future<FetcherAction> bring(
             Partition partition, MemoryRecords records, long highWatermark, long logStartOffset) {
         FetchPosition asked = Objects.requireNonNull(partition.followerSide().next());
-        return partition
+        Future<FetcherAction> outcome = partition
                 .followerSide()
                 .onAnswer(asked, new LeaderAnswer(null, highWatermark, logStartOffset, null), records);
+        outcome.await();
+        return outcome;
     }
 
     private static MemoryRecords records(int epoch, String... values) {

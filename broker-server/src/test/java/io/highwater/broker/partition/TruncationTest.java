@@ -57,7 +57,10 @@ class TruncationTest {
         partition = room.partition(0, Map.of());
         partition.follow(LEADER, 1, 1);
         for (String value : List.of("a", "b", "c")) {
-            var unused = partition.followerSide().onAnswer(next(), answer(null), record(1, value));
+            partition
+                    .followerSide()
+                    .onAnswer(next(), answer(null), record(1, value))
+                    .await();
         }
         room.duringTruncation = () -> {
             begun.countDown();
@@ -112,7 +115,7 @@ class TruncationTest {
         assertThat(partition
                         .followerSide()
                         .onAnswer(next(), answer(null), record(1, "new"))
-                        .result())
+                        .await())
                 .isEqualTo(FetcherAction.GO_ON);
     }
 

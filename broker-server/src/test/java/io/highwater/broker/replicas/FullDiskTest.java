@@ -458,7 +458,7 @@ class FullDiskTest {
                 MemoryRecords.withRecords(asked.fetchOffset(), Compression.NONE, asked.leaderEpoch(), record);
         return following
                 .onAnswer(asked, new LeaderAnswer(null, asked.fetchOffset() + 1, 0, null), records)
-                .result();
+                .await();
     }
 
     private FetcherAction bringWithoutRoom(TestNode node) throws IOException {

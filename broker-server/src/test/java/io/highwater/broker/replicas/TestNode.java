@@ -209,11 +209,12 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
 
     /** Until disk workers have done what images so far have asked of them. */
     void awaitWork() {
-        partitions.applied().await();
         ReplicaWork work = partitions.shared().work();
-        while (!work.ended().isComplete()) { // one may end with the beginning of another
+        partitions.applied().await();
+        do { // one may end with the beginning of another
             work.ended().await();
-        }
+            partitions.applied().await();
+        } while (!work.ended().isComplete());
     }
 
     /** No disk work begins until the gate that this returns is opened. */

@@ -1,5 +1,6 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.producer.TransactionMarker;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param firstOffset of the first batch, -1 if there is none
  * @param lastOffset of the last batch (inclusive), -1 if there is none
  * @param maxTimestampMs the largest timestamp, -1 if there is none
+ * @param aborts whether one of them is the marker of an aborted transaction
  * @param whyCorrupt what is wrong, so that none of the records are used; null if they are valid
  */
 public record FetchedRecords(
@@ -21,6 +23,7 @@ public record FetchedRecords(
         long firstOffset,
         long lastOffset,
         long maxTimestampMs,
+        boolean aborts,
         @Nullable String whyCorrupt) {
 
     /**
@@ -34,6 +37,7 @@ public record FetchedRecords(
         long lastOffset = -1;
         long maxTimestampMs = -1;
         int validBytes = 0;
+        boolean aborts = false;
         try {
             for (MutableRecordBatch batch : records.batches()) {
                 if (batch.partitionLeaderEpoch() > leaderEpoch) {
@@ -50,12 +54,14 @@ public record FetchedRecords(
                 lastOffset = batch.lastOffset();
                 maxTimestampMs = Math.max(maxTimestampMs, batch.maxTimestamp());
                 validBytes += batch.sizeInBytes();
+                aborts |= TransactionMarker.isAbort(batch);
             }
         } catch (RuntimeException e) {
             // Any exception means corrupt bytes: the loop uses nothing else.
             return corrupt(e.toString());
         }
-        return new FetchedRecords(records.buffer().slice(0, validBytes), firstOffset, lastOffset, maxTimestampMs, null);
+        return new FetchedRecords(
+                records.buffer().slice(0, validBytes), firstOffset, lastOffset, maxTimestampMs, aborts, null);
     }
 
     /** First offset of a batch; of an old batch its last one, which is all that its header has. */
@@ -68,11 +74,17 @@ public record FetchedRecords(
         return lastOffset < 0 && whyCorrupt == null;
     }
 
+    /** The same in memory of its own, for use after the response has been released. */
+    public FetchedRecords copy() {
+        ByteBuffer own = ByteBuffer.allocate(sizeBytes()).put(bytes.duplicate()).flip();
+        return new FetchedRecords(own, firstOffset, lastOffset, maxTimestampMs, aborts, whyCorrupt);
+    }
+
     int sizeBytes() {
         return bytes.limit();
     }
 
     private static FetchedRecords corrupt(String why) {
-        return new FetchedRecords(ByteBuffer.allocate(0), -1, -1, -1, why);
+        return new FetchedRecords(ByteBuffer.allocate(0), -1, -1, -1, false, why);
     }
 }

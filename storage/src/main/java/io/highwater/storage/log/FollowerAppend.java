@@ -83,7 +83,8 @@ final class FollowerAppend {
     }
 
     private void append(ByteBuffer bytes, long first, long last, long maxTimestampMs) throws IOException {
-        Segment segment = writer.segmentFor(first, last, bytes.remaining(), maxTimestampMs, nowMs);
+        Segment segment = writer.segmentFor(
+                new PlannedWrite(first, last, bytes.remaining(), maxTimestampMs, fetched.aborts(), nowMs));
         segment.append(bytes);
         for (MutableRecordBatch batch : MemoryRecords.readableRecords(bytes).batches()) {
             if (batch.magic() >= RecordBatch.MAGIC_VALUE_V2) {

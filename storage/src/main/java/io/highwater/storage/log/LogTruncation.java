@@ -188,8 +188,7 @@ final class LogTruncation {
             // Delete the full segments first: on a full disk this makes room for the new one.
             int last = head.size() - 1;
             int dropped = drop(head.subList(0, last), why, nowMs);
-            writer.roll(state.logEndOffset, nowMs);
-            return dropped + drop(head.subList(last, last + 1), why, nowMs);
+            return writer.tryRoll(nowMs) ? dropped + drop(head.subList(last, last + 1), why, nowMs) : dropped;
         }
         Segment firstKept = state.segments.all().get(head.size());
         log.info(

@@ -21,10 +21,12 @@ final class LogWriter {
 
     private final LogState state;
     private final LogFlush flush;
+    private final WritePreparation preparation;
 
-    LogWriter(LogState state, LogFlush flush) {
+    LogWriter(LogState state, LogFlush flush, WritePreparation preparation) {
         this.state = state;
         this.flush = flush;
+        this.preparation = preparation;
     }
 
     /** See {@link PartitionLog#append}. */
@@ -65,7 +67,7 @@ final class LogWriter {
         }
         long last = header.lastOffset();
         try {
-            Segment segment = segmentFor(first, last, size, batch.maxTimestamp(), nowMs);
+            Segment segment = segmentFor(PlannedWrite.of(batch, first, nowMs));
             assignEpoch(leaderEpoch, first);
             segment.append(batch.buffer());
             written(header, segment);
@@ -77,14 +79,20 @@ final class LogWriter {
     }
 
     /** The segment for the next batches: the active one, or a new one. */
-    Segment segmentFor(long firstOffset, long lastOffset, int size, long maxTimestampMs, long nowMs)
-            throws IOException {
+    Segment segmentFor(PlannedWrite write) throws IOException {
         Segment active = state.segments.active();
-        if (!RollPolicy.mustRoll(active, state.settings, size, maxTimestampMs, lastOffset, nowMs)) {
-            return active;
+        return preparation.hasNext() || RollPolicy.mustRoll(active, state.settings, write)
+                ? roll(RollPolicy.nextBaseOffset(active, state.logEndOffset, write), write.nowMs())
+                : active;
+    }
+
+    /** Rolls at the log end; false if the new segment has to be prepared first. */
+    boolean tryRoll(long nowMs) throws IOException {
+        if (preparation.postponesRoll(nowMs)) {
+            return false;
         }
-        // A gap in what a follower copies goes into the new segment: between two, a recovery could take it for a loss.
-        return roll(active.fits(lastOffset) ? state.logEndOffset : Math.max(firstOffset, state.logEndOffset), nowMs);
+        roll(state.logEndOffset, nowMs);
+        return true;
     }
 
     /** Starts a new segment at {@code baseOffset}. If that fails, nothing has changed. */
@@ -92,7 +100,7 @@ final class LogWriter {
         ProducerStates producers = state.producers;
         producers.advanceEndOffset(baseOffset);
         Segment old = state.segments.active();
-        Segment newSegment = state.files.create(baseOffset, state.settings, nowMs);
+        Segment newSegment = preparation.takeNext(baseOffset, nowMs);
         try {
             old.seal();
         } catch (IOException e) {

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class PartitionLog implements AutoCloseable {
     private final LogState state;
     private final LogFlush flush;
+    private final WritePreparation preparation;
     private final LogWriter writer;
     private final SegmentsToDelete segmentsToDelete;
     private final LogTruncation truncation;
@@ -43,7 +44,8 @@ public final class PartitionLog implements AutoCloseable {
     private PartitionLog(LogState state) {
         this.state = state;
         this.flush = new LogFlush(state);
-        this.writer = new LogWriter(state, flush);
+        this.preparation = new WritePreparation(state);
+        this.writer = new LogWriter(state, flush, preparation);
         this.segmentsToDelete = new SegmentsToDelete(state);
         this.truncation = new LogTruncation(state, writer, flush, segmentsToDelete);
         this.reads = new LogReader(state);
@@ -166,6 +168,11 @@ public final class PartitionLog implements AutoCloseable {
     }
 
     // ---- append ----
+
+    /** For appends and retention under a lock. Without it, they create the files that they need themselves. */
+    public WritePreparation preparation() {
+        return preparation;
+    }
 
     /**
      * Owner. Appends a batch as leader: sets offsets and epoch, checks the producer's epoch and sequence, rolls if

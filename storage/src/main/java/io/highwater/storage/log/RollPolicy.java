@@ -7,23 +7,20 @@ import java.io.IOException;
 final class RollPolicy {
     private RollPolicy() {}
 
-    /**
-     * Called before each append.
-     *
-     * @param sizeBytes of what is to be appended
-     * @param maxTimestampMs its largest timestamp, -1 if it has none
-     * @param lastOffset its last offset (inclusive)
-     */
-    static boolean mustRoll(
-            Segment active, LogSettings settings, int sizeBytes, long maxTimestampMs, long lastOffset, long nowMs)
-            throws IOException {
+    /** Called before each append. */
+    static boolean mustRoll(Segment active, LogSettings settings, PlannedWrite write) throws IOException {
         if (active.isEmpty()) {
-            return !active.fits(lastOffset); // a new segment would be no better in any other respect
+            return !active.fits(write.lastOffset()); // a new segment would be no better in any other respect
         }
-        return active.sizeBytes() > settings.segment().bytes() - sizeBytes
-                || !active.fits(lastOffset)
+        return active.sizeBytes() > settings.segment().bytes() - write.sizeBytes()
+                || !active.fits(write.lastOffset())
                 || active.indexIsFull()
-                || active.ageMs(nowMs, maxTimestampMs)
+                || active.ageMs(write.nowMs(), write.maxTimestampMs())
                         > settings.rollMs() - active.shape().rollJitterMs();
+    }
+
+    /** A gap in what a follower copies goes into the new segment: between two, a recovery could take it for a loss. */
+    static long nextBaseOffset(Segment active, long logEndOffset, PlannedWrite write) {
+        return active.fits(write.lastOffset()) ? logEndOffset : Math.max(write.firstOffset(), logEndOffset);
     }
 }

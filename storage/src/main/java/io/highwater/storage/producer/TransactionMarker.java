@@ -42,4 +42,10 @@ public record TransactionMarker(
                 controlBatch.baseOffset(),
                 record.timestamp());
     }
+
+    /** Whether the batch is the marker of an aborted transaction. */
+    public static boolean isAbort(RecordBatch batch) {
+        TransactionMarker marker = batch.isControlBatch() && batch.hasProducerId() ? of(batch) : null;
+        return marker != null && marker.abort;
+    }
 }

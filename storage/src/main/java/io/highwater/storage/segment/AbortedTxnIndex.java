@@ -46,6 +46,11 @@ final class AbortedTxnIndex implements Closeable {
         return channel != null;
     }
 
+    /** Creates the file, unless there is one. */
+    void create() throws IOException {
+        channel();
+    }
+
     void movedTo(Path newPath) {
         path = newPath;
     }

@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class IndexFile {
     private static final int PAGE = 4096;
+
+    /** The reserved space doubles, by at most this much, so that few appends have to wait for it. */
+    private static final int MAX_RESERVE_STEP = 64 * PAGE;
+
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(PAGE).asReadOnlyBuffer();
 
     private final int entrySize;
@@ -110,6 +114,12 @@ final class IndexFile {
         if (needed > reservedBytes) {
             allocate(needed);
         }
+    }
+
+    /** Whether {@link #reserve} has nothing to do. */
+    boolean isReserved(int more) {
+        MappedRegion current = region;
+        return current != null && Math.min((entries + more) * entrySize, current.sizeBytes()) <= reservedBytes;
     }
 
     /** Sets the number of valid entries, after one was stored. */
@@ -204,7 +214,7 @@ final class IndexFile {
 
     private void allocate(int needed) throws IOException {
         int from = reservedBytes;
-        int to = Math.min(roundUpToPage(needed), bytes().capacity());
+        int to = (int) Math.min((long) roundUpToPage(needed) + Math.min(from, MAX_RESERVE_STEP), bytes().capacity());
         try (FileChannel channel = open()) {
             for (int position = from; position < to; ) {
                 ByteBuffer zeros = ZEROS.duplicate();

@@ -167,6 +167,21 @@ final class LogFile implements Closeable {
         return current != null && current.sizeBytes() >= end ? current : map(end);
     }
 
+    /** Whether {@link #mapped} has nothing to do for so many bytes. */
+    boolean isMapped(long sizeBytes) {
+        MappedRegion current = region;
+        return current != null && current.sizeBytes() >= sizeBytes;
+    }
+
+    /** Maps the data, and so many bytes that are about to be appended. */
+    synchronized void mapAhead(int moreBytes) throws IOException {
+        int needed = end + moreBytes;
+        if (needed > largestSize) {
+            largestSize = Integer.MAX_VALUE; // segment.bytes has been raised
+        }
+        map(needed);
+    }
+
     /**
      * Removes everything from {@code newEnd} on. The caller has published the new end before.
      *
@@ -262,7 +277,7 @@ final class LogFile implements Closeable {
         try {
             longer = MappedRegion.map(channel, MapMode.READ_ONLY, size);
         } finally {
-            if (size > length) {
+            if (size > length && channel.isOpen()) {
                 channel.truncate(length);
             }
         }

@@ -105,6 +105,25 @@ public final class Segment {
     // ---- for the owner ----
 
     /**
+     * Whether so many bytes can be appended, and then read, without opening or mapping a file.
+     *
+     * @param aborts whether {@link #addAborted} follows
+     */
+    public boolean isReadyFor(int sizeBytes, boolean aborts) {
+        return logFile.isMapped(sizeBytes() + (long) sizeBytes)
+                && indexes.isReadyFor(maxIndexEntries(sizeBytes), aborts);
+    }
+
+    /** Waits for the disk until it {@link #isReadyFor} them. */
+    public void prepareFor(int sizeBytes, boolean aborts) throws IOException {
+        logFile.mapAhead(sizeBytes);
+        indexes.reserve(maxIndexEntries(sizeBytes));
+        if (aborts) {
+            indexes.txns().create();
+        }
+    }
+
+    /**
      * Appends complete batches, which become visible together. Their offsets must be assigned, ascend, and
      * {@link #fits fit}.
      *
@@ -114,7 +133,7 @@ public final class Segment {
         SegmentTail before = timestamps.withLargest();
         int start = batches.position();
         int size = batches.remaining();
-        indexes.reserve(size / Math.max(shape.indexIntervalBytes(), BatchHeader.LEGACY_SIZE) + 1);
+        indexes.reserve(maxIndexEntries(size));
         logFile.append(batches);
         batches.position(start);
         positions.publish(indexer.add(batches, before));
@@ -125,15 +144,22 @@ public final class Segment {
      * Ends appends: writes the last entry of the time index. Call {@link #trimIndexes} afterwards. May be called twice.
      */
     public void seal() throws IOException {
-        SegmentTail t = timestamps.withLargest();
-        indexes.reserve(1);
-        indexes.times().maybeAppend(t.maxTimestampMs(), t.maxTimestampOffset(), true);
-        logFile.expectAtMost(t.endPosition());
+        indexLargestTimestamp();
+        logFile.expectAtMost(sizeBytes());
         if (leases.hasNoReaders()) {
             logFile.trim();
         }
         synchronized (indexes) {
             untrimmed = true;
+        }
+    }
+
+    /** Writes the entry with which the time index of a sealed segment ends. */
+    public void indexLargestTimestamp() throws IOException {
+        SegmentTail t = timestamps.withLargest();
+        if (t.maxTimestampMs() > indexes.times().lastTimestamp()) {
+            indexes.times().file().reserve(1);
+            indexes.times().maybeAppend(t.maxTimestampMs(), t.maxTimestampOffset(), true);
         }
     }
 
@@ -350,6 +376,10 @@ public final class Segment {
     }
 
     // ---- private ----
+
+    private int maxIndexEntries(int sizeBytes) {
+        return sizeBytes / Math.max(shape.indexIntervalBytes(), BatchHeader.LEGACY_SIZE) + 1;
+    }
 
     private void afterRelease(boolean wasLast) {
         try {

@@ -67,6 +67,11 @@ record SegmentIndexes(OffsetIndex offsets, TimeIndex times, AbortedTxnIndex txns
         times.file().reserve(more);
     }
 
+    /** Whether {@link #reserve} has nothing to do, and an aborted transaction finds its file. */
+    boolean isReadyFor(int more, boolean aborts) {
+        return offsets.file().isReserved(more) && times.file().isReserved(more) && (!aborts || txns.exists());
+    }
+
     boolean isFull() throws IOException {
         return offsets.isFull() || times.isFull();
     }

@@ -44,6 +44,11 @@ public final class ValidationBudget {
         return new ValidationBudget(Long.MAX_VALUE, false);
     }
 
+    /** Whether long work has to be postponed. */
+    public boolean isForEventLoop() {
+        return postpones;
+    }
+
     /** The work that has been done so far. */
     public long doneBytes() {
         return doneBytes;

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Threads for checks of records that would take too long on an event loop: one for each processor. Each connection has
+ * Threads for checks and appends that would take too long on an event loop: one for each processor. Each connection has
  * at most one request here, so the queue is limited.
  */
 public final class BatchWorkers implements Executor, AutoCloseable {

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * {@link TransactionCheck}.
  *
  * <p>Records are checked on the event loop as long as that is quick. Where it is not (a small compressed batch may hold
- * gigabytes), a worker goes on with the request, batch by batch. The connection hands over no other request meanwhile,
+ * gigabytes), or a log needs new files, a worker goes on with the request, batch by batch.
+ * The connection hands over no other request meanwhile,
  * so that its batches keep their order.
  */
 final class ProduceHandler implements ApiHandler<ProduceRequestData> {
@@ -104,6 +105,9 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         private int next;
         private @Nullable ValidationBudget onWorker;
 
+        /** What is left to do for the next batch, if it has been checked already. */
+        private @Nullable Supplier<Future<AppendOutcome>> rest;
+
         /** Set before the first append. */
         private TransactionCheck.Result checked = TransactionCheck.Result.NOTHING;
 
@@ -130,8 +134,10 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         boolean appendNext(ValidationBudget work) {
             TopicProduceData of = Objects.requireNonNull(topic);
             PartitionProduceData partition = of.partitionData().get(next);
-            Future<AppendOutcome> outcome = produce(this, of, partition, work);
+            Future<AppendOutcome> outcome = rest != null ? rest.get() : produce(this, of, partition, work);
+            rest = null;
             if (outcome.isComplete() && outcome.succeeded() && outcome.result().isPostponed()) {
+                rest = outcome.result().rest();
                 return false;
             }
             if (outcome.succeeded() && outcome.result().error() != Errors.NONE) {

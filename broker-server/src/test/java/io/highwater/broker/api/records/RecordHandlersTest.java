@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
@@ -83,6 +84,8 @@ class RecordHandlersTest {
     /** What waits for a worker. */
     private final Deque<Runnable> workers = new ArrayDeque<>();
 
+    private Executor executor = Runnable::run;
+
     @BeforeEach
     void open() throws Exception {
         node = new TestNode(directory.resolve("a"));
@@ -132,6 +135,8 @@ class RecordHandlersTest {
 
     @Test
     void aBatchThatInflatesToMuchIsCheckedByAWorker() {
+        produce(13, produce(ALL, topic.id(), part(1, "first")));
+        executor = workers::add;
         Future<ProduceResponseData> answer = produce(13, produce(ALL, topic.id(), part(1, "a"), bomb(), part(1, "b")));
 
         assertThat(workers).hasSize(1);
@@ -142,7 +147,7 @@ class RecordHandlersTest {
         assertThat(workers).isEmpty();
         assertThat(answer.result().responses().iterator().next().partitionResponses())
                 .extracting(PartitionProduceResponse::index, PartitionProduceResponse::baseOffset)
-                .containsExactly(tuple(1, 0L), tuple(0, 0L), tuple(1, 1L));
+                .containsExactly(tuple(1, 1L), tuple(0, 0L), tuple(1, 2L));
     }
 
     @ParameterizedTest
@@ -633,7 +638,7 @@ class RecordHandlersTest {
     }
 
     private Future<@Nullable ApiMessage> handleProduce(int version, ProduceRequestData body) {
-        return new ProduceHandler(node.partitions, node::image, workers::add, transactions())
+        return new ProduceHandler(node.partitions, node::image, executor, transactions())
                 .handle(request(ApiKeys.PRODUCE, version, body), body);
     }
 

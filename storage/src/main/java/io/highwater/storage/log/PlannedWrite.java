@@ -1,0 +1,33 @@
+package io.highwater.storage.log;
+
+import io.highwater.storage.producer.TransactionMarker;
+
+/**
+ * What an append demands of the active segment.
+ *
+ * @param lastOffset inclusive
+ * @param maxTimestampMs the largest timestamp, -1 if there is none
+ * @param aborts whether it has the marker of an aborted transaction
+ * @param nowMs wall clock
+ */
+record PlannedWrite(long firstOffset, long lastOffset, int sizeBytes, long maxTimestampMs, boolean aborts, long nowMs) {
+    static PlannedWrite of(PreparedBatch batch, long firstOffset, long nowMs) {
+        return new PlannedWrite(
+                firstOffset,
+                firstOffset + batch.recordCount() - 1,
+                batch.sizeBytes(),
+                batch.maxTimestamp(),
+                TransactionMarker.isAbort(batch.header()),
+                nowMs);
+    }
+
+    static PlannedWrite of(FetchedRecords fetched, long nowMs) {
+        return new PlannedWrite(
+                fetched.firstOffset(),
+                fetched.lastOffset(),
+                fetched.sizeBytes(),
+                fetched.maxTimestampMs(),
+                fetched.aborts(),
+                nowMs);
+    }
+}
