@@ -158,6 +158,15 @@ final class DataDirectory implements ReplicaDirectory {
         }
     }
 
+    /** See {@link DirectoryCheckpoints#forgetHighWatermark}; after a failure, the next checkpoint does it. */
+    void forgetHighWatermark(TopicPartition name) {
+        try {
+            checkpoints.forgetHighWatermark(name);
+        } catch (IOException e) {
+            failed(e);
+        }
+    }
+
     // room on the disk
 
     /** Starts to reserve space in this directory. */

@@ -67,8 +67,12 @@ final class DirectoryCheckpoints {
 
     /** A log was removed. With its high watermark, a start would look for its records in a new topic of this name. */
     synchronized void forgetHighWatermark(TopicPartition removed) throws IOException {
-        if (written.getOrDefault(files.highWatermarks(), Map.of()).getOrDefault(removed, 0L) > 0) {
-            writeHighWatermarks();
+        Map<TopicPartition, Long> stored = written.getOrDefault(files.highWatermarks(), Map.of());
+        if (!ended && stored.getOrDefault(removed, 0L) > 0) {
+            Map<TopicPartition, Long> others = new HashMap<>(stored); // their logs may not be open yet
+            others.remove(removed);
+            files.highWatermarks().write(others);
+            written.put(files.highWatermarks(), others);
         }
     }
 

@@ -67,6 +67,7 @@ final class LogLoading {
             Map<DataDirectory, List<PartitionDirectory>> all = find(directories);
             Set<TopicPartition> present = all.values().stream()
                     .flatMap(List::stream)
+                    .filter(found -> found.kind() != Kind.STRAY) // which may be years old
                     .map(PartitionDirectory::partition)
                     .collect(Collectors.toSet());
             for (var found : all.entrySet()) {
@@ -165,6 +166,7 @@ final class LogLoading {
                 return null;
             }
             if (view == null) {
+                directory.forgetHighWatermark(found.partition());
                 Path strayed = directory.files().rename(found.path(), found.partition(), Kind.STRAY);
                 LOG.warn("{} is not this broker's any more; it is kept as {}", found.path(), strayed.getFileName());
                 return null;

@@ -8,6 +8,7 @@ import io.highwater.broker.partition.PartitionServices;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageChange;
 import io.highwater.controlplane.ImageListener;
+import io.highwater.controlplane.PartitionView;
 import io.highwater.storage.dir.CleanShutdown;
 import io.highwater.storage.dir.LogDirectory;
 import io.vertx.core.Future;
@@ -28,6 +29,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -147,6 +149,23 @@ public final class Partitions implements ImageListener, AutoCloseable {
             promise.fail(closed);
         }
         return promise.future();
+    }
+
+    /**
+     * If the newest metadata make this broker the leader of the partition: completes when they are applied, at the latest
+     * after {@code maxWaitMs}. Otherwise null. Never fails.
+     */
+    public @Nullable Future<Void> becomingLeader(@Nullable PartitionView view, long maxWaitMs) {
+        if (view == null || view.leader() != shared.partitions().nodeId()) {
+            return null;
+        }
+        Promise<Void> done = Promise.promise();
+        Runnable cancel = shared.partitions().disk().after(maxWaitMs, "a wait for a new leader", done::tryComplete);
+        applied().onComplete(ended -> {
+            cancel.run();
+            done.tryComplete();
+        });
+        return done.future();
     }
 
     @Override

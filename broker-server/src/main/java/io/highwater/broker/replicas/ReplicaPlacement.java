@@ -2,6 +2,8 @@ package io.highwater.broker.replicas;
 
 import io.highwater.broker.partition.PartitionServices;
 import io.highwater.controlplane.PartitionView;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -96,10 +98,17 @@ final class ReplicaPlacement {
      * controller must not elect it.
      */
     void report(PartitionView view, DataDirectory directory) {
-        boolean madeAnew = isInMissingDirectory(view);
-        boolean mayLead =
-                view.inSyncReplicas().contains(services.nodeId()) || allowsLoss(view) || haveAllHandedOver(view);
-        if (!directory.id().equals(view.directoryOf(services.nodeId())) && (!madeAnew || mayLead)) {
+        Path replica = directory.files().pathOf(view.topicPartition());
+        boolean mayLead = !isInMissingDirectory(view)
+                || view.inSyncReplicas().contains(services.nodeId())
+                || allowsLoss(view)
+                || (haveAllHandedOver(view) && !IncompleteCopy.isMarked(replica));
+        if (mayLead && !directory.id().equals(view.directoryOf(services.nodeId()))) {
+            try {
+                IncompleteCopy.unmark(replica);
+            } catch (IOException e) {
+                directory.failed(e);
+            }
             services.controller().assignDirectory(view.topicId(), view.index(), directory.id());
         }
     }

@@ -191,7 +191,10 @@ final class ReplicaStore {
         boolean fresh = !Files.exists(directory.files().pathOf(name));
         try {
             directory.clearCheckpoints(name);
-            directory.files().createPartitionDirectory(name, view.topicId());
+            Path path = directory.files().createPartitionDirectory(name, view.topicId());
+            if (placement.isInMissingDirectory(view)) {
+                IncompleteCopy.mark(path);
+            }
             Partition created = open(directory, replica, ClosedLog.NOTHING, RecoveryProgress.NONE);
             host(created);
             return created;
@@ -252,11 +255,7 @@ final class ReplicaStore {
         TopicPartition name = replica.topicPartition();
         Path renamed = directory.files().rename(directory.files().pathOf(name), name, Kind.DELETED);
         directory.removeClosedLog(replica);
-        try {
-            directory.checkpoints().forgetHighWatermark(name);
-        } catch (IOException e) {
-            directory.failed(e);
-        }
+        directory.forgetHighWatermark(name);
         deleteLater(renamed, settings.fileDeleteDelayMs(name.topic()));
     }
 

@@ -108,6 +108,7 @@ class FailedLogTest {
                 1,
                 List.of(1),
                 node.directories().get(0).id()));
+        Files.createDirectory(data.resolve("orders-0." + "0".repeat(32) + "-stray")); // from an earlier loss
         restart(Map.of(), () -> FileTree.delete(files));
         restart(Map.of(), () -> {});
         assertThat(produce("orders").error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
@@ -230,18 +231,38 @@ class FailedLogTest {
         assertThat(files).doesNotExist();
     }
 
+    @Test
+    void aHalfMadeCopyDoesNotAskToBeElected() throws Exception {
+        PartitionView following = view(2, 1, ReplicaPlacement.LOST, Uuid.randomUuid());
+        loseFiles();
+        node.change(following);
+        node.retryWithRoom();
+        node.retryWithRoom();
+        restart(Map.of(), () -> {});
+        node.assigned.clear();
+
+        node.change(withoutLeader(2, ReplicaPlacement.LOST, ReplicaPlacement.LOST));
+
+        assertThat(hosted().logEndOffset()).isZero();
+        assertThat(node.assigned).isEmpty();
+    }
+
     private PartitionView withoutLeader(int epoch, Uuid... directories) {
+        return view(-1, epoch, directories);
+    }
+
+    private PartitionView view(int leader, int epoch, Uuid... directories) {
         List<Integer> both = List.of(1, 2);
         List<Integer> none = List.of();
         return new PartitionView(
                 "orders",
                 hosted().topicId(),
                 0,
-                -1,
+                leader,
                 epoch,
                 epoch,
                 both,
-                none,
+                leader < 0 ? none : List.of(leader),
                 both,
                 none,
                 none,

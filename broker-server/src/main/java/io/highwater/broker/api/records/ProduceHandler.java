@@ -7,6 +7,7 @@ import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.PartitionLookup;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.TopicView;
 import io.highwater.storage.validation.ValidationBudget;
 import io.vertx.core.Future;
 import java.util.Iterator;
@@ -40,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     /** More than this of one request is not checked on an event loop: a millisecond or two. */
     static final int CHECKED_ON_LOOP_BYTES = 1 << 20;
+
+    /** For so long at most, a broker that is about to lead a partition holds back NOT_LEADER_OR_FOLLOWER. */
+    private static final int MAX_LEADER_WAIT_MS = 2_000;
 
     private static final int ZSTD_FROM = 7;
     private static final String ADMIN_CLIENT_ID = "__admin_client";
@@ -103,6 +107,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         private final Iterator<TopicProduceData> topics;
         private @Nullable TopicProduceData topic;
         private int next;
+        private @Nullable Future<Void> leading;
         private @Nullable ValidationBudget onWorker;
 
         /** What is left to do for the next batch, if it has been checked already. */
@@ -142,10 +147,23 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
             }
             if (outcome.succeeded() && outcome.result().error() != Errors.NONE) {
                 refusedBatches.onRefused(of, partition, outcome.result().error(), request.arrivalNanos());
+                outcome = whenWorthRetrying(outcome.result(), of, partition.index());
             }
             turn.add(of, partition, outcome);
             next++;
             return true;
+        }
+
+        /** An idempotent Sarama producer retries without a pause, and would use up its retries while logs are created. */
+        private Future<AppendOutcome> whenWorthRetrying(AppendOutcome refusal, TopicProduceData of, int index) {
+            if (leading == null && refusal.error() == Errors.NOT_LEADER_OR_FOLLOWER && body.acks() != 0) {
+                ClusterImage now = image.get();
+                TopicView known = now.topic(of.name(), of.topicId());
+                leading = partitions.becomingLeader(
+                        known == null ? null : now.partition(known.id(), index),
+                        Math.min(body.timeoutMs() / 2, MAX_LEADER_WAIT_MS));
+            }
+            return leading == null ? Future.succeededFuture(refusal) : leading.map(refusal);
         }
 
         void end() {

@@ -1,0 +1,25 @@
+package io.highwater.broker.replicas;
+
+import io.highwater.storage.dir.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Marks the directory of a replica that has begun empty in place of a lost one, until it is in sync. */
+final class IncompleteCopy {
+    private static final String FILE_NAME = ".highwater-incomplete";
+
+    private IncompleteCopy() {}
+
+    static void mark(Path replica) throws IOException {
+        DurableFiles.replace(replica.resolve(FILE_NAME), "");
+    }
+
+    static boolean isMarked(Path replica) {
+        return Files.exists(replica.resolve(FILE_NAME));
+    }
+
+    static void unmark(Path replica) throws IOException {
+        Files.deleteIfExists(replica.resolve(FILE_NAME));
+    }
+}
