@@ -23,7 +23,7 @@ fail() { echo "$*" >&2; exit 1; }
 
 maven() {
     mkdir -p "$cache"
-    "${HIGHWATER_MVN:-mvn}" -B -ntp -Dstyle.color=never "$@" > "$cache/maven.log" 2>&1 ||
+    "${HIGHWATER_MVN:-$home/../../mvnw}" -B -ntp -Dstyle.color=never "$@" > "$cache/maven.log" 2>&1 ||
         fail "Maven failed: $(grep -m 1 '^\[ERROR\]' "$cache/maven.log")"
 }
 
