@@ -276,7 +276,7 @@ up() {
         if [ ! -e "$dir/node-$id/server.properties" ]; then write_settings "$id" "$count"; fi
     done
     prepare
-    flags
+    flags cluster
     use_archive
     for ((id = 1; id <= count; id++)); do launch "$id" ${first[@]+"${first[@]}"}; done
     for ((id = 1; id <= count; id++)); do await_ready "$id"; done
@@ -368,7 +368,7 @@ cluster() {
         stop) pid=$(running "$what"); kill -CONT "$pid"; kill "$pid"; await_gone "$what" "$pid" ;;
         pause) pid=$(running "$what"); kill -STOP "$pid" ;;
         resume) pid=$(running "$what"); kill -CONT "$pid" ;;
-        start) check_id "$what"; prepare; flags; use_archive; launch "$what"; await_ready "$what" ;;
+        start) check_id "$what"; prepare; flags cluster; use_archive; launch "$what"; await_ready "$what" ;;
         user) secure || die "users are for secure clusters: highwater cluster up --secure"
             [[ $what =~ ^[A-Za-z0-9._-]+$ ]] || die "a user has a name of letters, digits, dots, dashes, not '$what'"
             [ ! -e "$dir/security/$what.p12" ] || die "there is a certificate of $what already: $dir/security/$what.p12"

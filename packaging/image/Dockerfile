@@ -2,7 +2,7 @@
 # because Podman 4 does not know --start-interval.
 #   docker build -f packaging/image/Dockerfile -t highwater/highwater .
 FROM debian:12 AS build
-RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates maven openjdk-17-jdk-headless
+RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates openjdk-17-jdk-headless
 COPY . /highwater
 RUN /highwater/packaging/image/build /image
 

@@ -22,12 +22,13 @@ public final class Logging extends ContextAwareBase implements Configurator {
     private static final String OWN = "highwater.logging";
     private static final String FILE = "logback.configurationFile";
     private static final String LEVEL = "highwater.log.level";
+    private static final String LOGGERS = "highwater.log.loggers";
 
     /** {@code System.err} for tools whose output goes to standard output. */
     private static final String TARGET = "highwater.log.target";
 
     /** Kafka's audit log: denied requests at INFO, allowed ones at DEBUG. */
-    private static final String AUDIT = "kafka.authorizer.logger";
+    static final String AUDIT = "kafka.authorizer.logger";
 
     /** Logs each failed attempt to connect; our code logs that once. */
     private static final String REPETITIVE = "org.apache.kafka.clients.NetworkClient";
@@ -63,8 +64,10 @@ public final class Logging extends ContextAwareBase implements Configurator {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
         String target = System.getProperty(TARGET, "System.out");
-        toConsole(context, target, Level.toLevel(System.getProperty(LEVEL), Level.INFO), Level.WARN);
+        toConsole(context, target, Level.INFO, Level.WARN);
         context.getLogger(AUDIT).setLevel(Level.INFO);
+        InitialLogLevels.apply(context, System.getProperty(LEVEL, "INFO"), System.getProperty(LOGGERS, ""))
+                .forEach(problem -> System.err.println("highwater: " + problem));
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 

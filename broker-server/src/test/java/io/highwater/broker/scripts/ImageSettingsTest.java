@@ -1,0 +1,109 @@
+package io.highwater.broker.scripts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The settings that the image's entry script makes of its variables. */
+@EnabledOnOs(OS.LINUX)
+class ImageSettingsTest {
+    /** The variables of Bitnami's compose file for one node of version 4.1. */
+    private static final List<String> COMPOSE = List.of(
+            "KAFKA_CFG_NODE_ID=0",
+            "KAFKA_CFG_PROCESS_ROLES=controller,broker",
+            "KAFKA_CFG_LISTENERS=PLAINTEXT://:9092,CONTROLLER://:9093",
+            "KAFKA_CFG_ADVERTISED_LISTENERS=PLAINTEXT://:9092",
+            "KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT",
+            "KAFKA_CFG_CONTROLLER_LISTENER_NAMES=CONTROLLER",
+            "KAFKA_CFG_INTER_BROKER_LISTENER_NAME=PLAINTEXT");
+
+    private static final String PROTOCOL = "KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP=CONTROLLER:PLAINTEXT,PLAINTEXT:";
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void bitnamisComposeFileGivesAWholeCluster() throws Exception {
+        assertThat(run().endsWith(0).lines())
+                .contains(
+                        "offsets.topic.replication.factor=1",
+                        "transaction.state.log.replication.factor=1",
+                        "transaction.state.log.min.isr=1",
+                        "controller.quorum.voters=0@localhost:9093");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "KAFKA_CFG_OFFSETS_TOPIC_REPLICATION_FACTOR=3 | offsets.topic.replication.factor=3",
+                "KAFKA_NODE_ID_COMMAND=echo 7 | node.id=7",
+                "KAFKA_INITIAL_CONTROLLERS=0@a:1:x,1@b:2:y | controller.quorum.bootstrap.servers=a:1,b:2",
+                "KAFKA_LISTENER_NAME_A_SCRAM-SHA-256_X=1 | listener.name.a.scram-sha-256.x=1",
+                "KAFKA_TLS_TYPE=PEM | highwater: KAFKA_TLS_TYPE is ignored: no listener uses TLS"
+            })
+    void aVariableIsObeyedOrNamed(String variable, String line) throws Exception {
+        assertThat(run(variable).endsWith(0).lines()).contains(line);
+    }
+
+    @Test
+    void theNameOfAListenerKeepsItsUnderscore() throws Exception {
+        assertThat(run(
+                                PROTOCOL + "PLAINTEXT,SASL_SSL:SASL_SSL",
+                                "KAFKA_CFG_LISTENER_NAME_SASL_SSL_SSL_CLIENT_AUTH=none")
+                        .endsWith(0))
+                .contains("listener.name.sasl_ssl.ssl.client.auth=none");
+    }
+
+    @Test
+    void mountedStoresAreUsedWithAPasswordFromAFile() throws Exception {
+        Path certs = Files.createDirectories(directory.toRealPath().resolve("config/certs"));
+        Path keys = Files.createFile(certs.resolve("kafka.keystore.jks"));
+        Path trusted = Files.createFile(certs.resolve("kafka.truststore.jks"));
+        Files.writeString(directory.resolve("password"), "a\\b\n");
+
+        assertThat(run(PROTOCOL + "SSL", "KAFKA_CERTIFICATE_PASSWORD_FILE=password")
+                        .endsWith(0)
+                        .lines())
+                .contains(
+                        "ssl.keystore.location=" + keys,
+                        "ssl.truststore.location=" + trusted,
+                        "ssl.keystore.password=a\\\\b",
+                        "ssl.client.auth=required");
+    }
+
+    @Test
+    void noDefaultUserIsAddedToAJaasFile() throws Exception {
+        assertThat(run(PROTOCOL + "SASL_PLAINTEXT", "KAFKA_OPTS=-Djava.security.auth.login.config=mine")
+                        .endsWith(0))
+                .doesNotContain("sasl.jaas.config", "--add-scram");
+        assertThat(run(PROTOCOL + "SASL_PLAINTEXT").endsWith(0)).contains("--add-scram", "has the default password");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "SSL, KAFKA_TLS_TYPE=JKS, kafka.keystore.jks is not in",
+        "SSL, KAFKA_TLS_TYPE=DER, is JKS or PEM",
+        "SSL, KAFKA_CERTIFICATE_PASSWORD_FILE=gone, cannot read gone",
+        "SASL_PLAINTEXT, KAFKA_CLIENT_USERS=a;b, KAFKA_CLIENT_PASSWORDS has 1",
+        "PLAINTEXT, KAFKA_NODE_ID_COMMAND=false, KAFKA_NODE_ID_COMMAND has failed"
+    })
+    void aMistakeIsRefusedWithItsCause(String protocol, String variable, String cause) throws Exception {
+        assertThat(run(PROTOCOL + protocol, variable).endsWith(1)).contains(cause);
+    }
+
+    private Script run(String... more) throws IOException {
+        return Installation.in(directory)
+                .echo(Stream.concat(COMPOSE.stream(), Stream.of(more)).toList(), "packaging/image/run");
+    }
+}
