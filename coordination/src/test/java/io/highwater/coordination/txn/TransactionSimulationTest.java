@@ -3,6 +3,7 @@ package io.highwater.coordination.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -19,9 +20,21 @@ class TransactionSimulationTest {
         assertThat(simulation.committed()).as("transactions that went through").isGreaterThan(5);
     }
 
-    /** 50 seeds, or N with {@code -Dseeds=N}, or only the seed N with {@code -Dseed=N}. */
+    @Tag("long")
+    @ParameterizedTest(name = "seed {0}", allowZeroInvocations = true)
+    @MethodSource("moreSeeds")
+    void theSameWithMoreSeeds(long seed) {
+        transactionsAreAtomicAndEveryIdGoesOn(seed);
+    }
+
+    /** The first seeds, or only the seed N with {@code -Dseed=N}. */
     static LongStream seeds() {
-        Long one = Long.getLong("seed");
-        return one == null ? LongStream.range(0, SEEDS) : LongStream.of(one);
+        Long only = Long.getLong("seed");
+        return only != null ? LongStream.of(only) : LongStream.range(0, 15);
+    }
+
+    /** The others of 50, or of N with {@code -Dseeds=N}. */
+    static LongStream moreSeeds() {
+        return Long.getLong("seed") != null ? LongStream.empty() : LongStream.range(15, SEEDS);
     }
 }

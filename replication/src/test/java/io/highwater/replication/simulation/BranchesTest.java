@@ -9,9 +9,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The simulation must reach every branch of the rules, or it could not notice a mistake there. */
+@Tag("long")
 class BranchesTest {
     private static final int SEEDS = 100;
 

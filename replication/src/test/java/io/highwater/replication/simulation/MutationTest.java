@@ -3,11 +3,13 @@ package io.highwater.replication.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The simulation must fail if a rule is wrong: each {@link Mutation} must be noticed. */
+@Tag("long")
 class MutationTest {
     private static final int SEEDS = 100;
 

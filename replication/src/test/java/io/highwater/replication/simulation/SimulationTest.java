@@ -3,6 +3,7 @@ package io.highwater.replication.simulation;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -24,9 +25,21 @@ class SimulationTest {
         }
     }
 
-    /** 150 seeds, or N with {@code -Dseeds=N}, or only the seed N with {@code -Dseed=N}. */
+    @Tag("long")
+    @ParameterizedTest(name = "seed {0}", allowZeroInvocations = true)
+    @MethodSource("moreSeeds")
+    void theSameWithMoreSeeds(long seed) {
+        noCommittedRecordIsLostAndTheClusterRecovers(seed);
+    }
+
+    /** The first seeds, or only the seed N with {@code -Dseed=N}. */
     static LongStream seeds() {
-        Long one = Long.getLong("seed");
-        return one == null ? LongStream.range(0, SEEDS) : LongStream.of(one);
+        Long only = Long.getLong("seed");
+        return only != null ? LongStream.of(only) : LongStream.range(0, 15);
+    }
+
+    /** The others of 150, or of N with {@code -Dseeds=N}. */
+    static LongStream moreSeeds() {
+        return Long.getLong("seed") != null ? LongStream.empty() : LongStream.range(15, SEEDS);
     }
 }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +24,7 @@ class ChangesDuringCompactionTest {
     Path directory;
 
     @ParameterizedTest(name = "log start {0}, segments of {1} bytes")
-    @CsvSource({"1,1000000", "5,1000000", "15,1000000", "1,330", "5,330", "9,330", "15,330"})
+    @CsvSource({"5,1000000", "9,330"})
     void thePassGoesOnWithWhatRetentionHasLeft(long logStart, String segmentBytes) throws Exception {
         TestLog undisturbed = filled("undisturbed", segmentBytes);
         int steps = clean(undisturbed, -1, () -> {});
@@ -45,6 +46,13 @@ class ChangesDuringCompactionTest {
             assertThat(log.log().firstDirtyOffset()).isEqualTo(4L * ROUNDS + 1);
             log.close();
         }
+    }
+
+    @Tag("long")
+    @ParameterizedTest(name = "log start {0}, segments of {1} bytes")
+    @CsvSource({"1,1000000", "15,1000000", "1,330", "5,330", "15,330"})
+    void theSameWithOtherLogStarts(long logStart, String segmentBytes) throws Exception {
+        thePassGoesOnWithWhatRetentionHasLeft(logStart, segmentBytes);
     }
 
     @Test

@@ -23,6 +23,7 @@ import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -58,7 +59,11 @@ class CleanerAgainstKafkaTest {
 
     static LongStream seeds() {
         Long only = Long.getLong("seed");
-        return only != null ? LongStream.of(only) : LongStream.rangeClosed(1, 40);
+        return only != null ? LongStream.of(only) : LongStream.range(1, 3);
+    }
+
+    static LongStream moreSeeds() {
+        return Long.getLong("seed") != null ? LongStream.empty() : LongStream.range(3, 41);
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -99,6 +104,13 @@ class CleanerAgainstKafkaTest {
             }
         }
         log.close();
+    }
+
+    @Tag("long")
+    @ParameterizedTest(name = "seed {0}", allowZeroInvocations = true)
+    @MethodSource("moreSeeds")
+    void theSameWithMoreSeeds(long seed) throws Exception {
+        bothLeaveTheSameFiles(seed);
     }
 
     private static void compare(Map<String, String> ours, Map<String, String> kafkas) {
@@ -222,9 +234,12 @@ class CleanerAgainstKafkaTest {
 
     private static String content(Path file) {
         try {
-            return file.toString().endsWith(".snapshot")
-                    ? ""
-                    : HexFormat.of().formatHex(Files.readAllBytes(file)).replaceAll("0+$", "");
+            byte[] bytes = file.toString().endsWith(".snapshot") ? new byte[0] : Files.readAllBytes(file);
+            int end = bytes.length;
+            while (end > 0 && bytes[end - 1] == 0) {
+                end--;
+            }
+            return HexFormat.of().formatHex(bytes, 0, end);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

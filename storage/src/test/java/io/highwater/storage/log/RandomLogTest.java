@@ -19,6 +19,7 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -45,7 +46,11 @@ class RandomLogTest {
 
     static LongStream seeds() {
         Long only = Long.getLong("seed");
-        return only != null ? LongStream.of(only) : LongStream.rangeClosed(1, 12);
+        return only != null ? LongStream.of(only) : LongStream.range(1, 3);
+    }
+
+    static LongStream moreSeeds() {
+        return Long.getLong("seed") != null ? LongStream.empty() : LongStream.range(3, 13);
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -71,6 +76,13 @@ class RandomLogTest {
 
         releaseSlices();
         log.close();
+    }
+
+    @Tag("long")
+    @ParameterizedTest(name = "seed {0}", allowZeroInvocations = true)
+    @MethodSource("moreSeeds")
+    void theSameWithMoreSeeds(long seed) throws IOException {
+        theLogHasTheContentOfTheModel(seed);
     }
 
     private PartitionLog act(LogFixture fixture, PartitionLog log) throws IOException {

@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -50,9 +51,20 @@ class ProducerStatesModelTest {
         }
     }
 
+    @Tag("long")
+    @ParameterizedTest(name = "seed {0}", allowZeroInvocations = true)
+    @MethodSource("moreSeeds")
+    void theSameWithMoreSeeds(long seed) throws IOException {
+        resultsMatchTheModel(seed);
+    }
+
     static LongStream seeds() {
-        long replay = Long.getLong("seed", 0);
-        return replay != 0 ? LongStream.of(replay) : LongStream.rangeClosed(1, 8);
+        Long only = Long.getLong("seed");
+        return only != null ? LongStream.of(only) : LongStream.range(1, 3);
+    }
+
+    static LongStream moreSeeds() {
+        return Long.getLong("seed") != null ? LongStream.empty() : LongStream.range(3, 9);
     }
 
     private void write(ProducerStates states, Random random) {
