@@ -13,6 +13,7 @@ import io.highwater.broker.net.ReachedAddress;
 import io.highwater.broker.net.SocketSettings;
 import io.highwater.broker.quota.ClientRates;
 import io.highwater.broker.quota.QuotaWindows;
+import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.access.Authorizer;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -45,7 +46,8 @@ final class NetworkSettings {
                 new ConnectionLimits(limits(config)),
                 new ClientRates(quotaWindows(config)),
                 metrics.network(),
-                authorizer);
+                authorizer,
+                Clock.SYSTEM);
     }
 
     /** Applies changes of the connection limits. After an invalid change, the old limits remain. */

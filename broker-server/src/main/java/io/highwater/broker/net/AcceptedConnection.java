@@ -25,7 +25,7 @@ final class AcceptedConnection implements ConnectionQueue.QueuedConnection {
     private final NetworkContext network;
     private final ConnectionQueue.ListenerQueue queue;
     private final Supplier<Future<Connection>> install;
-    private final long arrivalNanos = System.nanoTime();
+    private final long arrivalNanos;
     private volatile @Nullable Connection connection;
     private boolean admitted;
     private boolean waited;
@@ -44,6 +44,7 @@ final class AcceptedConnection implements ConnectionQueue.QueuedConnection {
         this.network = network;
         this.queue = queue;
         this.install = install;
+        this.arrivalNanos = network.clock().nanos();
     }
 
     /** On the event loop, before anything is read. */
@@ -72,13 +73,16 @@ final class AcceptedConnection implements ConnectionQueue.QueuedConnection {
             return;
         }
         InetAddress address = remote.getAddress();
-        long delayNanos = network.connections().addressRates().connected(address, System.nanoTime());
+        long delayNanos = network.connections()
+                .addressRates()
+                .connected(address, network.clock().nanos());
         if (delayNanos > 0) {
             queue.closed(this);
             network.metrics().refused();
             channel.config().setAutoRead(false);
-            var ignored = channel.eventLoop()
+            var ignored = network.clock()
                     .schedule(
+                            channel.eventLoop(),
                             () -> {
                                 ChannelFuture unused = channel.close();
                             },

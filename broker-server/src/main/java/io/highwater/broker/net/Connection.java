@@ -8,6 +8,7 @@ import io.highwater.broker.metrics.NetworkMetrics;
 import io.highwater.broker.quota.ConnectionQuota;
 import io.highwater.broker.security.LogText;
 import io.highwater.broker.security.RefusedClientLog;
+import io.highwater.broker.time.Clock;
 import io.highwater.broker.watch.ThreadActivity;
 import io.highwater.wire.frame.FrameDecoder;
 import io.highwater.wire.frame.FrameException;
@@ -48,6 +49,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     private final RequestRouter router;
     private final NetworkMetrics metrics;
+    private final Clock clock;
     private final FrameMemory memory;
     final TimeoutChecks timeouts;
 
@@ -82,6 +84,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     Connection(
             Client client, RequestRouter router, NetworkContext network, Executor workers, RefusedClientLog refusals) {
         this.refusals = refusals;
+        this.clock = network.clock();
         this.client = client;
         this.mayBeNode = client.privileged();
         this.router = router;
@@ -89,10 +92,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.metrics = network.metrics();
         this.software = new ClientSoftware(metrics, client.listener());
         this.memory = new FrameMemory(network.memory(), metrics, this::retryAdmission);
-        this.writer = new ResponseWriter(metrics, network.memory().unreadResponses(), this::closeUnread);
-        this.quota = new ConnectionQuota(network.clientRates());
+        this.writer = new ResponseWriter(metrics, network.memory().unreadResponses(), this::closeUnread, clock);
+        this.quota = new ConnectionQuota(network.clientRates(), clock);
         this.decoder = new FrameDecoder(network.sockets().maxRequestBytes(), this::admit);
-        this.timeouts = new TimeoutChecks(this, decoder, memory, network.sockets());
+        this.timeouts = new TimeoutChecks(this, decoder, memory, network.sockets(), clock);
     }
 
     /** The handler before this one in the pipeline. */
@@ -134,7 +137,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** A frame belongs to a login; {@link #onFrameReleased} must be called later. */
     void onLoginFrame() {
         memory.received();
-        timeouts.onRequest(System.nanoTime());
+        timeouts.onRequest(clock.nanos());
     }
 
     ClientSoftware software() {
@@ -167,7 +170,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ThreadActivity.begins();
         ByteBuf frame = (ByteBuf) message;
-        long nowNanos = System.nanoTime();
+        long nowNanos = clock.nanos();
         writer.onRead();
         timeouts.onRequest(nowNanos);
         timeSlice.begin(nowNanos);
@@ -222,7 +225,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         ApiRequest request = inFlight.toApiRequest();
         quota.onRequest(request, request.body(), clientId, request.sizeBytes(), request.arrivalNanos());
         Future<@Nullable ApiMessage> future = router.route(request);
-        long handledNanos = System.nanoTime();
+        long handledNanos = clock.nanos();
         inFlight.handled(handledNanos);
         quota.onHandled(handledNanos - request.arrivalNanos(), handledNanos);
         timeSlice.onRequestHandled(handledNanos);
@@ -290,7 +293,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         } finally {
             inFlight.run();
         }
-        long nowNanos = System.nanoTime();
+        long nowNanos = clock.nanos();
         inFlight.answered(answer, nowNanos, quota.onAnswer(answer, nowNanos));
         timeouts.onResponse(nowNanos);
         try {

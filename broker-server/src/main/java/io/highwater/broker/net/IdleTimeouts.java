@@ -20,10 +20,11 @@ final class IdleTimeouts {
     private static final long MAX_CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final long maxIdleNanos;
-    private long lastActivityNanos = System.nanoTime();
+    private long lastActivityNanos;
     private long unsentBytesAtLastCheck;
 
-    IdleTimeouts(SocketSettings sockets) {
+    IdleTimeouts(SocketSettings sockets, long nowNanos) {
+        this.lastActivityNanos = nowNanos;
         this.maxIdleNanos = TimeUnit.MILLISECONDS.toNanos(sockets.maxIdleMs());
     }
 

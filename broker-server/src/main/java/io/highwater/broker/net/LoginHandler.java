@@ -9,6 +9,7 @@ import io.highwater.broker.security.ListenerSecurity;
 import io.highwater.broker.security.RefusedClientLog;
 import io.highwater.broker.security.SaslExchange;
 import io.highwater.broker.security.SaslLogins;
+import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.access.Caller;
 import io.highwater.controlplane.access.PrincipalPlugin;
 import io.highwater.wire.frame.FrameDecoder;
@@ -23,7 +24,6 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,6 +31,7 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
@@ -58,6 +59,7 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
 
     private final ListenerSecurity security;
     private final Connection connection;
+    private final Clock clock;
     private final LoginMetrics metrics;
     private final RefusedClientLog failures;
     private final int maxRequestBytes;
@@ -92,6 +94,7 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
         this.connection = connection;
         this.metrics = network.metrics().logins();
         this.failures = failures;
+        this.clock = network.clock();
         this.maxRequestBytes = network.sockets().maxRequestBytes();
         this.timeoutMs = network.sockets().maxLoginMs();
     }
@@ -101,11 +104,11 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
         context = ctx;
         connection.mustLogIn();
         ctx.channel().closeFuture().addListener(closed -> closePlugins());
-        timeout = ctx.executor()
-                .schedule(
-                        () -> fail("it has not logged in within " + timeoutMs + " ms", false),
-                        timeoutMs,
-                        TimeUnit.MILLISECONDS);
+        timeout = clock.schedule(
+                ctx.executor(),
+                () -> fail("it has not logged in within " + timeoutMs + " ms", false),
+                timeoutMs,
+                TimeUnit.MILLISECONDS);
         if (ctx.pipeline().get(SslHandler.class) == null) {
             onConnected(null);
         } else {
@@ -166,11 +169,11 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
         if (!isLoggedIn || isRepeated) {
             authenticate(frame, false);
         } else if (isRepetition(frame)) {
-            lastRepeatNanos = System.nanoTime();
+            lastRepeatNanos = clock.nanos();
             isRepeated = true;
             // All earlier requests are answered by now, see ResponseOrder.
             authenticate(frame, true);
-        } else if (System.nanoTime() - sessionEndNanos > 0) {
+        } else if (clock.nanos() - sessionEndNanos > 0) {
             frame.release();
             metrics.count(listener(), Event.EXPIRED_CONNECTIONS_KILLED);
             connection.closeNow(ctx);
@@ -181,7 +184,7 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
 
     private boolean isRepetition(ByteBuf frame) {
         return frame.getShort(frame.readerIndex()) == ApiKeys.SASL_HANDSHAKE.id
-                && (lastRepeatNanos == 0 || System.nanoTime() - lastRepeatNanos >= MIN_REPEAT_NANOS);
+                && (lastRepeatNanos == 0 || clock.nanos() - lastRepeatNanos >= MIN_REPEAT_NANOS);
     }
 
     private void authenticate(ByteBuf frame, boolean isFirstOfRepeated) {
@@ -287,7 +290,7 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
             // The session is endless, so there is nothing more to do.
             context().pipeline().remove(this);
         } else {
-            sessionEndNanos = end;
+            sessionEndNanos = end - System.nanoTime() + clock.nanos(); // Kafka's login uses the system's clock
         }
     }
 
@@ -344,8 +347,8 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
         metrics.count(listener(), isRepeated ? Event.FAILED_REAUTHENTICATION : Event.FAILED_AUTHENTICATION);
         failures.add(connection.client().address().getAddress(), connection, reason);
         if (late) {
-            Future<?> unused = ctx.executor()
-                    .schedule(() -> answerAndClose(ctx), security.failureDelayMs(), TimeUnit.MILLISECONDS);
+            Future<?> unused = clock.schedule(
+                    ctx.executor(), () -> answerAndClose(ctx), security.failureDelayMs(), TimeUnit.MILLISECONDS);
         } else {
             connection.closeNow(ctx);
         }

@@ -2,6 +2,7 @@ package io.highwater.broker.net;
 
 import io.highwater.broker.metrics.NetworkMetrics;
 import io.highwater.broker.quota.ClientRates;
+import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.quota.ClientQuotas;
 
@@ -14,6 +15,7 @@ import io.highwater.controlplane.quota.ClientQuotas;
  * @param clientRates what clients with a quota use
  * @param metrics the network metrics
  * @param authorizer decides what clients may do
+ * @param clock measures the timeouts and delays of connections
  */
 public record NetworkContext(
         SocketSettings sockets,
@@ -21,7 +23,8 @@ public record NetworkContext(
         ConnectionLimits connections,
         ClientRates clientRates,
         NetworkMetrics metrics,
-        Authorizer authorizer) {
+        Authorizer authorizer,
+        Clock clock) {
 
     /** Adds the memory budget to the metrics. */
     public NetworkContext {

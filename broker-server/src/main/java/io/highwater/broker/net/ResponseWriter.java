@@ -1,6 +1,7 @@
 package io.highwater.broker.net;
 
 import io.highwater.broker.metrics.NetworkMetrics;
+import io.highwater.broker.time.Clock;
 import io.highwater.wire.frame.EncodedResponse;
 import io.highwater.wire.frame.Request;
 import io.highwater.wire.frame.ResponseEncoder;
@@ -24,6 +25,7 @@ final class ResponseWriter {
      */
     private static final int TIMED_ONE_IN = 16;
 
+    private final Clock clock;
     private final NetworkMetrics metrics;
     private final UnreadResponses unreadResponses;
 
@@ -38,7 +40,8 @@ final class ResponseWriter {
     private long unreadBytes;
 
     /** @param closeUnread closes the connection, because others need the memory of its responses. Any thread */
-    ResponseWriter(NetworkMetrics metrics, UnreadResponses unreadResponses, Runnable closeUnread) {
+    ResponseWriter(NetworkMetrics metrics, UnreadResponses unreadResponses, Runnable closeUnread, Clock clock) {
+        this.clock = clock;
         this.metrics = metrics;
         this.unreadResponses = unreadResponses;
         this.closeUnread = closeUnread;
@@ -65,7 +68,7 @@ final class ResponseWriter {
         for (InFlightRequest next = responses.pollReady(); next != null; next = responses.pollReady()) {
             ApiMessage answer = next.answer();
             long sizeBytes = answer == null ? 0 : write(ctx, next, answer);
-            metrics.answered(next, System.nanoTime(), sizeBytes);
+            metrics.answered(next, clock.nanos(), sizeBytes);
         }
         if (!reading && !flushScheduled) {
             // Flush later, so that several responses need only one system call.
@@ -125,10 +128,10 @@ final class ResponseWriter {
     }
 
     private ChannelPromise timing(ChannelHandlerContext ctx, InFlightRequest inFlight) {
-        long writtenNanos = System.nanoTime();
+        long writtenNanos = clock.nanos();
         return ctx.newPromise().addListener(taken -> {
             if (taken.isSuccess()) {
-                metrics.sent(inFlight, System.nanoTime() - writtenNanos);
+                metrics.sent(inFlight, clock.nanos() - writtenNanos);
             } else {
                 // As a void promise does: from the head of the pipeline, so that the connection receives it.
                 ctx.pipeline().fireExceptionCaught(taken.cause());

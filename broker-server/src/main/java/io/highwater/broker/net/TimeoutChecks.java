@@ -1,8 +1,9 @@
 package io.highwater.broker.net;
 
+import io.highwater.broker.time.Clock;
 import io.highwater.wire.frame.FrameDecoder;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.util.concurrent.Future;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class TimeoutChecks {
     private final Connection connection;
     private final FrameDecoder decoder;
+    private final Clock clock;
     private final FrameMemory memory;
     private final IdleTimeouts idleTimeouts;
     private final UploadRate upload;
@@ -20,20 +22,22 @@ final class TimeoutChecks {
     private @Nullable Future<?> nextUploadCheck;
     private boolean ended;
 
-    TimeoutChecks(Connection connection, FrameDecoder decoder, FrameMemory memory, SocketSettings sockets) {
+    TimeoutChecks(
+            Connection connection, FrameDecoder decoder, FrameMemory memory, SocketSettings sockets, Clock clock) {
+        this.clock = clock;
         this.connection = connection;
         this.decoder = decoder;
         this.memory = memory;
-        this.idleTimeouts = new IdleTimeouts(sockets);
+        this.idleTimeouts = new IdleTimeouts(sockets, clock.nanos());
         this.upload = new UploadRate(sockets);
     }
 
     void start(ChannelHandlerContext ctx) {
-        nextIdleCheck =
-                ctx.executor().schedule(() -> checkIdle(ctx), idleTimeouts.checkIntervalNanos(), TimeUnit.NANOSECONDS);
+        nextIdleCheck = clock.schedule(
+                ctx.executor(), () -> checkIdle(ctx), idleTimeouts.checkIntervalNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** When the client was last active, {@link System#nanoTime()}. Other threads may see an old value. */
+    /** When the client was last active, {@link Clock#nanos()}. Other threads may see an old value. */
     long lastActivityNanos() {
         return idleTimeouts.lastActivityNanos();
     }
@@ -64,7 +68,7 @@ final class TimeoutChecks {
 
     /** A part of a request has arrived: a client that sends the rest slowly must not make others wait. */
     void onPartOfRequest(ChannelHandlerContext ctx) {
-        idleTimeouts.noteActivity(System.nanoTime());
+        idleTimeouts.noteActivity(clock.nanos());
         scheduleUploadCheck(ctx);
     }
 
@@ -72,7 +76,7 @@ final class TimeoutChecks {
         if (ended || !ctx.channel().isActive()) {
             return;
         }
-        long nowNanos = System.nanoTime();
+        long nowNanos = clock.nanos();
         IdleTimeouts.Fault fault = idleTimeouts.fault(ctx.channel(), connection.mayBeIdle(), nowNanos);
         if (fault == null) {
             start(ctx);
@@ -90,8 +94,8 @@ final class TimeoutChecks {
 
     private void scheduleUploadCheck(ChannelHandlerContext ctx) {
         if (upload.startInterval(decoder)) {
-            nextUploadCheck =
-                    ctx.executor().schedule(() -> checkUpload(ctx), upload.intervalNanos(), TimeUnit.NANOSECONDS);
+            nextUploadCheck = clock.schedule(
+                    ctx.executor(), () -> checkUpload(ctx), upload.intervalNanos(), TimeUnit.NANOSECONDS);
         }
     }
 

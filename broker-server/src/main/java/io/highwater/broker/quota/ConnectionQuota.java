@@ -2,6 +2,7 @@ package io.highwater.broker.quota;
 
 import io.highwater.broker.quota.ClientRates.Active;
 import io.highwater.broker.quota.ClientRates.Share;
+import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.ClientRequest;
 import io.highwater.controlplane.quota.QuotaKind;
@@ -39,6 +40,7 @@ public final class ConnectionQuota {
     private static final double PERCENT = 100;
     private static final double NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
 
+    private final Clock clock;
     private final ClientRates rates;
 
     /** Those that the fields below are made of; null while no client has a quota. */
@@ -61,7 +63,8 @@ public final class ConnectionQuota {
     private boolean resumeScheduled;
 
     /** The quota of a new connection. */
-    public ConnectionQuota(ClientRates rates) {
+    public ConnectionQuota(ClientRates rates, Clock clock) {
+        this.clock = clock;
         this.rates = rates;
     }
 
@@ -72,13 +75,14 @@ public final class ConnectionQuota {
         if (!held) {
             return true;
         }
-        long leftNanos = leftNanos(System.nanoTime());
+        long leftNanos = leftNanos(clock.nanos());
         if (leftNanos == 0) {
             return true;
         }
         if (!resumeScheduled) {
             resumeScheduled = true;
-            var unused = loop.schedule(
+            var unused = clock.schedule(
+                    loop,
                     () -> {
                         resumeScheduled = false;
                         resume.run();

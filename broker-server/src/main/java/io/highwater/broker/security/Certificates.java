@@ -1,7 +1,9 @@
 package io.highwater.broker.security;
 
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.time.Clock;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,12 +23,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class Certificates implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
-    private static final long LOOK_EVERY_MS = 3_000;
+    static final long LOOK_EVERY_MS = 3_000;
 
     private final List<Watched> all = new CopyOnWriteArrayList<>();
     private final List<WatchedFiles> files = new CopyOnWriteArrayList<>();
     private final List<Follower> followers = new CopyOnWriteArrayList<>();
     private final ScheduledThreadPoolExecutor thread;
+    private final Clock clock;
     private volatile BrokerConfig config;
 
     private record Follower(String listener, Runnable task) {}
@@ -76,6 +79,12 @@ public final class Certificates implements AutoCloseable {
 
     /** Starts without any. */
     public Certificates(BrokerConfig config) {
+        this(config, Clock.SYSTEM);
+    }
+
+    /** The same with a clock that decides when files are looked at, and which certificates are valid. */
+    public Certificates(BrokerConfig config, Clock clock) {
+        this.clock = clock;
         this.config = config;
         this.thread = new ScheduledThreadPoolExecutor(1, task -> {
             Thread made = new Thread(task, "highwater-certificates");
@@ -92,8 +101,19 @@ public final class Certificates implements AutoCloseable {
 
     private void lookFromNowOn() {
         if (all.size() + files.size() == 1) {
-            var unused = thread.scheduleWithFixedDelay(this::look, LOOK_EVERY_MS, LOOK_EVERY_MS, TimeUnit.MILLISECONDS);
+            lookLater();
         }
+    }
+
+    private void lookLater() {
+        var unused = clock.schedule(
+                thread,
+                () -> {
+                    look();
+                    lookLater();
+                },
+                LOOK_EVERY_MS,
+                TimeUnit.MILLISECONDS);
     }
 
     /** The current settings of a listener, see {@link ListenerConfigs}. */
@@ -159,7 +179,7 @@ public final class Certificates implements AutoCloseable {
         Set<String> changed = new HashSet<>();
         for (Watched each : all) {
             try {
-                if (each.engines.update(each.configs)) {
+                if (each.engines.update(each.configs, Instant.ofEpochMilli(clock.wallMs()))) {
                     changed.add(each.listener);
                     LOG.info(
                             "listener {} has new certificates: {}; TLS by {}",

@@ -223,7 +223,11 @@ public final class TlsEngines implements AutoCloseable {
      * @return whether they have
      * @throws ConfigException if they cannot be used, or if Kafka allows no such change; the old ones remain
      */
-    public synchronized boolean update(Map<String, Object> newConfigs) {
+    public boolean update(Map<String, Object> newConfigs) {
+        return update(newConfigs, Instant.now());
+    }
+
+    synchronized boolean update(Map<String, Object> newConfigs, Instant now) {
         SslFactory factory = current.factory;
         Map<String, Object> next = new HashMap<>(configs);
         for (String name : factory.reconfigurableConfigs()) {
@@ -237,12 +241,12 @@ public final class TlsEngines implements AutoCloseable {
         factory.validateReconfiguration(newConfigs);
         Engines replacement = engines(next);
         Instant start = start(replacement.factory);
-        if (start.isAfter(Instant.now())) {
+        if (start.isAfter(now)) {
             replacement.factory.close();
             throw new ConfigException("the new certificate is not valid before " + start);
         }
         Instant end = end(replacement.factory);
-        if (end.isBefore(Instant.now()) && end.isBefore(end(factory))) {
+        if (end.isBefore(now) && end.isBefore(end(factory))) {
             replacement.factory.close();
             throw new ConfigException("the new certificate is valid until " + end + " only, and the old one longer");
         }

@@ -1,5 +1,7 @@
 package io.highwater.broker.time;
 
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /** The current time, as a wall clock and as a monotonic clock. Tests can set both. Any thread. */
@@ -15,6 +17,11 @@ public interface Clock {
         public long monotonicMs() {
             return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         }
+
+        @Override
+        public long nanos() {
+            return System.nanoTime();
+        }
     };
 
     /** Milliseconds since 1970, for timestamps and retention of records. May jump. */
@@ -22,4 +29,14 @@ public interface Clock {
 
     /** Milliseconds since some fixed moment, to measure durations. Never goes back. */
     long monotonicMs();
+
+    /** {@link #monotonicMs} in nanoseconds. */
+    default long nanos() {
+        return TimeUnit.MILLISECONDS.toNanos(monotonicMs());
+    }
+
+    /** Runs a task on an executor after a delay. A test's clock may end the delay early. */
+    default Future<?> schedule(ScheduledExecutorService executor, Runnable task, long delay, TimeUnit unit) {
+        return executor.schedule(task, delay, unit);
+    }
 }

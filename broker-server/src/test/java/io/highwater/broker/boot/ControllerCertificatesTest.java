@@ -1,12 +1,12 @@
 package io.highwater.broker.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.security.Certificates;
 import io.highwater.broker.security.TestCertificate;
 import io.highwater.broker.security.TestCertificates;
+import io.highwater.broker.time.SkippingClock;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.boot.KRaftControlPlane;
@@ -21,7 +21,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -49,16 +48,16 @@ class ControllerCertificatesTest {
                     (sentence, cause) -> {},
                     node -> node,
                     Authorizer.ALLOWS_EVERYTHING);
+            SkippingClock clock = new SkippingClock();
             try (controlPlane;
-                    Certificates certificates = new Certificates(config)) {
+                    Certificates certificates = new Certificates(config, clock)) {
                 ControllerCertificates.follow(config, certificates, controlPlane);
                 controlPlane.start();
                 BigInteger first = controller.nextClient();
 
                 authority.issue("broker");
 
-                await().atMost(Duration.ofSeconds(30))
-                        .until(() -> !controller.nextClient().equals(first));
+                clock.skipUntil(60_000, () -> !controller.nextClient().equals(first));
             }
         }
     }

@@ -35,6 +35,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,6 +108,8 @@ class SecuredBrokerTest {
         Map<String, Object> settings = new HashMap<>(more);
         settings.put("bootstrap.servers", "127.0.0.1:" + broker.ports().get(protocol));
         settings.put("security.protocol", protocol);
+        settings.put("fetch.max.wait.ms", 20); // closing a consumer waits for its last fetch
+
         if (protocol.endsWith("SSL")) {
             own.trustSettings().forEach(settings::putIfAbsent);
         }
@@ -178,6 +181,7 @@ class SecuredBrokerTest {
     }
 
     @Test
+    @Tag("long")
     void clientsLogInAgainBeforeTheirSessionEnds() throws Exception {
         Map<String, Object> settings = client("SASL_PLAINTEXT", sasl("PLAIN", PLAIN, "alice", "secret"));
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -69,17 +69,18 @@ class HttpConnectionsTest {
 
     @Test
     void whoWaitsForAnAnswerIsNotClosed() throws Exception {
-        AtomicBoolean hasAsked = new AtomicBoolean();
-        // No time passes until then, however long this thread takes to send the request.
-        int port = start(new HttpConnections(
-                new Limits(10, 50, 50, NEVER_MS, 10), () -> hasAsked.get() ? System.nanoTime() / 1_000_000 : 0));
+        AtomicLong nowMs = new AtomicLong();
+        AtomicLong stepMs = new AtomicLong(); // no time passes until the request has arrived
+        int port =
+                start(new HttpConnections(new Limits(10, 50, 50, NEVER_MS, 10), () -> nowMs.addAndGet(stepMs.get())));
         Socket waiting = connect(port);
         send(waiting, "GET /later HTTP/1.1\r\nHost: localhost\r\n\r\n");
         HttpServerResponse response = unanswered.poll(10, TimeUnit.SECONDS);
-        hasAsked.set(true);
+        stepMs.set(50);
 
         assertThat(line(connect(port))).isNull(); // who has come after it has been closed
 
+        stepMs.set(0);
         wait(response.end("late"));
         assertThat(line(waiting)).isEqualTo("HTTP/1.1 200 OK");
     }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ReplicaMetricsTest {
@@ -121,6 +122,20 @@ class ReplicaMetricsTest {
 
     /** Every third of them led, with two followers: more than a dozen series each. */
     @Test
+    void aScrapeOfFortyThousandReplicasAllocatesLessThanTwentyMegabytes() {
+        metrics.scrape(new Counting()); // loads classes
+        metrics.replicas().watch(ReplicaMetricsTest::fortyThousand, () -> 0);
+        Counting sink = new Counting();
+        long allocatedBefore = allocatedBytes();
+
+        metrics.scrape(sink);
+
+        assertThat(allocatedBytes() - allocatedBefore).isLessThan(20_000_000);
+        assertThat(sink.lines).isGreaterThan(40_000 * 6);
+    }
+
+    @Test
+    @Tag("measure")
     void fortyThousandReplicasCostLessThanASecondAndTwentyMegabytes() {
         metrics.replicas().watch(ReplicaMetricsTest::fortyThousand, () -> 0);
         Counting sink = new Counting();

@@ -34,7 +34,7 @@ class BackPressureTest {
     void readingStopsWithoutMemoryAndContinuesLater() throws Exception {
         CompletableFuture<Void> senders = CompletableFuture.allOf(flood(), flood());
 
-        int taken = awaitStandstill();
+        int taken = awaitStandstill(2);
 
         assertThat(taken).isBetween(2, (int) (NetworkFixture.LIMIT_BYTES / FRAME_BYTES) + 2);
         assertThat(network.memory.usedBytes()).isLessThan(NetworkFixture.LIMIT_BYTES + FRAME_BYTES * 2L);
@@ -49,7 +49,7 @@ class BackPressureTest {
     @Test
     void smallRequestsAreHandledWhileLargeOnesWait() throws Exception {
         CompletableFuture<Void> sender = flood();
-        awaitStandstill();
+        awaitStandstill(1);
 
         WireClient follower = network.connect();
         follower.call(1, new ApiVersionsRequestData(), 0);
@@ -92,7 +92,7 @@ class BackPressureTest {
     void memoryIsReleasedIfAWaitingClientDisconnects() throws Exception {
         WireClient client = network.connect();
         CompletableFuture<Void> sender = CompletableFuture.runAsync(() -> send(client));
-        awaitStandstill();
+        awaitStandstill(1);
 
         client.close();
         sender.exceptionally(closed -> null).get(10, TimeUnit.SECONDS);
@@ -232,12 +232,13 @@ class BackPressureTest {
     }
 
     /** Waits until no more requests arrive, and returns their number. */
-    private int awaitStandstill() {
+    private int awaitStandstill(int senders) {
+        await().until(() -> network.calls.size() >= senders);
         int[] last = {-1};
-        await().pollInterval(500, TimeUnit.MILLISECONDS).until(() -> {
+        await().pollInterval(100, TimeUnit.MILLISECONDS).until(() -> {
             int before = last[0];
             last[0] = network.calls.size();
-            return last[0] > 0 && before == last[0];
+            return before == last[0];
         });
         return last[0];
     }

@@ -1,12 +1,12 @@
 package io.highwater.broker.net;
 
+import static io.highwater.broker.net.NetworkFixture.DAY_MS;
+import static io.highwater.broker.time.SkippingClock.HOUR_MS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.net.NetworkFixture.Call;
 import io.highwater.wire.frame.LeasedRecords;
 import java.io.IOException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -15,9 +15,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class IdleConnectionTest {
-    private static final long MAX_IDLE_MS = 1_000;
+    private static final long MAX_IDLE_MS = HOUR_MS;
 
-    private final NetworkFixture network = new NetworkFixture(new SocketSettings(2 << 20, -1, -1, 50, MAX_IDLE_MS));
+    private final NetworkFixture network = new NetworkFixture(NetworkFixture.sockets(MAX_IDLE_MS, DAY_MS, DAY_MS));
 
     private final AtomicInteger released = new AtomicInteger();
 
@@ -29,12 +29,16 @@ class IdleConnectionTest {
     @Test
     void anIdleConnectionIsClosed() throws IOException {
         WireClient client = network.connect();
-        long sinceNanos = System.nanoTime();
-        client.call(1, new ApiVersionsRequestData(), 0);
+
+        for (int i = 0; i < 3; i++) {
+            network.clock.skip(MAX_IDLE_MS * 3 / 4);
+            client.call(i, new ApiVersionsRequestData(), 0);
+        }
+
+        network.clock.skip(MAX_IDLE_MS);
 
         assertThat(client.isClosedByServer()).isTrue();
 
-        assertThat(System.nanoTime() - sinceNanos).isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(MAX_IDLE_MS));
         assertThat(network.log.lines()).isEmpty();
         assertThat(network.metrics.scrape())
                 .contains("highwater_network_connections_idle_total{application=\"highwater\",broker=\"1\"} 1.0\n");
@@ -46,9 +50,7 @@ class IdleConnectionTest {
         client.send(1, Messages.metadataRequest(), Messages.METADATA);
         Call call = network.nextCall();
 
-        for (int i = 0; i < 8; i++) { // 2.4 seconds
-            assertThat(client.isSilent()).isTrue();
-        }
+        network.clock.skip(3 * MAX_IDLE_MS);
 
         call.promise().complete(Messages.metadata("late"));
         client.receive(1, ApiKeys.METADATA, Messages.METADATA);
@@ -63,7 +65,7 @@ class IdleConnectionTest {
                 .complete(Messages.fetch(
                         LeasedRecords.mapped(Messages.direct(new byte[50_000_000]), released::incrementAndGet)));
 
-        await().until(() -> released.get() == 1);
+        network.clock.skipUntil(MAX_IDLE_MS, () -> released.get() == 1);
 
         assertThat(network.log.lines()).singleElement().asString().contains("has not read its responses");
     }
@@ -77,6 +79,7 @@ class IdleConnectionTest {
 
         client.close();
 
-        await().until(() -> endless.request().client().closed().isComplete());
+        network.clock.skipUntil(
+                MAX_IDLE_MS, () -> endless.request().client().closed().isComplete());
     }
 }

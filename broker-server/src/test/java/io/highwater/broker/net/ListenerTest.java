@@ -224,13 +224,14 @@ class ListenerTest {
                         new ClientQuotaEntity(Map.of(ClientQuotaEntity.IP, "127.0.0.1")),
                         Map.of("connection_creation_rate", 0.01))));
         network.connect().call(1, new ApiVersionsRequestData(), 0);
-        long sinceNanos = System.nanoTime();
+
         WireClient second = network.connect();
 
         second.send(1, new ApiVersionsRequestData(), 0);
 
+        network.clock.awaitTimer(1_000);
+        network.clock.skip(1_000);
         Assertions.assertThatThrownBy(second::receiveRaw).isInstanceOfAny(EOFException.class, SocketException.class);
-        assertThat(System.nanoTime() - sinceNanos).isGreaterThanOrEqualTo(TimeUnit.SECONDS.toNanos(1));
     }
 
     private static ConnectionLimits.Limits perAddress(int max, Map<InetAddress, Integer> overrides) {

@@ -1,5 +1,7 @@
 package io.highwater.broker.net;
 
+import static io.highwater.broker.net.NetworkFixture.DAY_MS;
+import static io.highwater.broker.time.SkippingClock.HOUR_MS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -20,11 +22,11 @@ class LoginFloodTest {
     private static final int CLIENTS = 1_000;
 
     private final LogLines log = new LogLines(RefusedClientLog.class.getName());
-    private NetworkFixture network = fixture(60_000);
+    private final NetworkFixture network = fixture();
 
-    private static NetworkFixture fixture(long maxLoginMs) {
+    private static NetworkFixture fixture() {
         return new NetworkFixture(
-                new SocketSettings(2 << 20, -1, -1, 50, 600_000, 1_000, maxLoginMs),
+                new SocketSettings(2 << 20, -1, -1, CLIENTS, DAY_MS, DAY_MS, HOUR_MS),
                 new TestSecurity(
                         SecurityProtocol.SASL_PLAINTEXT,
                         "sasl.enabled.mechanisms",
@@ -77,8 +79,7 @@ class LoginFloodTest {
 
     @Test
     void silentClientsAreDisconnectedAndTakeNoMemory() throws IOException {
-        network.close();
-        network = fixture(3_000);
+
         WireClient healthy = connect("secret");
         healthy.receiveRaw();
         healthy.receiveRaw();
@@ -88,12 +89,14 @@ class LoginFloodTest {
         healthy.call(3, new ApiVersionsRequestData(), 0);
         assertThat(network.memory.usedBytes()).isZero();
 
+        await().until(() -> network.clock.timersOf(HOUR_MS) == 1 + CLIENTS);
+        network.clock.skip(HOUR_MS);
         await().until(() -> network.connections.open() == 1);
 
         healthy.call(4, new ApiVersionsRequestData(), 0);
         assertThat(log.lines())
                 .isNotEmpty()
                 .hasSizeLessThan(10)
-                .allMatch(line -> line.contains("has not logged in within 3000 ms"));
+                .allMatch(line -> line.contains("has not logged in within 3600000 ms"));
     }
 }

@@ -1,6 +1,5 @@
 package io.highwater.broker.net;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.api.ApiRequest;
@@ -10,11 +9,10 @@ import io.highwater.broker.metrics.Dialects;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.quota.ClientRates;
 import io.highwater.broker.quota.QuotaWindows;
+import io.highwater.broker.time.SkippingClock;
 import io.highwater.controlplane.access.AccessRule;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.wire.api.ListenerRole;
-import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.util.ResourceLeakDetector;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -39,16 +37,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A listener on a free port, for clients and brokers, whose handlers only pass requests to the test. After each test,
- * all buffers, memory and connections must have been released.
+ * all memory and connections must have been released; {@link BufferLeaks} checks the buffers.
  */
 final class NetworkFixture implements AutoCloseable {
     static final long LIMIT_BYTES = 1 << 20;
+    static final long DAY_MS = 24 * SkippingClock.HOUR_MS;
 
-    /** Kafka's defaults. */
-    static final SocketSettings SOCKETS = new SocketSettings(100 << 20, 100 << 10, 100 << 10, 50, 10 * 60 * 1000L);
+    /** Kafka's sizes, and timeouts that end only if the test skips time. */
+    static final SocketSettings SOCKETS = sockets(DAY_MS, DAY_MS, DAY_MS);
 
     private static final String HOST = "127.0.0.1";
-    private static final long TIMEOUT_S = 10;
+    private static final long TIMEOUT_S = 60;
 
     final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2));
     final Metrics metrics = new Metrics(1, Dialects.usual());
@@ -57,11 +56,11 @@ final class NetworkFixture implements AutoCloseable {
     final ClientRates clientRates = new ClientRates(new QuotaWindows(2, 1));
     final LogLines log = new LogLines(Connection.class.getName());
     final LinkedBlockingQueue<Call> calls = new LinkedBlockingQueue<>();
+    final SkippingClock clock = new SkippingClock();
     final Listener listener;
     final int port;
     final TestSecurity security;
 
-    private final LogLines leaks = new LogLines(ResourceLeakDetector.class.getName());
     private final List<WireClient> clients = new ArrayList<>();
 
     /** A request that waits for the test to answer it. */
@@ -81,9 +80,13 @@ final class NetworkFixture implements AutoCloseable {
 
     NetworkFixture(SocketSettings sockets, TestSecurity security) {
         this.security = security;
-        ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
+        BufferLeaks.track();
         listener = listener(sockets, 0);
         port = wait(listener.start());
+    }
+
+    static SocketSettings sockets(long maxIdleMs, long uploadCheckMs, long maxLoginMs) {
+        return new SocketSettings(100 << 20, 100 << 10, 100 << 10, 50, maxIdleMs, uploadCheckMs, maxLoginMs);
     }
 
     Listener listener(SocketSettings sockets, int onPort) {
@@ -100,7 +103,13 @@ final class NetworkFixture implements AutoCloseable {
                 settings,
                 router,
                 new NetworkContext(
-                        sockets, memory, connections, clientRates, metrics.network(), Authorizer.ALLOWS_EVERYTHING),
+                        sockets,
+                        memory,
+                        connections,
+                        clientRates,
+                        metrics.network(),
+                        Authorizer.ALLOWS_EVERYTHING,
+                        clock),
                 security.of(router));
     }
 
@@ -141,8 +150,7 @@ final class NetworkFixture implements AutoCloseable {
         for (int i = 0; i < 2 * LIMIT_BYTES / MemoryBudget.SMALL_BYTES; i++) {
             connect().sendRaw(head);
         }
-        // After a second they are disconnected for each other's sake, perhaps before anybody looks.
-        await().until(() -> memory.isShort() || !log.lines().isEmpty());
+        await().until(memory::isShort);
     }
 
     /** Has the client closed after the test. */
@@ -172,18 +180,7 @@ final class NetworkFixture implements AutoCloseable {
         wait(listener.close());
         security.close();
         wait(vertx.close());
-        provokeLeakReports();
-        assertThat(leaks.lines()).isEmpty();
-        leaks.close();
-        log.close();
-    }
 
-    /** The leak detector reports only when the next buffer is allocated. */
-    private static void provokeLeakReports() {
-        for (int i = 0; i < 3; i++) {
-            System.gc();
-            System.runFinalization();
-            PooledByteBufAllocator.DEFAULT.directBuffer(16).release();
-        }
+        log.close();
     }
 }

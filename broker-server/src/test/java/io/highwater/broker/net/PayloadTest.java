@@ -130,7 +130,7 @@ class PayloadTest {
     /** Waits until the count has not changed for a while. */
     private static void awaitStandstill(AtomicInteger count) {
         int[] last = {0};
-        await().pollInterval(500, TimeUnit.MILLISECONDS).until(() -> {
+        await().pollInterval(200, TimeUnit.MILLISECONDS).until(() -> {
             int before = last[0];
             last[0] = count.get();
             return before > 0 && before == last[0];

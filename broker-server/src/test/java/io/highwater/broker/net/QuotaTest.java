@@ -1,6 +1,8 @@
 package io.highwater.broker.net;
 
+import static io.highwater.broker.time.SkippingClock.HOUR_MS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.net.NetworkFixture.Call;
 import io.highwater.controlplane.quota.ClientQuotas;
@@ -14,15 +16,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class QuotaTest {
-    /** The quota is 20,000 bytes per second, and one second of it is free. */
-    private static final int THREE_SECONDS_ABOVE = 80_000;
+    /** The quota is 20 bytes per second, and one second of it is free. */
+    private static final int AN_HOUR_ABOVE = 72_020;
 
     private final NetworkFixture network = new NetworkFixture();
 
     QuotaTest() {
         network.clientRates.follow(ClientQuotas.of(Map.of(
                 new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, WireClient.CLIENT_ID)),
-                Map.of("producer_byte_rate", 20_000.0))));
+                Map.of("producer_byte_rate", 20.0))));
     }
 
     @AfterEach
@@ -33,17 +35,18 @@ class QuotaTest {
     @Test
     void theResponseLeavesAtOnceAndTheNextRequestIsReadLater() throws Exception {
         WireClient client = network.connect();
-        client.send(1, Messages.produce(new byte[THREE_SECONDS_ABOVE]), Messages.PRODUCE);
+        client.send(1, Messages.produce(new byte[AN_HOUR_ABOVE]), Messages.PRODUCE);
         client.send(2, Messages.metadataRequest(), Messages.METADATA);
 
         Call produce = network.nextCall();
         produce.promise().complete(new ProduceResponseData());
         ProduceResponseData answer = (ProduceResponseData) client.receive(1, ApiKeys.PRODUCE, Messages.PRODUCE);
-        assertThat(answer.throttleTimeMs()).isBetween(1, 3_050);
+        assertThat(answer.throttleTimeMs()).isBetween((int) HOUR_MS / 2, (int) HOUR_MS + 10_000);
+        network.clock.skipUntil(HOUR_MS / 4, () -> !network.calls.isEmpty());
 
         Call metadata = network.nextCall();
         assertThat(metadata.request().arrivalNanos() - produce.request().arrivalNanos())
-                .isGreaterThanOrEqualTo(TimeUnit.SECONDS.toNanos(3));
+                .isGreaterThanOrEqualTo(TimeUnit.HOURS.toNanos(1));
         metadata.promise().complete(Messages.metadata("late"));
         client.receive(2, ApiKeys.METADATA, Messages.METADATA);
     }
@@ -51,10 +54,13 @@ class QuotaTest {
     @Test
     void aConnectionThatEndsWhileItIsHeldLeavesNothing() throws Exception {
         WireClient client = network.connect();
-        client.send(1, Messages.produce(new byte[THREE_SECONDS_ABOVE]), Messages.PRODUCE);
+        client.send(1, Messages.produce(new byte[AN_HOUR_ABOVE]), Messages.PRODUCE);
         client.send(2, Messages.metadataRequest(), Messages.METADATA);
         network.nextCall().promise().complete(new ProduceResponseData());
 
         client.close();
+
+        network.clock.skipUntil(HOUR_MS, () -> network.connections.open() == 0);
+        await().untilAsserted(() -> assertThat(network.memory.usedBytes()).isZero());
     }
 }

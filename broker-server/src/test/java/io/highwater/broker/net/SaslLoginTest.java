@@ -1,5 +1,7 @@
 package io.highwater.broker.net;
 
+import static io.highwater.broker.net.NetworkFixture.DAY_MS;
+import static io.highwater.broker.time.SkippingClock.HOUR_MS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,7 +15,6 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -29,16 +31,17 @@ import org.junit.jupiter.api.Test;
 
 /** Each state of a SASL login, and what may come in it. */
 class SaslLoginTest {
-    private static final int DELAY_MS = 300;
+    private static final int DELAY_MS = 300_000;
+    private static final int SESSION_MS = 600_000;
     private static final String USERS =
             "org.apache.kafka.common.security.plain.PlainLoginModule required user_alice=\"secret\" user_bob=\"secret\";";
 
     private final LogLines log = new LogLines(RefusedClientLog.class.getName());
-    private NetworkFixture network = fixture("0", 30_000);
+    private NetworkFixture network = fixture("0");
 
-    private static NetworkFixture fixture(String maxReauthMs, long maxLoginMs) {
+    private static NetworkFixture fixture(String maxReauthMs) {
         return new NetworkFixture(
-                new SocketSettings(2 << 20, -1, -1, 50, 600_000, 1_000, maxLoginMs),
+                new SocketSettings(2 << 20, -1, -1, 50, DAY_MS, DAY_MS, HOUR_MS),
                 new TestSecurity(
                         SecurityProtocol.SASL_PLAINTEXT,
                         "sasl.enabled.mechanisms",
@@ -61,7 +64,7 @@ class SaslLoginTest {
 
     private void useSessionsOf(int maxReauthMs) throws IOException {
         network.close();
-        network = fixture("" + maxReauthMs, 30_000);
+        network = fixture("" + maxReauthMs);
     }
 
     private static SaslHandshakeRequestData handshake(String mechanism) {
@@ -96,9 +99,23 @@ class SaslLoginTest {
         return call.request().caller().principal();
     }
 
-    /** Whether the server closes the connection without a response, and not before the delay. */
-    private static boolean isClosedLate(WireClient client, long sinceNanos) throws IOException {
-        return client.isClosedByServer() && System.nanoTime() - sinceNanos >= TimeUnit.MILLISECONDS.toNanos(DELAY_MS);
+    /** Checks that the server holds back its refusal, and skips that delay. */
+    private void skipDelay(WireClient client) throws IOException {
+        network.clock.awaitTimer(DELAY_MS);
+        assertThat(client.hasUnread()).isFalse();
+        assertThat(network.connections.open()).isOne();
+        network.clock.skip(DELAY_MS);
+    }
+
+    private void skipSession(WireClient client) throws IOException {
+        client.call(3, new ApiVersionsRequestData(), 0); // the session has begun
+        network.clock.skip(2 * SESSION_MS);
+    }
+
+    private ApiMessage callWithDelay(WireClient client, int id, ApiMessage body, int version) throws IOException {
+        client.send(id, body, version);
+        skipDelay(client);
+        return client.receive(id, ApiKeys.forId(body.apiKey()), version);
     }
 
     @Test
@@ -168,13 +185,13 @@ class SaslLoginTest {
     @Test
     void anotherMechanismIsRefusedLate() throws IOException {
         WireClient client = network.connect();
-        long sinceNanos = System.nanoTime();
 
-        SaslHandshakeResponseData answer = (SaslHandshakeResponseData) client.call(1, handshake("OAUTHBEARER"), 1);
+        SaslHandshakeResponseData answer =
+                (SaslHandshakeResponseData) callWithDelay(client, 1, handshake("OAUTHBEARER"), 1);
 
         assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.UNSUPPORTED_SASL_MECHANISM);
         assertThat(answer.mechanisms()).containsExactlyInAnyOrder("PLAIN", "SCRAM-SHA-256");
-        assertThat(isClosedLate(client, sinceNanos)).isTrue();
+        assertThat(client.isClosedByServer()).isTrue();
     }
 
     @Test
@@ -192,26 +209,25 @@ class SaslLoginTest {
     void aWrongBareTokenIsNotAnswered() throws IOException {
         WireClient client = network.connect();
         client.call(1, handshake("PLAIN"), 0);
-        long sinceNanos = System.nanoTime();
 
         client.sendRaw(sized(plain("bob", "guessed")));
+        skipDelay(client);
 
         assertThatThrownBy(client::receiveRaw).isInstanceOf(EOFException.class);
-        assertThat(isClosedLate(client, sinceNanos)).isTrue();
+        assertThat(client.isClosedByServer()).isTrue();
     }
 
     @Test
     void aWrongPasswordIsAnsweredLateAndLogged() throws IOException {
         WireClient client = network.connect();
         client.call(1, handshake("PLAIN"), 1);
-        long sinceNanos = System.nanoTime();
 
         SaslAuthenticateResponseData answer =
-                (SaslAuthenticateResponseData) client.call(2, token("alice", "guessed"), 1);
+                (SaslAuthenticateResponseData) callWithDelay(client, 2, token("alice", "guessed"), 1);
 
         assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.SASL_AUTHENTICATION_FAILED);
         assertThat(answer.errorMessage()).isEqualTo("Authentication failed: Invalid username or password");
-        assertThat(isClosedLate(client, sinceNanos)).isTrue();
+        assertThat(client.isClosedByServer()).isTrue();
         assertThat(log.lines()).singleElement().asString().contains(client.address(), "Invalid username or password");
         assertThat(network.metrics.scrape()).contains("failed_authentication_total{listener=\"PLAINTEXT\"} 1\n");
     }
@@ -220,11 +236,10 @@ class SaslLoginTest {
     void anotherApiBetweenTheTokensIsRefusedLate() throws IOException {
         WireClient client = network.connect();
         client.call(1, handshake("PLAIN"), 1);
-        long sinceNanos = System.nanoTime();
 
-        client.call(2, Messages.metadataRequest(), Messages.METADATA);
+        callWithDelay(client, 2, Messages.metadataRequest(), Messages.METADATA);
 
-        assertThat(isClosedLate(client, sinceNanos)).isTrue();
+        assertThat(client.isClosedByServer()).isTrue();
     }
 
     @Test
@@ -255,6 +270,7 @@ class SaslLoginTest {
         client.call(1, handshake("PLAIN"), 1);
 
         client.sendRaw(ByteBuffer.allocate(4).putInt(100 << 20).array());
+        skipDelay(client);
 
         assertThat(client.isClosedByServer()).isTrue();
         assertThat(log.lines()).singleElement().asString().contains("sasl.server.max.receive.size=524288");
@@ -276,9 +292,10 @@ class SaslLoginTest {
 
     @Test
     void aSilentClientIsDisconnected() throws IOException {
-        network.close();
-        network = fixture("0", 500);
         WireClient client = network.connect();
+
+        network.clock.awaitTimer(HOUR_MS);
+        network.clock.skip(HOUR_MS);
 
         assertThat(client.isClosedByServer()).isTrue();
 
@@ -287,9 +304,9 @@ class SaslLoginTest {
 
     @Test
     void aClientCanLogInAgain() throws Exception {
-        useSessionsOf(60_000);
+        useSessionsOf(SESSION_MS);
         WireClient client = network.connect();
-        assertThat(logIn(client).sessionLifetimeMs()).isEqualTo(60_000);
+        assertThat(logIn(client).sessionLifetimeMs()).isEqualTo(SESSION_MS);
         client.send(5, Messages.metadataRequest(), Messages.METADATA);
         client.send(6, handshake("PLAIN"), 1);
 
@@ -300,35 +317,36 @@ class SaslLoginTest {
         client.receive(5, ApiKeys.METADATA, Messages.METADATA);
         client.receive(6, ApiKeys.SASL_HANDSHAKE, 1);
         SaslAuthenticateResponseData again = (SaslAuthenticateResponseData) client.call(7, token("alice", "secret"), 2);
-        assertThat(again.sessionLifetimeMs()).isEqualTo(60_000);
+        assertThat(again.sessionLifetimeMs()).isEqualTo(SESSION_MS);
         assertThat(principal(client)).isEqualTo(new KafkaPrincipal("User", "alice"));
         assertThat(network.metrics.scrape()).contains("_successful_reauthentication_total{listener=\"PLAINTEXT\"} 1\n");
     }
 
     @Test
     void onlyTheSameUserCanLogInAgain() throws Exception {
-        useSessionsOf(60_000);
+        useSessionsOf(SESSION_MS);
         WireClient client = network.connect();
         logIn(client);
         client.call(6, handshake("PLAIN"), 1);
-        long sinceNanos = System.nanoTime();
 
-        SaslAuthenticateResponseData answer = (SaslAuthenticateResponseData) client.call(7, token("bob", "secret"), 2);
+        SaslAuthenticateResponseData answer =
+                (SaslAuthenticateResponseData) callWithDelay(client, 7, token("bob", "secret"), 2);
 
         assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.SASL_AUTHENTICATION_FAILED);
         assertThat(answer.errorMessage()).startsWith("Cannot change principals");
-        assertThat(isClosedLate(client, sinceNanos)).isTrue();
+        assertThat(client.isClosedByServer()).isTrue();
         assertThat(network.metrics.scrape()).contains("_failed_reauthentication_total{listener=\"PLAINTEXT\"} 1\n");
     }
 
     @Test
     void anotherMechanismCannotBeUsedToLogInAgain() throws Exception {
-        useSessionsOf(60_000);
+        useSessionsOf(SESSION_MS);
         WireClient client = network.connect();
         logIn(client);
 
         SaslHandshakeResponseData answer = (SaslHandshakeResponseData) client.call(6, handshake("SCRAM-SHA-256"), 1);
         client.send(7, token("alice", "secret"), 2);
+        skipDelay(client);
 
         assertThat(answer.errorCode()).isZero();
         assertThatThrownBy(client::receiveRaw).isInstanceOf(EOFException.class);
@@ -336,7 +354,7 @@ class SaslLoginTest {
 
     @Test
     void aSecondRepetitionWithinASecondIsAnOrdinaryRequest() throws Exception {
-        useSessionsOf(60_000);
+        useSessionsOf(SESSION_MS);
         WireClient client = network.connect();
         logIn(client);
         logIn(client);
@@ -354,10 +372,10 @@ class SaslLoginTest {
 
     @Test
     void aClientWithoutASessionIsDisconnectedWhenItSendsSomething() throws Exception {
-        useSessionsOf(100);
+        useSessionsOf(SESSION_MS);
         WireClient client = network.connect();
         logIn(client);
-        assertThat(client.isSilent()).isTrue();
+        skipSession(client);
 
         client.send(5, Messages.metadataRequest(), Messages.METADATA);
 
@@ -368,12 +386,11 @@ class SaslLoginTest {
 
     @Test
     void aClientCanReturnAfterTheEndOfItsSession() throws Exception {
-        int sessionMs = 3_000;
-        useSessionsOf(sessionMs);
+
+        useSessionsOf(SESSION_MS);
         WireClient client = network.connect();
         logIn(client);
-        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(sessionMs);
-        await().until(() -> System.nanoTime() - endNanos > 0);
+        skipSession(client);
 
         client.call(6, handshake("PLAIN"), 1);
         client.call(7, token("alice", "secret"), 2);

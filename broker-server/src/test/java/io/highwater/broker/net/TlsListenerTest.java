@@ -1,5 +1,7 @@
 package io.highwater.broker.net;
 
+import static io.highwater.broker.net.NetworkFixture.DAY_MS;
+import static io.highwater.broker.time.SkippingClock.HOUR_MS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -69,19 +71,19 @@ class TlsListenerTest {
         if (!provider.equals("BoringSSL")) {
             settings.put("ssl.provider", provider);
         }
-        network = fixture(30_000);
+        network = fixture();
     }
 
-    private NetworkFixture fixture(long maxLoginMs) {
+    private NetworkFixture fixture() {
         return new NetworkFixture(
-                new SocketSettings(8 << 20, -1, -1, 50, 600_000, 1_000, maxLoginMs),
+                new SocketSettings(8 << 20, -1, -1, 50, DAY_MS, DAY_MS, HOUR_MS),
                 new TestSecurity(SecurityProtocol.SSL, settings));
     }
 
     private void restartWith(String setting, String value) throws IOException {
         network.close();
         settings.put(setting, value);
-        network = fixture(30_000);
+        network = fixture();
     }
 
     @BeforeAll
@@ -248,11 +250,12 @@ class TlsListenerTest {
 
     @Test
     void halfAHandshakeIsNotWaitedForLong() throws Exception {
-        network.close();
-        network = fixture(500);
+
         WireClient client = network.connect();
 
         client.sendRaw(new byte[] {0x16, 3, 1, 2, 0, 1, 0, 1, (byte) 0xfc, 3, 3});
+        network.clock.awaitTimer(HOUR_MS);
+        network.clock.skip(HOUR_MS);
 
         assertThat(client.isClosedByServer()).isTrue();
         assertThat(log.lines()).singleElement().asString().contains(client.address(), "has not logged in");

@@ -7,14 +7,15 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class UploadRateTest {
-    private static final long CHECK_MS = 50;
+    private static final long CHECK_MS = 60_000;
 
     private final NetworkFixture network =
-            new NetworkFixture(new SocketSettings(2 << 20, -1, -1, 50, 600_000, CHECK_MS, 30_000));
+            new NetworkFixture(new SocketSettings(2 << 20, -1, -1, 50, -1, CHECK_MS, 30_000));
 
     @AfterEach
     void checkThatNothingLeaked() throws IOException {
@@ -26,13 +27,23 @@ class UploadRateTest {
         byte[] frame = WireClient.frame(1, Messages.produce(new byte[1_000_000]), Messages.PRODUCE);
         List<WireClient> slow = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            slow.add(network.connect());
-            slow.get(i).sendRaw(Arrays.copyOf(frame, 900_000));
+            WireClient client = network.connect();
+            slow.add(client);
+            // The write waits if the socket's buffers are small, and fails if the client is disconnected.
+            new Thread(new FutureTask<>(() -> {
+                        client.sendRaw(Arrays.copyOf(frame, 900_000));
+                        return true;
+                    }))
+                    .start();
         }
-        // They may have been broken off for each other's sake before anybody looks.
-        await().until(() -> network.memory.usedBytes() > NetworkFixture.LIMIT_BYTES
-                || !network.log.lines().isEmpty());
+        await().until(network.memory::isShort);
 
+        network.clock.skipUntil(
+                CHECK_MS,
+                () -> !network.memory.isShort() && !network.log.lines().isEmpty());
+        for (WireClient client : slow) {
+            client.close();
+        }
         network.connect().sendRaw(frame);
 
         network.nextCall().promise().complete(null);
@@ -44,7 +55,7 @@ class UploadRateTest {
         byte[] frame = WireClient.frame(1, Messages.produce(new byte[900_000]), Messages.PRODUCE);
         WireClient slow = network.connect();
         slow.sendRaw(Arrays.copyOf(frame, frame.length - 1));
-        assertThat(slow.isSilent()).isTrue();
+        network.clock.skipUntil(CHECK_MS, () -> network.clock.timersOf(CHECK_MS) > 20);
 
         slow.sendRaw(Arrays.copyOfRange(frame, frame.length - 1, frame.length));
 

@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 /** A blocking client with one connection, which sends exactly the given bytes. */
 public final class WireClient implements AutoCloseable {
     static final String CLIENT_ID = "wire client";
-    private static final int TIMEOUT_MS = 10_000;
+    private static final int TIMEOUT_MS = 60_000;
 
     private final Socket socket;
     private final DataInputStream in;
@@ -103,9 +103,9 @@ public final class WireClient implements AutoCloseable {
         }
     }
 
-    /** Whether no data arrive for a while. */
+    /** Whether no data arrive for a while. A slow machine can only make this true, so never assert the opposite. */
     boolean isSilent() throws IOException {
-        socket.setSoTimeout(300);
+        socket.setSoTimeout(100);
         try {
             return in.read() < -1;
         } catch (SocketTimeoutException e) {

@@ -3,6 +3,7 @@ package io.highwater.broker.quota;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
@@ -41,8 +42,8 @@ class ConnectionQuotaTest {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
     private final ClientRates rates = new ClientRates(new QuotaWindows(2, 1));
-    private final ConnectionQuota first = new ConnectionQuota(rates);
-    private final ConnectionQuota second = new ConnectionQuota(rates);
+    private final ConnectionQuota first = new ConnectionQuota(rates, Clock.SYSTEM);
+    private final ConnectionQuota second = new ConnectionQuota(rates, Clock.SYSTEM);
 
     /** Alice may send 1,000 bytes per second, receive 4,000, and use a tenth of a thread. */
     @BeforeEach
@@ -84,7 +85,7 @@ class ConnectionQuotaTest {
     void burstsWithinTheWindowsAreNotHeldBack(int count, int sizeSeconds, int burstBytes) {
         ClientRates windowed = new ClientRates(new QuotaWindows(count, sizeSeconds));
         windowed.follow(quotas(Map.of("producer_byte_rate", 1_000.0)));
-        ConnectionQuota connection = new ConnectionQuota(windowed);
+        ConnectionQuota connection = new ConnectionQuota(windowed, Clock.SYSTEM);
         long laterNanos = SECOND * count * sizeSeconds;
 
         assertThat(produce(connection, "alice", burstBytes, 0)).isZero();

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
+import io.highwater.broker.time.SkippingClock;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,7 @@ class CertificatesTest {
     @TempDir
     Path directory;
 
+    private final SkippingClock clock = new SkippingClock();
     private TestCertificates authority;
     private TestCertificate broker;
     private Certificates certificates;
@@ -44,7 +47,7 @@ class CertificatesTest {
         authority = new TestCertificates(directory);
         broker = authority.issue("broker");
         BrokerConfig config = config(broker.pem());
-        certificates = new Certificates(config);
+        certificates = new Certificates(config, clock);
         engines = TlsEngines.server(config, new ListenerEndpoint("INSIDE", SecurityProtocol.SSL, "", 0));
         certificates.add("INSIDE", engines);
     }
@@ -87,7 +90,7 @@ class CertificatesTest {
         TestCertificate renewed = authority.endingIn("broker", 30);
         Files.move(renewed.pem(), broker.pem(), StandardCopyOption.REPLACE_EXISTING);
 
-        await().atMost(Duration.ofSeconds(30)).until(() -> !engines.describe().equals(before));
+        clock.skipUntil(Certificates.LOOK_EVERY_MS, () -> !engines.describe().equals(before));
         assertThat(engines.describe()).startsWith("CN=broker until ");
     }
 
@@ -99,7 +102,7 @@ class CertificatesTest {
 
         Files.setLastModifiedTime(file, FileTime.fromMillis(1));
 
-        await().atMost(Duration.ofSeconds(30)).until(() -> noticed.getCount() == 0);
+        clock.skipUntil(Certificates.LOOK_EVERY_MS, () -> noticed.getCount() == 0);
     }
 
     @Test
@@ -114,7 +117,7 @@ class CertificatesTest {
 
         Files.setLastModifiedTime(file, FileTime.fromMillis(1));
 
-        await().atMost(Duration.ofSeconds(30)).until(() -> attempts.get() == 2);
+        clock.skipUntil(Certificates.LOOK_EVERY_MS, () -> attempts.get() == 2);
     }
 
     @Test
@@ -189,7 +192,7 @@ class CertificatesTest {
         // Kafka itself checks those of the listener that brokers call.
         ListenerEndpoint clients = new ListenerEndpoint("CLIENTS", SecurityProtocol.SSL, "", 0);
         try (TlsEngines ofClients = TlsEngines.server(config, clients)) {
-            Path later = authority.startingIn("broker", Duration.ofSeconds(8)).pem();
+            Path later = authority.startingIn("broker", Duration.ofHours(1)).pem();
             Files.move(later, broker.pem(), StandardCopyOption.REPLACE_EXISTING);
             Map<String, Object> configs = ListenerConfigs.of(config, "CLIENTS");
 
@@ -197,9 +200,8 @@ class CertificatesTest {
                     .isThrownBy(() -> ofClients.update(configs))
                     .withMessageContaining("not valid before");
 
-            await().atMost(Duration.ofSeconds(30))
-                    .ignoreException(ConfigException.class)
-                    .until(() -> ofClients.update(configs));
+            assertThat(ofClients.update(configs, Instant.now().plus(Duration.ofHours(1))))
+                    .isTrue();
         }
     }
 
@@ -214,7 +216,7 @@ class CertificatesTest {
         for (int days : new int[] {30, 31}) {
             int before = changes.get();
             Files.move(authority.endingIn("broker", days).pem(), broker.pem(), StandardCopyOption.REPLACE_EXISTING);
-            await().atMost(Duration.ofSeconds(30)).until(() -> changes.get() > before);
+            clock.skipUntil(Certificates.LOOK_EVERY_MS, () -> changes.get() > before);
         }
     }
 

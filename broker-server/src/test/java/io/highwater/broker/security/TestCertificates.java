@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 
 /**
  * An authority and the certificates that it signs.
@@ -25,6 +26,13 @@ public final class TestCertificates {
 
     private static final String LOCAL_HOST = "localhost";
     private static final int USUAL_DAYS = 90;
+
+    static {
+        // With the usual 10,000 rounds, protecting stores by their password takes most of a test's time.
+        for (String purpose : List.of("keyPbe", "certPbe", "mac")) {
+            System.setProperty("keystore.pkcs12." + purpose + "IterationCount", "2");
+        }
+    }
 
     private final Path directory;
     private final X509Bundle authority;

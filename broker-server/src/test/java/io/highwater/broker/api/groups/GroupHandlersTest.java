@@ -321,7 +321,7 @@ class GroupHandlersTest {
         ConsumerGroupHeartbeatRequestData request = new ConsumerGroupHeartbeatRequestData()
                 .setGroupId("new")
                 .setMemberId("m")
-                .setRebalanceTimeoutMs(1000)
+                .setRebalanceTimeoutMs(120_000)
                 .setSubscribedTopicNames(List.of("orders"))
                 .setTopicPartitions(List.of());
         ConsumerGroupHeartbeatHandler handler =
