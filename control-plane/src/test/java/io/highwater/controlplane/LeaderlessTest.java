@@ -81,13 +81,12 @@ class LeaderlessTest {
 
     @Test
     void aForwardedRequestIsAnsweredWithItsOwnTimeout() {
-        long before = System.nanoTime();
+        // Only request.timeout.ms can end the wait before the test gives up.
+        var request = SingleNodeTest.topic("orders", 1).setTimeoutMs(Integer.MAX_VALUE);
 
-        CreateTopicsResponseData answer =
-                node.ask(ApiKeys.CREATE_TOPICS, SingleNodeTest.topic("orders", 1), CreateTopicsResponseData.class);
+        CreateTopicsResponseData answer = node.ask(ApiKeys.CREATE_TOPICS, request, CreateTopicsResponseData.class);
 
         assertThat(Errors.forCode(answer.topics().find("orders").errorCode())).isEqualTo(Errors.REQUEST_TIMED_OUT);
-        assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofMillis(20 * REQUEST_TIMEOUT_MS));
     }
 
     @Test

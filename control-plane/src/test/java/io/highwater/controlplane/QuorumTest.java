@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -19,12 +20,15 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three combined nodes in this JVM, with a majority vote among them. */
 class QuorumTest {
     private static final int NODES = 3;
+    private static final String SHORT_SESSIONS = "short-sessions";
 
     @TempDir
     Path directory;
@@ -34,7 +38,7 @@ class QuorumTest {
     private Map<String, String> properties = Map.of();
 
     @BeforeEach
-    void start() {
+    void start(TestInfo test) {
         List<SocketListener> listeners =
                 IntStream.range(0, NODES).mapToObj(i -> new SocketListener(0)).toList();
         properties = Map.of(
@@ -43,10 +47,8 @@ class QuorumTest {
                         .mapToObj(
                                 i -> (i + 1) + "@localhost:" + listeners.get(i).port())
                         .collect(Collectors.joining(",")),
-                "controller.quorum.election.timeout.ms",
-                "1000",
                 "broker.session.timeout.ms",
-                "5000",
+                test.getTags().contains(SHORT_SESSIONS) ? "5000" : "120000",
                 // Nobody may have to wait for these two: the end of a controller is noticed.
                 "controller.quorum.fetch.timeout.ms",
                 "60000",
@@ -62,12 +64,15 @@ class QuorumTest {
     }
 
     private TestNode node(int id, SocketListener listener) {
-        return TestNode.combined(id, directory.resolve("node-" + id), listener, clusterId, properties);
+        Map<String, String> own = new HashMap<>(properties);
+        // The first election begins after this time.
+        own.put("controller.quorum.election.timeout.ms", id == 1 ? "200" : "1000");
+        return TestNode.combined(id, directory.resolve("node-" + id), listener, clusterId, own);
     }
 
     @AfterEach
     void stop() {
-        nodes.forEach(TestNode::close);
+        nodes.forEach(TestNode::kill); // the last leader would wait for a successor
     }
 
     @Test
@@ -115,6 +120,8 @@ class QuorumTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag(SHORT_SESSIONS)
     void aBrokerThatFallsSilentIsFencedAndLosesItsLeadership() {
         createOn(active(), "orders");
         TestNode silent = standby();

@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.highwater.controlplane.access.Caller;
+import io.highwater.controlplane.quorum.QuorumNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +24,10 @@ import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 class StopTest {
     private static final Path OPEN_FILES = Path.of("/proc/self/fd");
@@ -41,8 +48,28 @@ class StopTest {
         assertThat(openFilesUnder(directory)).isEmpty();
     }
 
+    @Test
+    void leavingTheQuorumDoesNotEndByATimeout() {
+        TestNode node = TestNode.combined(1, directory).start().unfenced();
+        Logger log = (Logger) LoggerFactory.getLogger(QuorumNode.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        log.addAppender(lines);
+        log.setLevel(Level.DEBUG);
+
+        try {
+            node.close();
+        } finally {
+            log.detachAppender(lines);
+            log.setLevel(null);
+        }
+
+        assertThat(lines.list).as("each timeout is logged").isEmpty();
+    }
+
     /** A timeout that is waited for takes its time at every stop, a pause of the machine only at some. */
     @Test
+    @Tag("measure")
     void itTakesLessThanTwoSeconds() {
         long shortestNanos = Long.MAX_VALUE;
         for (int id = 1; id <= 3; id++) {

@@ -12,6 +12,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
@@ -145,6 +146,7 @@ class FaultsTest {
     }
 
     @Test
+    @Tag("long")
     void requestsAreSelectedByTheirBroker() {
         TestBroker controller = cluster.controller();
         TestBroker other = cluster.broker(controller.id() % 3 + 1);
@@ -182,6 +184,7 @@ class FaultsTest {
     }
 
     @Test
+    @Tag("long")
     void aBrokerIsFencedIfItsPauseIsLongerThanItsSession() {
         int paused = cluster.controller().id() % 3 + 1;
 
@@ -193,6 +196,7 @@ class FaultsTest {
     }
 
     @Test
+    @Tag("long")
     void aPausedControllerIsReplaced() {
         TestBroker controller = cluster.controller();
 
@@ -206,6 +210,7 @@ class FaultsTest {
     }
 
     @Test
+    @Tag("long")
     void aCutAffectsOneDirectionOnly() {
         int controller = cluster.controller().id();
         int other = controller % 3 + 1;

@@ -13,6 +13,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * Prints the time of each phase, in ms from the start. The first line is for a cold JVM only if no other test has run
  * in it.
  */
+@Tag("measure")
 class FirstRecordTest {
     private static final int WARM = 5;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -14,6 +14,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
@@ -120,6 +121,7 @@ class ReplicationTest {
     }
 
     @Test
+    @Tag("long")
     void aFollowerThatGetsNoResponsesLeavesTheInSyncReplicasToo() {
         Roles roles = roles();
         cluster.createTopic(topic, roles.assignment(), Map.of());
@@ -152,6 +154,7 @@ class ReplicationTest {
     }
 
     @Test
+    @Tag("long")
     void aPausedFollowerHoldsTheHighWatermarkBackUntilItIsRemoved() throws Exception {
         Roles roles = roles();
         pausedFollowerHoldsBack(roles.leader, roles.follower);
@@ -159,6 +162,7 @@ class ReplicationTest {
 
     /** The leader repeats its requests at the next controller, before its own session ends. */
     @Test
+    @Tag("long")
     void aPausedControllerHoldsTheHighWatermarkBackUntilItIsRemoved() throws Exception {
         Roles roles = roles();
         pausedFollowerHoldsBack(roles.leader, roles.controller);
@@ -211,6 +215,7 @@ class ReplicationTest {
     }
 
     @Test
+    @Tag("long")
     void aFailedAlterPartitionIsRepeated() {
         cluster.createTopic(topic, List.of(List.of(1, 2, 3)), Map.of());
         TestClients.write(cluster, topic, "a");

@@ -60,7 +60,9 @@ final class TestClients {
                 "group.id",
                 "readers-of-" + topic + "-" + System.nanoTime(),
                 "auto.offset.reset",
-                "earliest");
+                "earliest",
+                "fetch.max.wait.ms", // closing waits for the last fetch
+                20);
         List<String> values = new ArrayList<>();
         try (KafkaConsumer<String, String> consumer =
                 new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {

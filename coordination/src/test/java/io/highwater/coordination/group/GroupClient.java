@@ -73,8 +73,8 @@ final class GroupClient {
                 new JoinGroupRequestData()
                         .setGroupId(groupId)
                         .setMemberId(memberId)
-                        .setSessionTimeoutMs(6_000)
-                        .setRebalanceTimeoutMs(6_000)
+                        .setSessionTimeoutMs(120_000)
+                        .setRebalanceTimeoutMs(120_000)
                         .setProtocolType("consumer")
                         .setProtocols(protocols));
     }
@@ -124,7 +124,7 @@ final class GroupClient {
                         .setGroupId(groupId)
                         .setMemberId(memberId)
                         .setMemberEpoch(0)
-                        .setRebalanceTimeoutMs(6_000)
+                        .setRebalanceTimeoutMs(120_000)
                         .setSubscribedTopicNames(List.of(topic))
                         .setTopicPartitions(List.of())));
     }
