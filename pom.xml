@@ -152,6 +152,13 @@
       </build>
     </profile>
     <profile>
+      <id>older-kafka</id>
+      <modules>
+        <module>itests/kafka-reference/3.9</module>
+        <module>itests/kafka-reference/4.1</module>
+      </modules>
+    </profile>
+    <profile>
       <id>applications</id>
       <modules>
         <module>itests/connect</module>

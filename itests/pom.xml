@@ -24,7 +24,7 @@
     <!-- How long LifecycleIT runs new seeds; 0: only the few seeds of every build. -->
     <highwater.lifecycle.minutes>0</highwater.lifecycle.minutes>
     <!-- Tests that need Prometheus or another release, or take minutes. The profiles of the same names run them. -->
-    <excludedGroups>prometheus,measure,takeover,upgrade,${test.skipped.tag}</excludedGroups>
+    <excludedGroups>prometheus,measure,older-kafka,takeover,upgrade,${test.skipped.tag}</excludedGroups>
   </properties>
 
   <dependencies>
@@ -117,7 +117,7 @@
     <profile>
       <id>prometheus</id>
       <properties>
-        <excludedGroups>measure,takeover,upgrade</excludedGroups>
+        <excludedGroups>measure,older-kafka,takeover,upgrade</excludedGroups>
       </properties>
     </profile>
     <profile>
@@ -126,6 +126,36 @@
         <excludedGroups>prometheus,measure,upgrade</excludedGroups>
         <groups>takeover</groups>
       </properties>
+    </profile>
+    <profile>
+      <id>older-kafka</id>
+      <properties>
+        <excludedGroups>measure</excludedGroups>
+        <groups>older-kafka</groups>
+      </properties>
+      <!-- Only for the order of the build. -->
+      <dependencies>
+        <dependency>
+          <groupId>io.highwater.itests</groupId>
+          <artifactId>kafka-reference-3.9</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.highwater.itests</groupId>
+          <artifactId>kafka-reference-4.1</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
     </profile>
     <profile>
       <id>upgrade</id>

@@ -18,12 +18,17 @@ public final class KafkaReference {
 
     /** Runs a Kafka tool, which must succeed, and returns its output. */
     public static String tool(String main, String... arguments) {
+        return toolOf(classPath(), main, arguments);
+    }
+
+    /** The same with the jars of another Kafka, or of Highwater. */
+    static String toolOf(String classPath, String main, String... arguments) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
-                classPath(),
+                classPath,
                 main));
         command.addAll(List.of(arguments));
         try {

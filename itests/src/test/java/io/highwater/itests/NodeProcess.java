@@ -81,7 +81,7 @@ public final class NodeProcess implements AutoCloseable {
         }
     }
 
-    private void run(String classPath, String... mainAndArguments) {
+    void run(String classPath, String... mainAndArguments) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx512m",
