@@ -23,6 +23,8 @@ public final class DiskMetrics implements SeriesSource {
     private volatile Supplier<Map<Path, Boolean>> directories = Map::of;
     private volatile Supplier<Set<Path>> cordoned = Set::of;
     private volatile LongSupplier moving = () -> 0;
+    private volatile LongSupplier openSegments = () -> 0;
+    private volatile LongSupplier evictions = () -> 0;
 
     DiskMetrics() {}
 
@@ -38,6 +40,12 @@ public final class DiskMetrics implements SeriesSource {
         cordoned = newCordoned;
         directories = newDirectories;
         moving = newMoving;
+    }
+
+    /** Sets the sources of the metrics about open segments. */
+    public void watchSegments(LongSupplier open, LongSupplier evicted) {
+        openSegments = open;
+        evictions = evicted;
     }
 
     /** A log was flushed. */
@@ -77,6 +85,9 @@ public final class DiskMetrics implements SeriesSource {
                 "summary",
                 "Milliseconds that a flush of a log took, over the last one to two minutes");
         flushes.write(out, NANOS_PER_MS, System.nanoTime());
+        out.gauge("highwater_log_open_segments", "Segments with open files").sample(openSegments.getAsLong());
+        out.counter("highwater_log_segment_evictions_total", "Segments closed to make room for others")
+                .sample(evictions.getAsLong());
         writeProcess(out);
     }
 

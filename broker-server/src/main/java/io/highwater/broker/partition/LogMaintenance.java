@@ -38,6 +38,7 @@ public final class LogMaintenance {
      */
     public void retain() {
         try {
+            log.prepareRetention(services.clock().wallMs());
             log.preparation().run(this::tryToRetain);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -8,6 +8,7 @@ import io.highwater.broker.partition.ReplicaDirectory;
 import io.highwater.storage.dir.DirectoryIdentity;
 import io.highwater.storage.dir.LogDirectory;
 import io.highwater.storage.log.PartitionLog;
+import io.highwater.storage.segment.OpenSegments;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,7 @@ final class DataDirectory implements ReplicaDirectory {
     private final boolean clean;
 
     private final PartitionServices services;
+    private final OpenSegments openSegments;
     private final Consumer<Throwable> onOffline;
     private final Consumer<Partition> onLogFailed;
     private final Set<Partition> partitions = ConcurrentHashMap.newKeySet();
@@ -66,7 +68,7 @@ final class DataDirectory implements ReplicaDirectory {
     DataDirectory(
             LogDirectory files,
             boolean clean,
-            PartitionServices services,
+            ReplicaServices shared,
             Consumer<Throwable> onOffline,
             Consumer<Partition> onLogFailed) {
         DirectoryIdentity identity = files.identity();
@@ -77,7 +79,8 @@ final class DataDirectory implements ReplicaDirectory {
         this.files = files;
         this.id = directoryId;
         this.clean = clean;
-        this.services = services;
+        this.services = shared.partitions();
+        this.openSegments = shared.openSegments();
         this.onOffline = onOffline;
         this.onLogFailed = onLogFailed;
         this.checkpoints = new DirectoryCheckpoints(files, partitions, closedLogs);
@@ -221,6 +224,8 @@ final class DataDirectory implements ReplicaDirectory {
         if (concernsOneRequest(cause)) {
             if (DiskFull.causes(cause)) {
                 onFull();
+            } else if (DiskErrors.isLimitOfProcess(cause)) {
+                var unused = services.disk().run(openSegments::closeUnused);
             }
             if (isTimeToLog()) {
                 services.events().onStorageFailure(partition.topicPartition(), cause, false);

@@ -11,6 +11,7 @@ import io.highwater.controlplane.ImageListener;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.storage.dir.CleanShutdown;
 import io.highwater.storage.dir.LogDirectory;
+import io.highwater.storage.segment.OpenSegments;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
@@ -82,7 +83,9 @@ public final class Partitions implements ImageListener, AutoCloseable {
                 new ReplicaPlacement(directories, settings, services),
                 settings,
                 new ReplicaWork(services.disk(), applier),
+                new OpenSegments(OpenSegmentLimit.of()),
                 services);
+        services.metrics().disk().watchSegments(shared.openSegments()::count, shared.openSegments()::evictions);
         this.store = new ReplicaStore(shared);
         ReplicaRoles roles = new ReplicaRoles(shared, applier);
         this.reopening = new ReplicaReopening(shared, store, roles);
@@ -107,8 +110,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
             CleanShutdown marker = directory.takeCleanShutdown();
             allClean &= marker != null && (epoch == -1 || epoch == marker.brokerEpoch());
             epoch = marker == null ? epoch : marker.brokerEpoch();
-            all.add(new DataDirectory(
-                    directory, marker != null, shared.partitions(), directories::onOffline, this::onLogFailed));
+            all.add(new DataDirectory(directory, marker != null, shared, directories::onOffline, this::onLogFailed));
         }
         directories.use(all);
         cordon(config.current());

@@ -5,6 +5,7 @@ import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionServices;
 import io.highwater.controlplane.PartitionView;
+import io.highwater.storage.segment.OpenSegments;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,10 @@ final class PeriodicTasks {
     /** The maximum interval between two checks of {@code flush.ms}. */
     private static final long FLUSH_LOOK_MAX_MS = 1_000;
 
+    /** A segment is closed when it has not been used for between one and two of these. */
+    private static final long SEGMENT_IDLE_MS = 60_000;
+
+    private final OpenSegments openSegments;
     private final PartitionMap map;
     private final DataDirectories directories;
     private final PartitionServices services;
@@ -26,6 +31,7 @@ final class PeriodicTasks {
     private long firstMs;
 
     PeriodicTasks(ReplicaServices shared) {
+        this.openSegments = shared.openSegments();
         this.map = shared.map();
         this.directories = shared.directories();
         this.services = shared.partitions();
@@ -75,6 +81,7 @@ final class PeriodicTasks {
                 new LateTransactions(map, services, config.getInt("transaction.max.timeout.ms"));
         every(LateTransactions.LOOK_MS, "look for late transactions", transactions::look);
         every(UnplacedReplicas.RETRY_MS, "retry of failed replicas", retryFailed::run);
+        every(SEGMENT_IDLE_MS, "close idle segments", openSegments::closeIdle);
         watchRoom();
     }
 

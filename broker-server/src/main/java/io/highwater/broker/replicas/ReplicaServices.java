@@ -1,6 +1,7 @@
 package io.highwater.broker.replicas;
 
 import io.highwater.broker.partition.PartitionServices;
+import io.highwater.storage.segment.OpenSegments;
 
 /**
  * The objects that the classes of this package share.
@@ -11,6 +12,7 @@ import io.highwater.broker.partition.PartitionServices;
  * @param placement chooses the directory of a new replica
  * @param settings of logs
  * @param work of disk workers on whole replicas
+ * @param openSegments of all logs
  * @param partitions the objects that all partitions share
  */
 record ReplicaServices(
@@ -20,4 +22,5 @@ record ReplicaServices(
         ReplicaPlacement placement,
         CurrentSettings settings,
         ReplicaWork work,
+        OpenSegments openSegments,
         PartitionServices partitions) {}

@@ -13,6 +13,7 @@ import io.highwater.storage.log.LogOpenOptions;
 import io.highwater.storage.log.LogOpenOptions.RecoveryProgress;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.log.PartitionLog;
+import io.highwater.storage.segment.OpenSegments;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -42,6 +43,7 @@ final class ReplicaStore {
     private final CurrentSettings settings;
     private final PartitionServices services;
     private final ReplicaWork work;
+    private final OpenSegments openSegments;
     private final UnplacedReplicas unplaced = new UnplacedReplicas();
 
     /** Removed replicas whose directories could not be renamed because the disk was full. */
@@ -54,6 +56,7 @@ final class ReplicaStore {
         this.settings = shared.settings();
         this.services = shared.partitions();
         this.work = shared.work();
+        this.openSegments = shared.openSegments();
     }
 
     /** Replicas that are offline for a reason that may pass. */
@@ -95,6 +98,7 @@ final class ReplicaStore {
                 known.firstDirtyOffset(),
                 known.clean(),
                 settings.producerExpirationMs(),
+                openSegments,
                 progress);
         if (known.lost() != null) {
             throw new NoSuchFileException(

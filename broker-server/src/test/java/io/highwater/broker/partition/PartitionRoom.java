@@ -15,6 +15,7 @@ import io.highwater.storage.log.BackgroundTasks;
 import io.highwater.storage.log.LogOpenOptions;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.log.PartitionLog;
+import io.highwater.storage.segment.OpenSegments;
 import io.highwater.storage.validation.BatchValidator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -101,6 +102,7 @@ final class PartitionRoom implements AutoCloseable, ControllerRequests, Partitio
                             0,
                             true,
                             86_400_000,
+                            new OpenSegments(8),
                             LogOpenOptions.RecoveryProgress.NONE),
                     tasks,
                     clock.wallMs());

@@ -187,8 +187,8 @@ public final class Cleaner {
                 }
                 throw new CleaningAbortedException("the log has changed meanwhile");
             }
+            group.forEach(SegmentLease::close); // first, or all their files would be kept open
             compaction.deleteReplaced();
-            group.forEach(SegmentLease::close); // or their space would stay in use until the pass ends
         }
         withoutKey = retention.withoutKey();
         return true;

@@ -4,7 +4,6 @@ import io.highwater.storage.dir.DiskSpace;
 import io.highwater.storage.dir.DurableFiles;
 import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.Segment;
-import io.highwater.storage.segment.SegmentConfig;
 import io.highwater.storage.segment.SegmentFactory;
 import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
@@ -94,12 +93,8 @@ public final class LogCompaction implements AutoCloseable {
 
     /** Creates an empty segment for the records to keep; call {@link Segment#finish} or {@link Segment#discard}. */
     public Segment create(long baseOffset, long nowMs) throws IOException {
-        LogSettings.Segments settings = state.settings.segment();
         return SegmentFactory.createCleaned(
-                state.files.directory(),
-                baseOffset,
-                new SegmentConfig(settings.bytes(), settings.indexBytes(), settings.indexIntervalBytes(), 0),
-                nowMs);
+                state.files.directory(), baseOffset, state.files.shape(state.settings), nowMs);
     }
 
     /**

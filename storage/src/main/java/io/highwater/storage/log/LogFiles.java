@@ -1,5 +1,6 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.segment.OpenSegments;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentConfig;
 import io.highwater.storage.segment.SegmentFactory;
@@ -19,11 +20,13 @@ final class LogFiles {
     private final TopicPartition topicPartition;
     private final BackgroundTasks tasks;
     private final Path directory;
+    private final OpenSegments cache;
 
-    LogFiles(TopicPartition topicPartition, Path directory, BackgroundTasks tasks) {
+    LogFiles(TopicPartition topicPartition, Path directory, BackgroundTasks tasks, OpenSegments cache) {
         this.topicPartition = topicPartition;
         this.directory = directory;
         this.tasks = tasks;
+        this.cache = cache;
     }
 
     Path directory() {
@@ -68,9 +71,9 @@ final class LogFiles {
         }
     }
 
-    private static SegmentConfig shape(LogSettings settings) {
+    SegmentConfig shape(LogSettings settings) {
         LogSettings.Segments segment = settings.segment();
         return new SegmentConfig(
-                segment.bytes(), segment.indexBytes(), segment.indexIntervalBytes(), segment.drawJitterMs());
+                segment.bytes(), segment.indexBytes(), segment.indexIntervalBytes(), segment.drawJitterMs(), cache);
     }
 }

@@ -1,5 +1,6 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.segment.OpenSegments;
 import java.nio.file.Path;
 import org.apache.kafka.common.TopicPartition;
 
@@ -14,6 +15,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param firstDirtyOffset from the log directory's checkpoint, 0 if it has none: all below it has been compacted
  * @param cleanShutdown whether the log directory was shut down cleanly, so that the log needs no recovery
  * @param producerExpirationMs {@code producer.id.expiration.ms}
+ * @param openSegments of all logs of the broker
  * @param progress notified during a recovery
  */
 public record LogOpenOptions(
@@ -25,6 +27,7 @@ public record LogOpenOptions(
         long firstDirtyOffset,
         boolean cleanShutdown,
         long producerExpirationMs,
+        OpenSegments openSegments,
         RecoveryProgress progress) {
 
     /** Whether the log is compacted, or is known to have been. */

@@ -126,6 +126,21 @@ final class LogReader {
         return null;
     }
 
+    /** See {@link PartitionLog#prepareRetention}. */
+    void loadTimestampsForRetention(long nowMs) throws IOException {
+        LogSettings.Retention limits = state.settings.retention();
+        if (!limits.delete() || limits.ms() < 0) {
+            return;
+        }
+        for (Segment segment : segments.from(state.logStartOffset)) {
+            try (SegmentLease lease = segment.lease()) {
+                if (lease == null || lease.isEmpty() || nowMs - lease.lastUsedMs() <= limits.ms()) {
+                    return;
+                }
+            }
+        }
+    }
+
     /** See {@link PartitionLog#leaseSealedAbove}. */
     @Nullable
     SegmentLease leaseSealedAbove(long baseOffset) {

@@ -3,7 +3,6 @@ package io.highwater.storage.log;
 import io.highwater.storage.segment.Segment;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.slf4j.Logger;
@@ -122,15 +121,15 @@ final class LogTruncation {
         state.startedAt(offset);
         try {
             segmentsToDelete.deleteFiles();
-            List<Segment> old = state.segments.all();
-            List<Path> renamed = new ArrayList<>();
-            for (Segment segment : old) {
-                renamed.addAll(segment.renameToDeleted());
-            }
+            List<Segment> sealed = state.segments.all().subList(0, state.segments.size() - 1);
+            state.segments.removeAll(sealed);
+            state.files.delete(sealed, List.of(), state.settings);
+            Segment old = state.segments.active();
+            List<Path> renamed = old.renameToDeleted();
             state.segments.replaceAll(state.files.create(offset, state.settings, nowMs));
             state.firstDirtyOffset = Math.min(state.firstDirtyOffset, offset);
             state.files.delete(List.of(), renamed, state.settings);
-            old.forEach(Segment::close);
+            old.close();
             state.epochs.clear();
             flush.flushEpochsSoon();
             state.producers.truncateFullyAndStartAt(offset);

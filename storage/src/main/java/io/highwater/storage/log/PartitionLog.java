@@ -61,7 +61,7 @@ public final class PartitionLog implements AutoCloseable {
      */
     public static PartitionLog open(LogOpenOptions options, BackgroundTasks tasks, long nowMs) throws IOException {
         Path directory = Files.createDirectories(options.directory());
-        LogFiles files = new LogFiles(options.topicPartition(), directory, tasks);
+        LogFiles files = new LogFiles(options.topicPartition(), directory, tasks, options.openSegments());
         LeaderEpochHistory epochs = LeaderEpochRepair.open(options.topicPartition(), directory);
         ProducerStates producers = ProducerStates.open(directory, options.producerExpirationMs());
         LogLoader loader = new LogLoader(options, files, epochs, producers, nowMs);
@@ -366,6 +366,11 @@ public final class PartitionLog implements AutoCloseable {
      */
     public int retain(long nowMs, long highWatermark) throws IOException {
         return truncation.retain(nowMs, highWatermark);
+    }
+
+    /** Reads the timestamps that {@link #retain} will ask for, so that it need not wait for the disk. */
+    public void prepareRetention(long nowMs) throws IOException {
+        reads.loadTimestampsForRetention(nowMs);
     }
 
     /** Leases on the segments as they are now, for a compaction; null if some are being deleted. To be closed. */

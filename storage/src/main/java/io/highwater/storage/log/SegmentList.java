@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -95,7 +96,8 @@ final class SegmentList {
     }
 
     void removeAll(Collection<Segment> removed) {
-        segments = Stream.of(segments).filter(s -> !removed.contains(s)).toArray(Segment[]::new);
+        Set<Segment> gone = Set.copyOf(removed);
+        segments = Stream.of(segments).filter(s -> !gone.contains(s)).toArray(Segment[]::new);
     }
 
     /**

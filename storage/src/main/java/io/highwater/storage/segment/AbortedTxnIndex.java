@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -21,6 +22,7 @@ final class AbortedTxnIndex implements Closeable {
 
     private final long baseOffset;
     private volatile Path path;
+    private volatile boolean exists;
     private volatile int entries;
 
     /** Number of truncations: a reader that finds it changed may have read beyond the end. */
@@ -32,8 +34,9 @@ final class AbortedTxnIndex implements Closeable {
     AbortedTxnIndex(Path path, long baseOffset, boolean exists) throws IOException {
         this.path = path;
         this.baseOffset = baseOffset;
+        this.exists = exists;
         if (exists) {
-            entries = (int) (channel().size() / ENTRY_SIZE);
+            entries = (int) (Files.size(path) / ENTRY_SIZE);
         }
     }
 
@@ -43,11 +46,15 @@ final class AbortedTxnIndex implements Closeable {
 
     /** Whether there is a file; without one there is nothing to rename or delete. */
     boolean exists() {
+        return exists;
+    }
+
+    boolean isOpen() {
         return channel != null;
     }
 
-    /** Creates the file, unless there is one. */
-    void create() throws IOException {
+    /** Opens the file, or creates it. */
+    void open() throws IOException {
         channel();
     }
 
@@ -153,15 +160,15 @@ final class AbortedTxnIndex implements Closeable {
     }
 
     void force() throws IOException {
-        FileChannel current = channel;
-        if (current != null) {
-            current.force(true);
+        if (exists) {
+            channel().force(true);
         }
     }
 
     @Override
-    public void close() throws IOException {
+    public synchronized void close() throws IOException {
         FileChannel current = channel;
+        channel = null;
         if (current != null) {
             current.close();
         }
@@ -206,9 +213,12 @@ final class AbortedTxnIndex implements Closeable {
     private synchronized FileChannel channel() throws IOException {
         FileChannel current = channel;
         if (current == null) {
-            current = FileChannel.open(
-                    path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+            current = exists
+                    ? FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)
+                    : FileChannel.open(
+                            path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
             channel = current;
+            exists = true;
         }
         return current;
     }

@@ -36,6 +36,9 @@ final class IndexFile {
     private volatile @Nullable MappedRegion region;
     private volatile int entries;
 
+    /** Whether the file was mapped and closed before: its entries are counted, and may be unflushed. */
+    private volatile boolean wasMapped;
+
     /** Below this the file has disk space for its pages. Writer only. */
     private int reservedBytes;
 
@@ -98,6 +101,10 @@ final class IndexFile {
         return entries;
     }
 
+    boolean isMapped() {
+        return region != null;
+    }
+
     int maxEntries() throws IOException {
         return bytes().capacity() / entrySize;
     }
@@ -143,6 +150,8 @@ final class IndexFile {
         if (current != null) {
             // The owner may meanwhile map a longer file and add entries. The force of the channel covers those.
             current.force(Math.min(entries * entrySize, current.sizeBytes()));
+        }
+        if (current != null || wasMapped) {
             try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
                 channel.force(true);
             } catch (NoSuchFileException e) {
@@ -153,6 +162,9 @@ final class IndexFile {
 
     /** Unmaps the file; there must be no readers. */
     synchronized void close() {
+        if (region != null) {
+            wasMapped = true;
+        }
         retire();
         retired.forEach(MappedRegion::close);
         retired.clear();
@@ -174,8 +186,10 @@ final class IndexFile {
         try (FileChannel channel = open()) {
             int size = wholeEntries((int) Math.min(channel.size(), Integer.MAX_VALUE));
             MappedRegion loaded = MappedRegion.map(channel, MapMode.READ_WRITE, size);
-            entries = withoutTrailingZeros(loaded.bytes(), size / entrySize);
-            reservedBytes = roundUpToPage(entries * entrySize);
+            if (!wasMapped || entries > size / entrySize) {
+                entries = withoutTrailingZeros(loaded.bytes(), size / entrySize);
+                reservedBytes = roundUpToPage(entries * entrySize);
+            }
             region = loaded;
             return loaded;
         }

@@ -32,6 +32,11 @@ final class Leases {
         return left == 0;
     }
 
+    /** Returns the owner's lease if it is the last one. */
+    boolean tryEnd() {
+        return count.compareAndSet(1, 0);
+    }
+
     /** Returns the owner's lease; see {@link #release}. */
     boolean releaseAsOwner() {
         owned = false;

@@ -5,10 +5,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileChannel.MapMode;
+import java.nio.file.AccessMode;
 import java.nio.file.Files;
-import java.nio.file.OpenOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +41,12 @@ final class LogFile implements Closeable {
 
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(64 << 10).asReadOnlyBuffer();
 
-    private final FileChannel channel;
+    /** Null while the file is closed. Guarded by this, for writing. */
+    private volatile @Nullable FileChannel channel;
+
+    /** Whether {@link #path} still leads to this file. */
+    private volatile boolean hasName = true;
+
     private volatile Path path;
     private volatile @Nullable MappedRegion region;
 
@@ -69,7 +76,7 @@ final class LogFile implements Closeable {
     /** When the file was last changed. Kept here, because a deleted file has no path to ask by. */
     private volatile long modifiedMs;
 
-    private LogFile(Path path, FileChannel channel, int length, int largestSize, long modifiedMs) {
+    private LogFile(Path path, @Nullable FileChannel channel, int length, int largestSize, long modifiedMs) {
         this.modifiedMs = modifiedMs;
         this.path = path;
         this.channel = channel;
@@ -78,34 +85,35 @@ final class LogFile implements Closeable {
         this.largestSize = largestSize;
     }
 
-    /** Opens the file, or creates it empty. {@code largestSize} is the size to which it is expected to grow. */
+    /** Creates the file empty, or only finds its size. {@code largestSize} is the size to which it is expected to grow. */
     static LogFile open(Path path, int largestSize, boolean create) throws IOException {
-        OpenOption[] options = create
-                ? new OpenOption[] {
-                    StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE,
-                }
-                : new OpenOption[] {StandardOpenOption.READ, StandardOpenOption.WRITE};
-        return over(path, FileChannel.open(path, options), largestSize);
+        if (create) {
+            return over(
+                    path,
+                    FileChannel.open(
+                            path, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE),
+                    largestSize);
+        }
+        path.getFileSystem().provider().checkAccess(path, AccessMode.READ, AccessMode.WRITE);
+        BasicFileAttributes file = Files.readAttributes(path, BasicFileAttributes.class);
+        if (!file.isRegularFile()) {
+            throw new IOException(path + " is not a regular file");
+        }
+        if (file.size() > Integer.MAX_VALUE) {
+            throw new IOException(
+                    path + " is " + file.size() + " bytes long; a segment has at most " + Integer.MAX_VALUE);
+        }
+        return new LogFile(
+                path,
+                null,
+                (int) file.size(),
+                largestSize,
+                file.lastModifiedTime().toMillis());
     }
 
-    /** Uses an open channel to the file, and closes it in the end. */
-    static LogFile over(Path path, FileChannel channel, int largestSize) throws IOException {
-        try {
-            long length = channel.size();
-            if (length > Integer.MAX_VALUE) {
-                throw new IOException(
-                        path + " is " + length + " bytes long; a segment has at most " + Integer.MAX_VALUE);
-            }
-            return new LogFile(
-                    path,
-                    channel,
-                    (int) length,
-                    largestSize,
-                    Files.getLastModifiedTime(path).toMillis());
-        } catch (IOException e) {
-            channel.close();
-            throw e;
-        }
+    /** Uses an open channel to an empty file, and closes it in the end. */
+    static LogFile over(Path path, FileChannel channel, int largestSize) {
+        return new LogFile(path, channel, 0, largestSize, System.currentTimeMillis());
     }
 
     long modifiedMs() {
@@ -124,9 +132,15 @@ final class LogFile implements Closeable {
     void movedTo(Path newPath) {
         path = newPath;
     }
+    /** Opens the file if necessary. */
+    FileChannel channel() throws IOException {
+        FileChannel current = channel;
+        return current != null ? current : reopen();
+    }
 
-    FileChannel channel() {
-        return channel;
+    /** From now on the file is not opened again. */
+    void forgetName() {
+        hasName = false;
     }
 
     synchronized int end() {
@@ -152,7 +166,7 @@ final class LogFile implements Closeable {
         int start = data.position();
         try {
             while (data.hasRemaining()) {
-                channel.write(data, (long) end + data.position() - start);
+                channel().write(data, (long) end + data.position() - start);
             }
         } catch (IOException | RuntimeException e) {
             undo(size, e);
@@ -231,7 +245,7 @@ final class LogFile implements Closeable {
         if (truncations != truncationsBefore) {
             return false;
         }
-        if (length > end && channel.isOpen()) {
+        if (length > end && isOpen()) {
             cut();
         }
         return true;
@@ -242,7 +256,7 @@ final class LogFile implements Closeable {
         int start = buffer.position();
         buffer.limit(start + Math.min(buffer.remaining(), end - position));
         while (buffer.hasRemaining()) {
-            if (channel.read(buffer, (long) position + buffer.position() - start) < 0) {
+            if (channel().read(buffer, (long) position + buffer.position() - start) < 0) {
                 throw new IOException(path + " ends before byte " + end);
             }
         }
@@ -250,10 +264,10 @@ final class LogFile implements Closeable {
 
     /** Writes the data to the disk and waits for it. */
     void force() throws IOException {
-        channel.force(true);
+        channel().force(true);
     }
 
-    /** Unmaps and closes the file; there must be no readers. */
+    /** Unmaps and closes the file until it is needed again; there must be no readers. */
     @Override
     public synchronized void close() throws IOException {
         MappedRegion current = region;
@@ -263,7 +277,32 @@ final class LogFile implements Closeable {
         }
         retired.forEach(MappedRegion::close);
         retired.clear();
-        channel.close();
+        FileChannel open = channel;
+        channel = null;
+        if (open != null) {
+            open.close();
+        }
+    }
+
+    private boolean isOpen() {
+        FileChannel current = channel;
+        return current != null && current.isOpen();
+    }
+
+    private synchronized FileChannel reopen() throws IOException {
+        FileChannel current = channel;
+        if (current == null) {
+            if (!hasName) {
+                throw new NoSuchFileException(path.toString(), null, "the segment is no longer part of an open log");
+            }
+            long found = Files.size(path);
+            if (found < length) {
+                throw new IOException("something else has cut " + path + " from " + length + " to " + found + " bytes");
+            }
+            current = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
+            channel = current;
+        }
+        return current;
     }
 
     private synchronized MappedRegion map(int needed) throws IOException {
@@ -275,10 +314,10 @@ final class LogFile implements Closeable {
         int size = (int) Math.max(length, Math.min(ahead, largestSize));
         MappedRegion longer;
         try {
-            longer = MappedRegion.map(channel, MapMode.READ_ONLY, size);
+            longer = MappedRegion.map(channel(), MapMode.READ_ONLY, size);
         } finally {
-            if (size > length && channel.isOpen()) {
-                channel.truncate(length);
+            if (size > length && isOpen()) {
+                channel().truncate(length);
             }
         }
         if (current != null) {
@@ -302,7 +341,7 @@ final class LogFile implements Closeable {
     private void mark() throws IOException {
         ByteBuffer mark = ByteBuffer.allocate(Long.BYTES).putLong(0, TRUNCATION_MARK);
         mark.limit(Math.min(Long.BYTES, length - end));
-        channel.write(mark, end);
+        channel().write(mark, end);
     }
 
     private void undo(int size, Exception cause) {
@@ -310,14 +349,14 @@ final class LogFile implements Closeable {
             if (length > end) {
                 zero(end, Math.min(length, end + size));
             }
-            channel.truncate(length);
+            channel().truncate(length);
         } catch (IOException e) {
             cause.addSuppressed(e); // harmless: readers stop at the published end, and a recovery ends the log there
         }
     }
 
     private void cut() throws IOException {
-        channel.truncate(end);
+        channel().truncate(end);
         length = end;
         hasZeros = false;
     }
@@ -326,7 +365,7 @@ final class LogFile implements Closeable {
         for (int position = from; position < to; ) {
             ByteBuffer zeros = ZEROS.duplicate();
             zeros.limit(Math.min(zeros.capacity(), to - position));
-            position += channel.write(zeros, position);
+            position += channel().write(zeros, position);
         }
     }
 }

@@ -27,7 +27,7 @@ public final class LogSlice {
     private final int sizeBytes;
     private final AtomicBoolean released = new AtomicBoolean();
 
-    /** Becomes the owner of the caller's lease on {@code segment}, which is null for an empty slice. */
+    /** Becomes the owner of the caller's lease and pin on {@code segment}, which is null for an empty slice. */
     LogSlice(@Nullable Segment segment, long fetchOffset, long segmentBaseOffset, int position, int sizeBytes) {
         this.segment = segment;
         this.fetchOffset = fetchOffset;
@@ -87,7 +87,11 @@ public final class LogSlice {
      * @throws IllegalStateException if the slice is empty
      */
     public FileChannel channel() {
-        return leased().channel();
+        try {
+            return leased().channel();
+        } catch (IOException e) {
+            throw new IllegalStateException("the read has opened the file of " + this, e);
+        }
     }
 
     /**
@@ -123,6 +127,7 @@ public final class LogSlice {
         if (!released.compareAndSet(false, true)) {
             throw new IllegalStateException("released twice: " + this);
         }
+        segment.handles().unpin();
         segment.release();
     }
 

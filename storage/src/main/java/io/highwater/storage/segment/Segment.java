@@ -14,8 +14,9 @@ import org.slf4j.LoggerFactory;
  * One segment of a log: the file of batches with its offset, time and aborted-transaction index. Hot.
  *
  * <p>The owner (the partition's lock) appends, truncates, seals and closes. Everybody else works through a
- * {@link SegmentLease}, and reads below the published {@link SegmentTail}. Files are unmapped and
- * closed when the owner has closed the segment and the last lease is returned. Bytes that are truncated while there are
+ * {@link SegmentLease}, and reads below the published {@link SegmentTail}. Files are open only while they
+ * are in use ({@link SegmentHandles}), and until the owner has closed the segment and the last lease is returned.
+ * Bytes that are truncated while there are
  * readers stay mapped and become zeros.
  */
 public final class Segment {
@@ -27,6 +28,7 @@ public final class Segment {
     private final LogFile logFile;
     private final SegmentIndexes indexes;
 
+    private final SegmentHandles handles;
     private final Leases leases = new Leases();
     private final HotTail hotTail = new HotTail();
     private final SegmentPositions positions;
@@ -45,11 +47,12 @@ public final class Segment {
         this.shape = shape;
         this.logFile = logFile;
         this.indexes = indexes;
+        this.handles = new SegmentHandles(logFile, indexes, shape.cache());
         this.createdMs = createdMs;
         this.indexer = new SegmentIndexer(indexes, shape.indexIntervalBytes());
         this.positions =
                 new SegmentPositions(logFile, indexes.offsets(), SegmentTail.opened(baseOffset, logFile.end()));
-        this.timestamps = new SegmentTimestamps(positions, indexes);
+        this.timestamps = new SegmentTimestamps(positions, indexes, handles);
     }
 
     /** First offset that the segment may contain; part of the names of its files. */
@@ -84,7 +87,7 @@ public final class Segment {
 
     /** Whether one of the indexes has no room for another entry. */
     public boolean indexIsFull() throws IOException {
-        return indexes.isFull();
+        return handles.get(indexes::isFull);
     }
 
     /** Whether an offset can be expressed relative to the base offset. */
@@ -110,17 +113,21 @@ public final class Segment {
      * @param aborts whether {@link #addAborted} follows
      */
     public boolean isReadyFor(int sizeBytes, boolean aborts) {
-        return logFile.isMapped(sizeBytes() + (long) sizeBytes)
+        return handles.isOpen()
+                && logFile.isMapped(sizeBytes() + (long) sizeBytes)
                 && indexes.isReadyFor(maxIndexEntries(sizeBytes), aborts);
     }
 
     /** Waits for the disk until it {@link #isReadyFor} them. */
     public void prepareFor(int sizeBytes, boolean aborts) throws IOException {
-        logFile.mapAhead(sizeBytes);
-        indexes.reserve(maxIndexEntries(sizeBytes));
-        if (aborts) {
-            indexes.txns().create();
-        }
+        handles.run(() -> {
+            handles.openAll();
+            logFile.mapAhead(sizeBytes);
+            indexes.reserve(maxIndexEntries(sizeBytes));
+            if (aborts) {
+                indexes.txns().open();
+            }
+        });
     }
 
     /**
@@ -130,14 +137,16 @@ public final class Segment {
      * @throws IOException if they could not be written; the segment is then unchanged
      */
     public void append(ByteBuffer batches) throws IOException {
-        SegmentTail before = timestamps.withLargest();
-        int start = batches.position();
-        int size = batches.remaining();
-        indexes.reserve(maxIndexEntries(size));
-        logFile.append(batches);
-        batches.position(start);
-        positions.publish(indexer.add(batches, before));
-        hotTail.appended(BatchHeader.baseOffset(batches, start), before.endPosition());
+        handles.run(() -> {
+            SegmentTail before = timestamps.withLargest();
+            int start = batches.position();
+            int size = batches.remaining();
+            indexes.reserve(maxIndexEntries(size));
+            logFile.append(batches);
+            batches.position(start);
+            positions.publish(indexer.add(batches, before));
+            hotTail.appended(BatchHeader.baseOffset(batches, start), before.endPosition());
+        });
     }
 
     /**
@@ -156,25 +165,29 @@ public final class Segment {
 
     /** Writes the entry with which the time index of a sealed segment ends. */
     public void indexLargestTimestamp() throws IOException {
-        SegmentTail t = timestamps.withLargest();
-        if (t.maxTimestampMs() > indexes.times().lastTimestamp()) {
-            indexes.times().file().reserve(1);
-            indexes.times().maybeAppend(t.maxTimestampMs(), t.maxTimestampOffset(), true);
-        }
+        handles.run(() -> {
+            SegmentTail t = timestamps.withLargest();
+            if (t.maxTimestampMs() > indexes.times().lastTimestamp()) {
+                indexes.times().file().reserve(1);
+                indexes.times().maybeAppend(t.maxTimestampMs(), t.maxTimestampOffset(), true);
+            }
+        });
     }
 
     /** Prepares the segment for appends, after {@link #seal}, or after it was opened. */
     public void unseal() throws IOException {
-        synchronized (indexes) {
-            untrimmed = false;
-            indexes.extend(shape.indexBytes());
-        }
-        logFile.expectAtMost(shape.maxBytes());
+        handles.run(() -> {
+            synchronized (indexes) {
+                untrimmed = false;
+                indexes.extend(shape.indexBytes());
+            }
+            logFile.expectAtMost(shape.maxBytes());
+        });
     }
 
     /** Base offset of the batch that contains {@code offset}; {@code offset} itself if none does. */
     public long batchStartFor(long offset) throws IOException {
-        return positions.batchStartFor(offset);
+        return handles.get(() -> positions.batchStartFor(offset));
     }
 
     /**
@@ -183,21 +196,23 @@ public final class Segment {
      * @return number of removed bytes
      */
     public int truncateTo(long offset, long nowMs) throws IOException {
-        int end = sizeBytes();
-        int position = positions.cutFor(offset);
-        unseal();
-        indexer.truncateTo(offset);
-        hotTail.truncated();
-        positions.truncate(SegmentTail.opened(offset, position));
-        // A reader that took its lease before this line is counted here; a later one sees the new tail.
-        logFile.truncate(position, !leases.hasNoReaders());
-        logFile.trimZeros(leases); // the last reader may have returned its lease before there was anything to trim
-        if (position == 0) {
-            createdMs = nowMs;
-            firstTimestampMs = UNREAD;
-        }
-        positions.publish(timestamps.searchLargest());
-        return end - position;
+        return handles.get(() -> {
+            int end = sizeBytes();
+            int position = positions.cutFor(offset);
+            unseal();
+            indexer.truncateTo(offset);
+            hotTail.truncated();
+            positions.truncate(SegmentTail.opened(offset, position));
+            // A reader that took its lease before this line is counted here; a later one sees the new tail.
+            logFile.truncate(position, !leases.hasNoReaders());
+            logFile.trimZeros(leases); // the last reader may have returned its lease before there was anything to trim
+            if (position == 0) {
+                createdMs = nowMs;
+                firstTimestampMs = UNREAD;
+            }
+            positions.publish(timestamps.searchLargest());
+            return end - position;
+        });
     }
 
     /** Sets the end offset, which is unknown after it was opened. */
@@ -207,12 +222,12 @@ public final class Segment {
 
     /** Finds the end offset by reading the headers of the batches behind the last index entry. */
     public void findEnd() throws IOException {
-        endsAt(positions.findEndOffset(baseOffset));
+        handles.run(() -> endsAt(positions.findEndOffset(baseOffset)));
     }
 
     /** Leader epoch of the last batch; -1 if there is no batch, or an old one without an epoch. */
     public int newestLeaderEpoch() throws IOException {
-        return positions.newestLeaderEpoch();
+        return handles.get(positions::newestLeaderEpoch);
     }
 
     /**
@@ -221,12 +236,12 @@ public final class Segment {
      * @param endOffset end of the segment (exclusive)
      */
     public @Nullable String indexFlaw(long endOffset) throws IOException {
-        return indexes.flaw(sizeBytes(), endOffset);
+        return handles.find(() -> indexes.flaw(sizeBytes(), endOffset));
     }
 
     /** Adds an aborted transaction whose marker is in this segment. */
     public void addAborted(AbortedTxn txn) throws IOException {
-        indexes.txns().append(txn);
+        handles.run(() -> indexes.txns().append(txn));
     }
 
     /**
@@ -235,7 +250,7 @@ public final class Segment {
      */
     public long ageMs(long nowMs, long timestampMs) throws IOException {
         if (firstTimestampMs == UNREAD && !isEmpty()) {
-            firstTimestampMs = BatchHeader.maxTimestamp(positions.bytes(positions.tail()), 0);
+            firstTimestampMs = timestamps.firstMs();
         }
         return firstTimestampMs >= 0 ? timestampMs - firstTimestampMs : nowMs - createdMs;
     }
@@ -249,16 +264,18 @@ public final class Segment {
     /** Renames the files, which will be deleted later; readers are not affected. */
     public List<Path> renameToDeleted() throws IOException {
         synchronized (indexes) {
-            // From now on nothing opens the indexes by their names, which may soon be gone or another segment's.
             untrimmed = false;
-            indexes.map();
+            handles.keepOpen();
             return SegmentRename.addSuffix(SegmentFiles.DELETED, logFile, indexes);
         }
     }
 
     /** Replaces a suffix of the files' names by another one, or by none; readers are not disturbed. */
     public void renameSuffix(String from, String to) throws IOException {
-        SegmentRename.replaceSuffix(from, to, logFile, indexes);
+        handles.run(() -> {
+            handles.openAll();
+            SegmentRename.replaceSuffix(from, to, logFile, indexes);
+        });
     }
 
     /**
@@ -271,6 +288,16 @@ public final class Segment {
 
     /** Returns the owner's lease: the files are closed after the last reader. */
     public void close() {
+        if (leases.tryEnd()) {
+            handles.end();
+            return;
+        }
+        try {
+            handles.keepOpen();
+        } catch (IOException e) {
+            logFile.forgetName();
+            log.warn("Cannot keep {} open for its readers: {}", path(), e.toString());
+        }
         afterRelease(leases.releaseAsOwner());
     }
 
@@ -282,7 +309,7 @@ public final class Segment {
         synchronized (indexes) {
             if (untrimmed) {
                 try {
-                    indexes.trim();
+                    handles.run(indexes::trim);
                     untrimmed = false;
                 } catch (NoSuchFileException e) {
                     log.debug("{} has no index file; the next start rebuilds it", path());
@@ -293,22 +320,24 @@ public final class Segment {
 
     /** Largest timestamp of a record in ms or, if no record has one, the time of the last change of the file. */
     public long lastUsedMs() throws IOException {
-        long largest = timestamps.withLargest().maxTimestampMs();
+        long largest = timestamps.largestMs();
         return largest >= 0 ? largest : logFile.modifiedMs();
     }
 
     /** An offset of the first batch at or behind {@code position} that has an index entry; -1 if none has one. */
     public long indexedOffsetFrom(int position) throws IOException {
-        return indexes.offsets().ceilingOffset(position);
+        return handles.get(() -> indexes.offsets().ceilingOffset(position));
     }
 
     /** Seals and flushes a segment that was filled from others, and gives its file their time. */
     public void finish(long modifiedMs) throws IOException {
-        seal();
-        trimIndexes();
-        logFile.setModifiedMs(modifiedMs);
-        logFile.force();
-        indexes.force();
+        handles.run(() -> {
+            seal();
+            trimIndexes();
+            logFile.setModifiedMs(modifiedMs);
+            logFile.force();
+            indexes.force();
+        });
     }
 
     // ---- for any thread ----
@@ -320,7 +349,7 @@ public final class Segment {
 
     /** Whether everything from {@code offset} on was written recently and is therefore in memory. */
     public boolean isHotFrom(long offset) {
-        return hotTail.coversOffset(offset);
+        return hotTail.coversOffset(offset) && handles.isOpen() && indexes.isOpenForReads();
     }
 
     /** Adds a lease to one that the caller holds. */
@@ -342,7 +371,11 @@ public final class Segment {
         return logFile.mapped(position + sizeBytes).view(position, sizeBytes);
     }
 
-    FileChannel channel() {
+    SegmentHandles handles() {
+        return handles;
+    }
+
+    FileChannel channel() throws IOException {
         return logFile.channel();
     }
 
@@ -384,13 +417,12 @@ public final class Segment {
     private void afterRelease(boolean wasLast) {
         try {
             if (wasLast) {
-                indexes.close();
-                logFile.close();
+                handles.end();
             } else {
                 logFile.trimZeros(leases);
             }
         } catch (IOException e) {
-            log.warn("Cannot trim or close {}: {}", path(), e.toString()); // harmless, see LogFile
+            log.warn("Cannot trim {}: {}", path(), e.toString()); // harmless, see LogFile
         }
     }
 

@@ -7,5 +7,7 @@ package io.highwater.storage.segment;
  * @param indexBytes full size of each index file
  * @param indexIntervalBytes bytes of batches between two index entries
  * @param rollJitterMs subtracted from the age at which it is rolled
+ * @param cache limits the open files of this segment and others
  */
-public record SegmentConfig(int maxBytes, int indexBytes, int indexIntervalBytes, long rollJitterMs) {}
+public record SegmentConfig(
+        int maxBytes, int indexBytes, int indexIntervalBytes, long rollJitterMs, OpenSegments cache) {}

@@ -32,7 +32,7 @@ public final class SegmentFactory {
         SegmentIndexes indexes = SegmentIndexes.at(directory, baseOffset, suffix, false);
         Segment segment = new Segment(baseOffset, shape, logFile, indexes, nowMs);
         try {
-            indexes.create(shape.indexBytes());
+            segment.handles().run(() -> indexes.create(shape.indexBytes()));
             return segment;
         } catch (IOException e) {
             segment.discard();

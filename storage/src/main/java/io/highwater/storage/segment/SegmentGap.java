@@ -29,11 +29,16 @@ public final class SegmentGap {
     public SegmentGap(Segment segment, List<Segment> behind) throws IOException {
         boolean hasRoom = false;
         long last = -1;
-        for (SparseIndex index :
-                List.of(segment.indexes().offsets(), segment.indexes().times())) {
-            hasRoom |= index.entries() < index.file().maxEntries();
-            last = index.entries() == 0 ? last : Math.max(last, index.lastOffset());
-            index.file().close();
+        segment.handles().pin();
+        try {
+            for (SparseIndex index :
+                    List.of(segment.indexes().offsets(), segment.indexes().times())) {
+                hasRoom |= index.entries() < index.file().maxEntries();
+                last = index.entries() == 0 ? last : Math.max(last, index.lastOffset());
+                index.file().close();
+            }
+        } finally {
+            segment.handles().unpin();
         }
         this.segment = segment;
         this.behind = behind;

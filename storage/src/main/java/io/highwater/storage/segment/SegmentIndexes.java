@@ -49,10 +49,18 @@ record SegmentIndexes(OffsetIndex offsets, TimeIndex times, AbortedTxnIndex txns
         return txns.isPlausible(endOffset) ? null : txns.path().getFileName() + ": its entries are invalid";
     }
 
-    /** Maps the two files, unless they are. */
-    void map() throws IOException {
+    /** Opens the files, unless they are. */
+    void open() throws IOException {
         offsets.file().bytes();
         times.file().bytes();
+        if (txns.exists()) {
+            txns.open();
+        }
+    }
+
+    /** Whether a fetch needs to open nothing. */
+    boolean isOpenForReads() {
+        return offsets.file().isMapped() && (txns.isOpen() || !txns.exists());
     }
 
     /** Extends the files to their full size, after a trim. */
@@ -69,7 +77,7 @@ record SegmentIndexes(OffsetIndex offsets, TimeIndex times, AbortedTxnIndex txns
 
     /** Whether {@link #reserve} has nothing to do, and an aborted transaction finds its file. */
     boolean isReadyFor(int more, boolean aborts) {
-        return offsets.file().isReserved(more) && times.file().isReserved(more) && (!aborts || txns.exists());
+        return offsets.file().isReserved(more) && times.file().isReserved(more) && (!aborts || txns.isOpen());
     }
 
     boolean isFull() throws IOException {

@@ -66,12 +66,21 @@ public final class SegmentLease implements AutoCloseable {
      * @param maxBytes limit in bytes; it may cut a later batch, but not the first
      * @param upperBound only batches below this offset (exclusive)
      * @param minOneBatch whether the first batch is returned even if it is larger than the limit; otherwise the slice
-     *     is then empty
+     *     is then empty, as it is if too many segments are in use
      * @return a slice, which has a lease of its own; null if the segment has no such batch
      */
     public @Nullable LogSlice read(long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch)
             throws IOException {
-        long found = leased().positions().find(fetchOffset, maxBytes, upperBound, minOneBatch);
+        SegmentHandles handles = handles();
+        if (!minOneBatch && !handles.isOpen() && (maxBytes == 0 || !handles.hasRoom())) {
+            return LogSlice.empty(fetchOffset, baseOffset(), -1);
+        }
+        return handles.find(() -> slice(fetchOffset, maxBytes, upperBound, minOneBatch));
+    }
+
+    private @Nullable LogSlice slice(long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch)
+            throws IOException {
+        long found = segment.positions().find(fetchOffset, maxBytes, upperBound, minOneBatch);
         if (found == SegmentPositions.NOWHERE) {
             return null;
         }
@@ -81,39 +90,38 @@ public final class SegmentLease implements AutoCloseable {
             return LogSlice.empty(fetchOffset, baseOffset(), position);
         }
         segment.leaseAgain();
+        segment.handles().pin();
         return new LogSlice(segment, fetchOffset, baseOffset(), position, size);
     }
 
     /** Reads from a position until the buffer is full or the segment ends, without mapping the file. */
     public void readInto(ByteBuffer buffer, int position) throws IOException {
-        leased().logFile().readInto(buffer, position, sizeBytes());
+        handles().run(() -> segment.logFile().readInto(buffer, position, sizeBytes()));
     }
 
     /** Writes up to {@code maxBytes} from a position on to {@code target}; returns how many. */
     public long transferTo(long position, long maxBytes, FileChannel target) throws IOException {
-        return leased().channel().transferTo(position, maxBytes, target);
+        return handles().get(() -> segment.channel().transferTo(position, maxBytes, target));
     }
 
     /** The first record from {@code startOffset} on with this timestamp or a later one; null if there is none. */
     public @Nullable TimestampedOffset find(long timestampMs, long startOffset, int maxRecordBytes) throws IOException {
-        return leased().timestamps().find(timestampMs, startOffset, maxRecordBytes);
+        return handles().find(() -> segment.timestamps().find(timestampMs, startOffset, maxRecordBytes));
     }
 
     /** The first record with the largest timestamp of the segment; null if no record has one. */
     public @Nullable TimestampedOffset findLargestTimestamp(int maxRecordBytes) throws IOException {
-        return leased().timestamps().findLargest(maxRecordBytes);
+        return handles().find(() -> segment.timestamps().findLargest(maxRecordBytes));
     }
 
     /** Largest timestamp of the first batch in ms, -1 if there is no batch or it has none. */
     public long firstTimestampMs() throws IOException {
-        SegmentPositions positions = leased().positions();
-        SegmentTail tail = positions.tail();
-        return tail.endPosition() == 0 ? -1 : BatchHeader.maxTimestamp(positions.bytes(tail), 0);
+        return leased().timestamps().firstMs();
     }
 
     /** Largest timestamp of a record in ms, -1 if no record has one. */
     public long maxTimestampMs() throws IOException {
-        return leased().timestamps().withLargest().maxTimestampMs();
+        return leased().timestamps().largestMs();
     }
 
     /** See {@link Segment#lastUsedMs}. */
@@ -123,7 +131,7 @@ public final class SegmentLease implements AutoCloseable {
 
     /** Position of a batch that is not behind the one that contains {@code offset}, from the offset index. */
     public int positionBefore(long offset) throws IOException {
-        return leased().indexes().offsets().floorPosition(offset);
+        return handles().get(() -> segment.indexes().offsets().floorPosition(offset));
     }
 
     /**
@@ -131,17 +139,18 @@ public final class SegmentLease implements AutoCloseable {
      * segment is one.
      */
     public long offsetBehind(LogSlice slice) throws IOException {
-        return leased().indexes().offsets().ceilingOffset((long) slice.position() + slice.sizeBytes());
+        return handles()
+                .get(() -> segment.indexes().offsets().ceilingOffset((long) slice.position() + slice.sizeBytes()));
     }
 
     /** Size of the offset index's entries in bytes. */
     public int offsetIndexBytes() throws IOException {
-        return leased().indexes().offsets().entries() * OffsetIndex.ENTRY_SIZE;
+        return handles().get(() -> segment.indexes().offsets().entries() * OffsetIndex.ENTRY_SIZE);
     }
 
     /** Size of the time index's entries in bytes. */
     public int timeIndexBytes() throws IOException {
-        return leased().indexes().times().entries() * TimeIndex.ENTRY_SIZE;
+        return handles().get(() -> segment.indexes().times().entries() * TimeIndex.ENTRY_SIZE);
     }
 
     /**
@@ -150,7 +159,8 @@ public final class SegmentLease implements AutoCloseable {
      * @return whether no later segment can hold more of them
      */
     public boolean collectAborted(long fetchOffset, long upperBound, List<AbortedTxn> found) throws IOException {
-        return leased().indexes().txns().collect(fetchOffset, upperBound, found);
+        AbortedTxnIndex index = leased().indexes().txns();
+        return index.entries() > 0 && handles().get(() -> index.collect(fetchOffset, upperBound, found));
     }
 
     /** See {@link Segment#trimIndexes}. */
@@ -160,8 +170,10 @@ public final class SegmentLease implements AutoCloseable {
 
     /** Writes everything to the disk and waits for it. */
     public void flush() throws IOException {
-        leased().logFile().force();
-        segment.indexes().force();
+        handles().run(() -> {
+            segment.logFile().force();
+            segment.indexes().force();
+        });
     }
 
     /** Returns the lease. May be called twice. */
@@ -171,6 +183,10 @@ public final class SegmentLease implements AutoCloseable {
             closed = true;
             segment.release();
         }
+    }
+
+    private SegmentHandles handles() {
+        return leased().handles();
     }
 
     /** The files may be unmapped after {@link #close}, and then an access would end the process. */

@@ -34,7 +34,7 @@ public final class SegmentRecovery {
     /** The last offset of the next batch must not be below this. */
     private long nextOffset;
 
-    private SegmentRecovery(Segment segment) {
+    private SegmentRecovery(Segment segment) throws IOException {
         this.segment = segment;
         this.channel = segment.channel();
         this.length = segment.logFile().end();
@@ -63,7 +63,7 @@ public final class SegmentRecovery {
      * @throws IOException if the file cannot be read
      */
     public static Cut recover(Segment segment, BatchVisitor visitor) throws IOException {
-        return new SegmentRecovery(segment).run(visitor);
+        return segment.handles().get(() -> new SegmentRecovery(segment).run(visitor));
     }
 
     /**
@@ -71,34 +71,38 @@ public final class SegmentRecovery {
      * nothing.
      */
     public static boolean isWhole(Segment segment) throws IOException {
-        SegmentRecovery reading = new SegmentRecovery(segment);
-        int position = 0;
-        while (position < reading.length) {
-            RecordBatch batch = reading.batchAt(position);
-            if (batch == null) {
-                return false;
+        return segment.handles().get(() -> {
+            SegmentRecovery reading = new SegmentRecovery(segment);
+            int position = 0;
+            while (position < reading.length) {
+                RecordBatch batch = reading.batchAt(position);
+                if (batch == null) {
+                    return false;
+                }
+                position += batch.sizeInBytes();
             }
-            position += batch.sizeInBytes();
-        }
-        return true;
+            return true;
+        });
     }
 
     /** Whether offsets are missing before or inside the valid batches of a segment. Changes nothing. */
     static boolean lacksOffsets(Segment segment) throws IOException {
-        SegmentRecovery reading = new SegmentRecovery(segment);
-        for (int position = 0; position < reading.length; ) {
-            long expected = reading.nextOffset;
-            RecordBatch batch = reading.batchAt(position);
-            if (batch == null) {
-                return false;
+        return segment.handles().get(() -> {
+            SegmentRecovery reading = new SegmentRecovery(segment);
+            for (int position = 0; position < reading.length; ) {
+                long expected = reading.nextOffset;
+                RecordBatch batch = reading.batchAt(position);
+                if (batch == null) {
+                    return false;
+                }
+                Integer records = batch.countOrNull();
+                if (records != null && expected + records < batch.nextOffset()) {
+                    return true;
+                }
+                position += batch.sizeInBytes();
             }
-            Integer records = batch.countOrNull();
-            if (records != null && expected + records < batch.nextOffset()) {
-                return true;
-            }
-            position += batch.sizeInBytes();
-        }
-        return false;
+            return false;
+        });
     }
 
     private Cut run(BatchVisitor visitor) throws IOException {

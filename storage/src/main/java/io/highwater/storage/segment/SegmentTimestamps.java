@@ -18,10 +18,46 @@ import org.jspecify.annotations.Nullable;
 final class SegmentTimestamps {
     private final SegmentPositions positions;
     private final SegmentIndexes indexes;
+    private final SegmentHandles handles;
 
-    SegmentTimestamps(SegmentPositions positions, SegmentIndexes indexes) {
+    // Retention and the cleaner ask regularly, which must not keep the files open.
+    private volatile @Nullable Remembered first;
+    private volatile @Nullable Remembered largest;
+
+    private record Remembered(SegmentTail tail, long timestampMs) {}
+
+    SegmentTimestamps(SegmentPositions positions, SegmentIndexes indexes, SegmentHandles handles) {
         this.positions = positions;
         this.indexes = indexes;
+        this.handles = handles;
+    }
+
+    /** Largest timestamp of the first batch, -1 if there is none. Needs no pin. */
+    long firstMs() throws IOException {
+        SegmentTail t = positions.tail();
+        if (t.endPosition() == 0) {
+            return -1;
+        }
+        Remembered found = remember(first, t, () -> BatchHeader.maxTimestamp(positions.bytes(t), 0));
+        first = found;
+        return found.timestampMs;
+    }
+
+    /** Largest timestamp of a record, -1 if there is none. Needs no pin. */
+    long largestMs() throws IOException {
+        SegmentTail t = positions.tail();
+        if (t.maxTimestampMs() != SegmentTail.UNKNOWN) {
+            return t.maxTimestampMs();
+        }
+        Remembered found = remember(largest, t, indexes.times()::lastTimestamp);
+        largest = found;
+        return found.timestampMs;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // after a truncation, an equal tail may be of other records
+    private Remembered remember(@Nullable Remembered before, SegmentTail t, SegmentHandles.Query<Long> read)
+            throws IOException {
+        return before != null && before.tail == t ? before : new Remembered(t, handles.get(read));
     }
 
     /** The first record from {@code startOffset} on with this timestamp or a later one. */

@@ -10,6 +10,7 @@ import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.producer.LastBatch;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.segment.LogSlice;
+import io.highwater.storage.segment.OpenSegments;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentLease;
 import io.highwater.storage.validation.BatchValidator;
@@ -80,6 +81,7 @@ final class TestLog implements CleanableLog, BackgroundTasks {
                         firstDirtyOffset,
                         clean,
                         24 * DAY_MS,
+                        new OpenSegments(1),
                         LogOpenOptions.RecoveryProgress.NONE),
                 this,
                 NOW);

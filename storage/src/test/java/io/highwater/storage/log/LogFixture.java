@@ -2,6 +2,7 @@ package io.highwater.storage.log;
 
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.segment.LogSlice;
+import io.highwater.storage.segment.OpenSegments;
 import io.highwater.storage.validation.BatchValidator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 final class LogFixture implements BackgroundTasks {
     static final TopicPartition PARTITION = new TopicPartition("orders", 0);
     static final long NOW = 1_700_000_000_000L;
+
+    /** So small that files are closed and opened all the time. */
+    final OpenSegments openSegments = new OpenSegments(2);
 
     final Path directory;
     final Map<String, String> config = new HashMap<>();
@@ -70,6 +74,7 @@ final class LogFixture implements BackgroundTasks {
                         0,
                         clean,
                         86_400_000,
+                        openSegments,
                         LogOpenOptions.RecoveryProgress.NONE),
                 this,
                 NOW);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.producer.ProducerStates;
+import io.highwater.storage.segment.OpenSegments;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,7 @@ class LogReaderTest {
     void anOffsetWhoseSegmentIsDeletedDuringTheReadIsOutOfRange() throws IOException {
         LogFixture fixture = new LogFixture(directory);
         LogSettings settings = LogSettings.of(fixture.config);
-        LogFiles files = new LogFiles(LogFixture.PARTITION, directory, fixture);
+        LogFiles files = new LogFiles(LogFixture.PARTITION, directory, fixture, fixture.openSegments);
         SegmentList segments = new SegmentList();
         segments.add(files.create(5, settings, LogFixture.NOW));
         long startWhenTheReadBegan = 0;
@@ -31,6 +32,7 @@ class LogReaderTest {
                         0,
                         true,
                         1_000,
+                        new OpenSegments(1),
                         LogOpenOptions.RecoveryProgress.NONE),
                 files,
                 LeaderEpochHistory.open(directory),

@@ -21,7 +21,8 @@ class SegmentTest {
 
     @Test
     void theZerosOfATruncationAreCutOffAfterTheLastReader() throws IOException {
-        Segment segment = SegmentFactory.create(directory, 0, new SegmentConfig(1 << 20, 4096, 4096, 0), 0);
+        Segment segment =
+                SegmentFactory.create(directory, 0, new SegmentConfig(1 << 20, 4096, 4096, 0, new OpenSegments(1)), 0);
         append(segment, 0);
         int sizeOfOne = segment.sizeBytes();
         append(segment, 1);
@@ -41,7 +42,7 @@ class SegmentTest {
 
     @Test
     void aLeaseWorksAfterTheFilesAreDeletedAndUntilItIsReturned() throws IOException {
-        SegmentConfig shape = new SegmentConfig(1 << 20, 4096, 4096, 0);
+        SegmentConfig shape = new SegmentConfig(1 << 20, 4096, 4096, 0, new OpenSegments(1));
         Segment written = SegmentFactory.create(directory, 0, shape, 0);
         append(written, 0);
         append(written, 1);

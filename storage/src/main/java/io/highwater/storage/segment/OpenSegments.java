@@ -1,0 +1,85 @@
+package io.highwater.storage.segment;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The segments of a broker whose files are open or mapped. If there are too many, those that were not used lately are
+ * closed. One that is being read or written is never closed, so each such user may exceed the limit by one. Any thread.
+ */
+public final class OpenSegments {
+    /** How many segments are looked at to make room. In the first half, those that were used lately are spared. */
+    private static final int MAX_CANDIDATES = 64;
+
+    private final int max;
+
+    /** The next candidate comes first. Guarded by this, which is taken after the lock of a member. */
+    private final Set<SegmentHandles> open = new LinkedHashSet<>();
+
+    private final LongAdder evictions = new LongAdder();
+
+    /** Keeps at most {@code max} segments open. */
+    public OpenSegments(int max) {
+        this.max = max;
+    }
+
+    /** How many are open. */
+    public synchronized int count() {
+        return open.size();
+    }
+
+    /** How often one was closed to make room for another. */
+    public long evictions() {
+        return evictions.sum();
+    }
+
+    /** Closes the segments that have not been used since the last call. May wait for the disk. */
+    public void closeIdle() {
+        all().forEach(SegmentHandles::closeIfIdle);
+    }
+
+    /** Closes all segments that are not in use now. May wait for the disk. */
+    public void closeUnused() {
+        all().forEach(SegmentHandles::closeIfUnused);
+    }
+
+    /** Returns whether one more can be opened. May wait for the disk. */
+    boolean makeRoom() {
+        for (int i = 0; i < MAX_CANDIDATES; i++) {
+            SegmentHandles candidate = nextIfFull();
+            if (candidate == null) {
+                return true;
+            }
+            boolean isSpared = candidate.takeSecondChance() && i < MAX_CANDIDATES / 2;
+            if (!isSpared && candidate.closeIfUnused()) {
+                evictions.increment();
+            }
+        }
+        return count() < max;
+    }
+
+    synchronized void add(SegmentHandles handles) {
+        open.add(handles);
+    }
+
+    synchronized void remove(SegmentHandles handles) {
+        open.remove(handles);
+    }
+
+    private synchronized List<SegmentHandles> all() {
+        return List.copyOf(open);
+    }
+
+    private synchronized @Nullable SegmentHandles nextIfFull() {
+        if (open.size() < max) {
+            return null;
+        }
+        SegmentHandles first = open.iterator().next();
+        open.remove(first);
+        open.add(first);
+        return first;
+    }
+}

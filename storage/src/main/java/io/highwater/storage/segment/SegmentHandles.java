@@ -1,0 +1,157 @@
+package io.highwater.storage.segment;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when the files of a segment may be closed; each of them opens itself when it is needed. Whoever touches a
+ * channel or a mapping must have a pin: access to an unmapped page ends the process. Any thread. Hot.
+ */
+final class SegmentHandles {
+    private static final Logger log = LoggerFactory.getLogger(SegmentHandles.class);
+
+    private final LogFile logFile;
+    private final SegmentIndexes indexes;
+    private final OpenSegments cache;
+
+    // Written under this object's lock.
+    private volatile boolean open;
+    private int pins;
+    private boolean idle;
+    private boolean hasSecondChance;
+
+    SegmentHandles(LogFile logFile, SegmentIndexes indexes, OpenSegments cache) {
+        this.logFile = logFile;
+        this.indexes = indexes;
+        this.cache = cache;
+    }
+
+    interface Query<T> {
+        T get() throws IOException;
+    }
+
+    interface Search<T> {
+        @Nullable
+        T find() throws IOException;
+    }
+
+    interface Action {
+        void run() throws IOException;
+    }
+
+    /** Asks with a pin. The result must not refer to a mapping. */
+    <T> T get(Query<T> query) throws IOException {
+        pin();
+        try {
+            return query.get();
+        } finally {
+            unpin();
+        }
+    }
+
+    /** As {@link #get}, for a result that may be null. */
+    <T> @Nullable T find(Search<T> search) throws IOException {
+        pin();
+        try {
+            return search.find();
+        } finally {
+            unpin();
+        }
+    }
+
+    /** Acts with a pin. */
+    void run(Action action) throws IOException {
+        pin();
+        try {
+            action.run();
+        } finally {
+            unpin();
+        }
+    }
+
+    boolean isOpen() {
+        return open;
+    }
+
+    /** Whether a pin would keep the limit of open segments. */
+    boolean hasRoom() {
+        return open || cache.makeRoom();
+    }
+
+    void pin() {
+        if (!open) {
+            cache.makeRoom();
+        }
+        synchronized (this) {
+            pins++;
+            idle = false;
+            hasSecondChance = true;
+            if (!open) {
+                open = true;
+                cache.add(this);
+            }
+        }
+    }
+
+    synchronized void unpin() {
+        pins--;
+    }
+
+    /** Opens all files, for a caller with a pin who is about to change their names. */
+    void openAll() throws IOException {
+        indexes.open();
+        logFile.channel();
+    }
+
+    /** Opens all files until {@link #end}, because their names may soon be gone or another segment's. */
+    void keepOpen() throws IOException {
+        pin();
+        try {
+            openAll();
+        } catch (NoSuchFileException e) {
+            log.debug("{} is missing; a reader will report it", e.getFile());
+        }
+        logFile.forgetName();
+    }
+
+    /** Whether it was used since the last call. */
+    synchronized boolean takeSecondChance() {
+        boolean had = hasSecondChance;
+        hasSecondChance = false;
+        return had;
+    }
+
+    synchronized void closeIfIdle() {
+        if (idle) {
+            closeIfUnused();
+        }
+        idle = true;
+    }
+
+    synchronized boolean closeIfUnused() {
+        if (!open || pins > 0 || logFile.hasZeros()) {
+            return false;
+        }
+        open = false;
+        close();
+        return true;
+    }
+
+    /** The last lease has been returned. */
+    synchronized void end() {
+        logFile.forgetName();
+        close();
+    }
+
+    private void close() {
+        cache.remove(this);
+        try (logFile) {
+            indexes.close();
+        } catch (IOException e) {
+            log.warn("Cannot close {}: {}", logFile.path(), e.toString());
+        }
+    }
+}

@@ -1,0 +1,147 @@
+package io.highwater.storage.log;
+
+import static io.highwater.storage.log.LogFixture.NOW;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.highwater.storage.segment.LogSlice;
+import io.highwater.storage.segment.SegmentLease;
+import java.io.File;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Open files and mappings follow the use of a log, not its size. */
+class OpenSegmentsTest {
+    private static final int SEGMENTS = 30;
+
+    @TempDir
+    Path directory;
+
+    private LogFixture fixture;
+    private PartitionLog log;
+
+    @BeforeEach
+    void manySegments() throws IOException {
+        fixture = new LogFixture(directory).with("internal.segment.bytes", 100);
+        log = fixture.openClean();
+        for (int i = 0; i < SEGMENTS; i++) {
+            fixture.append(log, 0, "v" + i);
+        }
+    }
+
+    @AfterEach
+    void close() {
+        log.abandon();
+        assertThat(fixture.openSegments.count()).isZero();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void fewAreOpenAndOfAnIdleLogNone() throws IOException {
+        log.close();
+        log = fixture.openClean();
+        assertThat(LogFixture.readAll(log, 0)).hasSize(SEGMENTS);
+        assertThat(filesAndMappings()).isBetween(1L, 8L);
+        log.prepareRetention(NOW);
+
+        becomeIdle();
+        log.retain(NOW, SEGMENTS);
+
+        assertThat(filesAndMappings()).isZero();
+        assertThat(fixture.append(log, 0, "more").firstOffset()).isEqualTo(SEGMENTS);
+    }
+
+    @Test
+    void aClosedSegmentIsNotForAnEventLoop() {
+        assertThat(log.isHot(SEGMENTS - 1)).isTrue();
+        becomeIdle();
+        assertThat(log.isHot(SEGMENTS - 1)).isFalse();
+    }
+
+    @Test
+    void aFetchGetsNoMoreSegmentsThanMayBeOpenButAlwaysOne() throws IOException {
+        List<LogSlice> slices = List.of(read(0, false), read(1, false), read(2, false), read(3, true));
+        becomeIdle();
+
+        assertThat(slices).extracting(LogSlice::isEmpty).containsExactly(false, false, true, false);
+        assertThat(slices.get(1).view().getLong(0)).isOne();
+        slices.forEach(LogSlice::release);
+    }
+
+    @Test
+    void aLeaseOnAClosedSegmentOutlivesItsFiles() throws IOException {
+        try (SegmentLease lease = Objects.requireNonNull(log.leaseSealedAbove(4))) {
+            log.truncateFullyAndStartAt(5, NOW);
+            fixture.runTasks();
+            becomeIdle();
+            ByteBuffer batch = ByteBuffer.allocate(100);
+
+            lease.readInto(batch, 0);
+
+            assertThat(LogFixture.text(batch.flip())).contains("v5");
+        }
+    }
+
+    @Test
+    void aFileThatWasCutWhileItWasClosedIsNotMapped() throws IOException {
+        Files.write(directory.resolve("00000000000000000003.log"), new byte[1]);
+
+        assertThatThrownBy(() -> read(3, true)).hasMessageContainingAll("3.log", "something else has cut");
+    }
+
+    @Test
+    void readersAndAWriterCloseEachOthersFiles() {
+        Executor ownThread = task -> new Thread(task).start();
+        List<CompletableFuture<Void>> readers = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            readers.add(CompletableFuture.runAsync(
+                    () -> {
+                        for (int round = 0; round < 20; round++) {
+                            assertThat(LogFixture.readAll(log, 0))
+                                    .startsWith("0=v0")
+                                    .contains("29=v29");
+                            becomeIdle();
+                        }
+                    },
+                    ownThread));
+        }
+        for (int i = 0; i < SEGMENTS; i++) {
+            fixture.append(log, 0, "more");
+        }
+
+        readers.forEach(CompletableFuture::join);
+        assertThat(LogFixture.readAll(log, 0)).hasSize(2 * SEGMENTS);
+    }
+
+    private LogSlice read(long offset, boolean minOneBatch) throws IOException {
+        return Objects.requireNonNull(log.read(offset, 1_000, SEGMENTS, minOneBatch));
+    }
+
+    private void becomeIdle() {
+        fixture.openSegments.closeIdle();
+        fixture.openSegments.closeIdle();
+    }
+
+    private long filesAndMappings() throws IOException {
+        List<String> names = new ArrayList<>(Files.readAllLines(Path.of("/proc/self/maps")));
+        for (File descriptor : Objects.requireNonNull(new File("/proc/self/fd").listFiles())) {
+            names.add(descriptor.getCanonicalPath());
+        }
+        return names.stream()
+                .filter(name -> name.contains(directory.toString()))
+                .count();
+    }
+}
