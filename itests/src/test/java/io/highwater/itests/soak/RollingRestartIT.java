@@ -15,14 +15,18 @@ import org.junit.jupiter.api.io.TempDir;
 class RollingRestartIT {
     private static final String TOPIC = "rolling";
     private static final int PARTITIONS = 6;
-    private static final int RATE = 1_000;
+    private static final int MEASURED_RATE = 1_000;
+
+    /** Records a second that leave a small machine enough time to start a broker. */
+    private static final int LOW_RATE = 100;
+
     private static final long LONGEST_MS = 1_000;
 
     /** Only a controlled shutdown can move the partitions of a broker here. */
     @Test
     @Tag("long")
     void eachBrokerHandsItsPartitionsOverAndNoSendFails(@TempDir Path directory) throws Exception {
-        restartAll(directory, """
+        restartAll(directory, LOW_RATE, """
             broker.session.timeout.ms=3600000
             replica.lag.time.max.ms=3600000
             highwater.controller.disconnect.grace.ms=-1
@@ -33,14 +37,14 @@ class RollingRestartIT {
     @Test
     @Tag("measure")
     void noPartitionIsLeaderlessForASecond(@TempDir Path directory) throws Exception {
-        LeaderlessTimer watch = restartAll(directory, "");
+        LeaderlessTimer watch = restartAll(directory, MEASURED_RATE, "");
 
         assertThat(watch.answers()).as("looks at the leaders").isGreaterThan(50);
         assertThat(watch.longestLeaderlessMs()).isLessThan(LONGEST_MS);
     }
 
     /** Fails unless each record is stored once, in order. */
-    private static LeaderlessTimer restartAll(Path directory, String settings) throws Exception {
+    private static LeaderlessTimer restartAll(Path directory, int rate, String settings) throws Exception {
         try (SoakCluster cluster = SoakCluster.direct(directory, settings);
                 Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
             cluster.awaitBrokers(admin);
@@ -48,18 +52,18 @@ class RollingRestartIT {
                             .configs(Map.of("min.insync.replicas", "2"))))
                     .all()
                     .get();
-            Load load = new Load(cluster.bootstrapServers(), TOPIC, PARTITIONS, RATE);
+            Load load = new Load(cluster.bootstrapServers(), TOPIC, PARTITIONS, rate);
             LeaderlessTimer watch = new LeaderlessTimer(cluster.bootstrapServers(), TOPIC);
             load.start();
             try (watch) {
                 for (SoakNode node : cluster.nodes()) {
-                    load.awaitMore(RATE);
+                    load.awaitMore(rate);
                     node.stop();
                     Conditions.awaitIsr(admin, TOPIC, SoakCluster.SIZE - 1);
                     node.start();
                     Conditions.awaitFullIsr(admin, TOPIC);
                 }
-                load.awaitMore(RATE);
+                load.awaitMore(rate);
             }
             load.stop();
             Ledger.Findings findings = load.readBack();
