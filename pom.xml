@@ -47,6 +47,38 @@
   <!-- Not part of every build, because they need Chromium, download much or take long. -->
   <profiles>
     <profile>
+      <!-- Error Prone and NullAway, which take several times as long as the compiler: `test-compile -Plint`. -->
+      <id>lint</id>
+      <build>
+        <!-- Apart from other builds, whose classes would count as up to date. -->
+        <directory>${project.basedir}/target/linted</directory>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:.*/generated-sources/.*</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Only the tests with @Tag("long"), of all modules. -->
       <id>long</id>
       <properties>
@@ -86,11 +118,9 @@
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <proc>none</proc>
               <compilerArgs combine.self="override">
                 <arg>-XDstringConcat=inline</arg>
               </compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
             </configuration>
             <executions>
               <execution><id>default-testCompile</id><phase>none</phase></execution>
@@ -464,28 +494,14 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.14.0</version>
         <configuration>
+          <proc>none</proc>
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-Werror</arg>
             <arg>-Xlint:all,-classfile,-processing,-options</arg>
-            <arg>-XDcompilePolicy=simple</arg>
             <!-- Otherwise the JVM generates a class for each form of a string concatenation at every start. -->
             <arg>-XDstringConcat=inline</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:.*/generated-sources/.*</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${error-prone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
       </plugin>
       <plugin>

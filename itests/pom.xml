@@ -21,10 +21,10 @@
     <highwater.soak.faults>4</highwater.soak.faults>
     <highwater.soak.period>6</highwater.soak.period>
     <highwater.soak.rate>1000</highwater.soak.rate>
-    <!-- How long LifecycleIT runs new seeds; 0: only the few seeds of every build. -->
+    <!-- How long LifecycleIT runs new seeds; 0: only the few fixed seeds. -->
     <highwater.lifecycle.minutes>0</highwater.lifecycle.minutes>
-    <!-- Tests that need Prometheus or another release, or take minutes. The profiles of the same names run them. -->
-    <excludedGroups>prometheus,measure,older-kafka,takeover,upgrade,${test.skipped.tag}</excludedGroups>
+    <!-- Tests that need another release, measure time, or take minutes. The profiles of the same names run them. -->
+    <excludedGroups>measure,older-kafka,takeover,upgrade,${test.skipped.tag}</excludedGroups>
   </properties>
 
   <dependencies>
@@ -115,15 +115,9 @@
 
   <profiles>
     <profile>
-      <id>prometheus</id>
-      <properties>
-        <excludedGroups>measure,older-kafka,takeover,upgrade</excludedGroups>
-      </properties>
-    </profile>
-    <profile>
       <id>takeover</id>
       <properties>
-        <excludedGroups>prometheus,measure,upgrade</excludedGroups>
+        <excludedGroups>measure,upgrade</excludedGroups>
         <groups>takeover</groups>
       </properties>
     </profile>
@@ -160,7 +154,7 @@
     <profile>
       <id>upgrade</id>
       <properties>
-        <excludedGroups>prometheus,measure,takeover</excludedGroups>
+        <excludedGroups>measure,takeover</excludedGroups>
         <groups>upgrade</groups>
       </properties>
     </profile>
@@ -168,7 +162,7 @@
       <id>measure</id>
       <properties>
         <forkCount>1</forkCount>
-        <excludedGroups>prometheus,upgrade</excludedGroups>
+        <excludedGroups>upgrade</excludedGroups>
         <groups>measure</groups>
       </properties>
     </profile>

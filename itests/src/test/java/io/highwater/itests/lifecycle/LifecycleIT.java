@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Random histories: topics are created and deleted, logs truncated and moved, brokers stopped and killed. After each
- * restart all acknowledged records must be there, and deleted ones must not. Every build runs the same seeds; the
+ * restart all acknowledged records must be there, and deleted ones must not. CI runs the same seeds; the
  * profile {@code lifecycle} runs new ones for a given time. {@code -Dseed=N} runs one seed, {@code -Dbrokers=3} uses
  * three brokers for all. With a time, {@code -Dseed} is the first seed.
  *
