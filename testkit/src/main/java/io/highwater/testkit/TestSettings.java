@@ -26,15 +26,12 @@ final class TestSettings {
         settings.put("offsets.topic.replication.factor", replicas);
         settings.put("transaction.state.log.replication.factor", replicas);
         settings.put("transaction.state.log.min.isr", minInSync);
-        settings.put("share.coordinator.state.topic.replication.factor", replicas);
-        settings.put("share.coordinator.state.topic.min.isr", minInSync);
         settings.put("group.initial.rebalance.delay.ms", "0");
         settings.put("highwater.http.port", "-1");
         if (brokers == 1) {
             // With 50 partitions for each, as in Kafka, the first consumer would wait two seconds longer.
             settings.put("offsets.topic.num.partitions", "1");
             settings.put("transaction.state.log.num.partitions", "1");
-            settings.put("share.coordinator.state.topic.num.partitions", "1");
         } else {
             // All brokers are in one process, so short timeouts are enough to notice a dead one.
             settings.put("controller.quorum.election.backoff.max.ms", "200");

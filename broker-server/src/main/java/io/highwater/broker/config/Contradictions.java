@@ -3,6 +3,7 @@ package io.highwater.broker.config;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -140,18 +141,17 @@ final class Contradictions {
         requireRoutable(config.advertisedBrokerListeners());
     }
 
-    /** Without these, access would be open that should be protected. */
     private void unsupported() {
-        String quotas = config.getString("client.quota.callback.class");
-        require(
-                quotas == null,
-                "client.quota.callback.class",
-                "client.quota.callback.class=" + quotas
-                        + " cannot be honoured; Highwater holds clients to the quotas that kafka-configs sets");
-        require(
-                !config.getBoolean("remote.log.storage.system.enable"),
-                "remote.log.storage.system.enable",
-                "remote.log.storage.system.enable=true cannot be honoured; Highwater has no tiered storage");
+        for (Setting setting : SettingTable.BROKER.all()) {
+            if (setting.fate().kind() == Fate.Kind.REFUSED) {
+                Object value = config.value(setting.name());
+                require(
+                        Objects.equals(value, setting.defaultValue()),
+                        setting.name(),
+                        setting.name() + "=" + value + " cannot be honoured; "
+                                + setting.fate().reason());
+            }
+        }
     }
 
     private void network() {

@@ -34,46 +34,31 @@ final class KnownNames {
             "reserved.broker.max.id");
     private static final List<String> GONE_PREFIXES = List.of("zookeeper.", "password.encoder.");
 
-    /** Settings of Kafka's broker that this one does not use. */
-    private static final Set<String> WITHOUT_EFFECT = Set.of(
-            "kafka.metrics.polling.interval.secs",
-            "kafka.metrics.reporters",
-            "metric.reporters",
-            "metrics.num.samples",
-            "metrics.recording.level",
-            "metrics.sample.window.ms",
-            "num.io.threads",
-            "num.network.threads",
-            "queued.max.requests",
-            "telemetry.max.bytes",
-            "unstable.api.versions.enable",
-            "unstable.feature.versions.enable");
-
-    private static final List<String> PREFIXES_WITHOUT_EFFECT = List.of("log.remote.", "remote.");
-
     private KnownNames() {}
 
     /** One sentence about an unknown name. */
-    static Optional<String> complaint(String name) {
+    static Optional<String> complaint(String name, boolean hasPlugins) {
         if (isGone(name)) {
             return Optional.of(name + " is ignored; Kafka 4 no longer has this setting");
         }
         if (isKnown(name)) {
             return Optional.empty();
         }
-        return Optional.of(name + " is ignored; there is no such setting"
+        return Optional.of(name
+                + (hasPlugins
+                        ? " is no setting of the broker; only plugins can read it"
+                        : " is ignored; there is no such setting")
                 + SimilarName.among(known(), name)
                         .map(near -> ", did you mean " + near + "?")
                         .orElse(""));
     }
 
-    /** Whether the setting exists, but has no effect. */
-    static boolean hasNoEffect(String name) {
-        String base = baseName(name);
-        return WITHOUT_EFFECT.contains(base)
-                || PREFIXES_WITHOUT_EFFECT.stream()
-                        .anyMatch(prefix ->
-                                base.startsWith(prefix) || (!base.equals(name) && base.contains("." + prefix)));
+    /** Whether the setting names a plugin, which gets all settings and may have some of its own. */
+    static boolean namesPlugin(String name) {
+        return isKnown(name)
+                && !name.startsWith("config.providers")
+                && Stream.of(".class", ".class.name", ".reporters", ".providers", ".assignors")
+                        .anyMatch(name::endsWith);
     }
 
     /** The name without its prefix for one listener. */

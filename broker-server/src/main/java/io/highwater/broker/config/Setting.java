@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param change how it can be changed while a broker runs
  * @param internal not shown by tools unless it is set
  * @param fallbacks broker settings that are the default for a topic or group, in this order
+ * @param fate what Highwater does with it
  */
 public record Setting(
         String name,
@@ -28,7 +29,8 @@ public record Setting(
         Change change,
         boolean internal,
         List<Fallback> fallbacks,
-        AllowedValues allowedValues) {
+        AllowedValues allowedValues,
+        Fate fate) {
 
     /** How a setting can be changed while the broker runs. */
     public enum Change {

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
@@ -63,6 +65,22 @@ public final class SettingTable {
         return byName.values();
     }
 
+    /** Warnings for those of these settings that have no effect: one for each reason. */
+    public List<String> withoutEffect(Collection<String> names) {
+        Map<String, List<String>> byReason = new TreeMap<>();
+        for (String name : new TreeSet<>(names)) {
+            Setting setting = find(KnownNames.baseName(name));
+            if (setting != null && setting.fate().kind() == Fate.Kind.IDLE) {
+                byReason.computeIfAbsent(setting.fate().reason(), reason -> new ArrayList<>())
+                        .add(name);
+            }
+        }
+        List<String> sentences = new ArrayList<>();
+        byReason.forEach((reason, idle) -> sentences.add(
+                "set, but without effect in Highwater: " + String.join(", ", idle) + " (" + reason + ")"));
+        return sentences;
+    }
+
     private static SettingTable ofTopics() {
         Map<String, String> fallbacks =
                 lines("topic-settings.txt").collect(Collectors.toMap(columns -> columns[0], columns -> columns[1]));
@@ -79,7 +97,8 @@ public final class SettingTable {
                             Setting.Change.OWN,
                             key.internalConfig,
                             fallbacks(fallbacks.getOrDefault(key.name, "-")),
-                            AllowedValues.of(key.validator)));
+                            AllowedValues.of(key.validator),
+                            Fate.ofTopicSetting(key.name)));
         }
         return new SettingTable(Collections.unmodifiableMap(settings));
     }
@@ -109,8 +128,8 @@ public final class SettingTable {
     }
 
     private static Setting setting(String[] columns) {
-        if (columns.length != 8) {
-            throw new IllegalStateException("not eight columns: " + String.join(" ", columns));
+        if (columns.length != 9) {
+            throw new IllegalStateException("not nine columns: " + String.join(" ", columns));
         }
         String defaultText = columns[2];
         return new Setting(
@@ -122,7 +141,8 @@ public final class SettingTable {
                 Setting.Change.valueOf(columns[5].toUpperCase(Locale.ROOT)),
                 columns[6].equals("internal"),
                 fallbacks(columns[7]),
-                AllowedValues.parse(columns[3]));
+                AllowedValues.parse(columns[3]),
+                Fate.parse(columns[8]));
     }
 
     private static List<Setting.Fallback> fallbacks(String text) {

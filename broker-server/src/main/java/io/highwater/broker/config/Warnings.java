@@ -16,7 +16,7 @@ final class Warnings {
 
     static List<String> of(BrokerConfig config) {
         Warnings warnings = new Warnings(config);
-        warnings.unknownNames();
+        warnings.sentences.addAll(ofNames(config));
         warnings.durability();
         warnings.sizes();
         warnings.quorum();
@@ -24,14 +24,16 @@ final class Warnings {
         return List.copyOf(warnings.sentences);
     }
 
-    private void unknownNames() {
+    /** About settings that are unknown, or have no effect. */
+    static List<String> ofNames(BrokerConfig config) {
         Map<String, String> given = new TreeMap<>(config.raw());
-        given.keySet().forEach(name -> KnownNames.complaint(name).ifPresent(sentences::add));
-        List<String> idle =
-                given.keySet().stream().filter(KnownNames::hasNoEffect).toList();
-        if (!idle.isEmpty()) {
-            sentences.add("set, but without effect in Highwater: " + String.join(", ", idle));
-        }
+        boolean hasPlugins = given.entrySet().stream()
+                .anyMatch(each -> KnownNames.namesPlugin(each.getKey())
+                        && !each.getValue().isBlank());
+        List<String> found = new ArrayList<>();
+        given.keySet().forEach(name -> KnownNames.complaint(name, hasPlugins).ifPresent(found::add));
+        found.addAll(SettingTable.BROKER.withoutEffect(given.keySet()));
+        return found;
     }
 
     private void durability() {

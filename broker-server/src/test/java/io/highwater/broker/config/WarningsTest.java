@@ -28,6 +28,12 @@ class WarningsTest {
                 arguments("zookeeper.connect=h:2181", "Kafka 4 no longer has this setting"),
                 arguments("num.io.threads=8", "without effect in Highwater: num.io.threads"),
                 arguments("unstable.feature.versions.enable=true", "without effect in Highwater: unstable.feature"),
+                arguments("group.share.max.size=9", "group.share.max.size (Highwater has no share groups)"),
+                arguments(
+                        "listener.name.x.num.network.threads=9", "x.num.network.threads (requests run on event loops"),
+                arguments(
+                        "authorizer.class.name=a.B;policy.url=u",
+                        "policy.url is no setting of the broker; only plugins"),
                 arguments("unclean.leader.election.enable=true", "are lost"),
                 arguments("default.replication.factor=3", "when a single replica holds the record"),
                 arguments("min.insync.replicas=2", "acks=all waits for no more copies"),

@@ -1,0 +1,59 @@
+package io.highwater.broker.config;
+
+import java.util.Locale;
+
+/**
+ * What Highwater does with a setting.
+ *
+ * @param kind whether the setting works
+ * @param reason why it does not, as part of a sentence; empty if it is obeyed
+ */
+public record Fate(Kind kind, String reason) {
+    private static final Fate OBEYED = new Fate(Kind.OBEYED, "");
+
+    /** Whether a setting works. */
+    public enum Kind {
+        OBEYED,
+        /** Accepted with a warning, and without effect. */
+        IDLE,
+        /** Only the default is allowed, because ignoring another value would do harm. */
+        REFUSED
+    }
+
+    /** The reasons that the tables can name. */
+    private enum Reason {
+        THREADS("requests run on event loops, without a queue"),
+        PURGATORY("a waiting request is removed as soon as it ends"),
+        UNUSED("controllers send no requests to brokers"),
+        SHARE("Highwater has no share groups"),
+        STREAMS("Highwater has no streams groups"),
+        TIERING("Highwater has no tiered storage"),
+        TELEMETRY("Highwater collects no client telemetry"),
+        UNSTABLE("only stable versions are offered"),
+        METRICS("Highwater records its metrics in its own way"),
+        QUOTAS("Highwater holds clients to the quotas that kafka-configs sets");
+
+        private final String words;
+
+        Reason(String words) {
+            this.words = words;
+        }
+    }
+
+    /** Reads the last column of a table. */
+    static Fate parse(String text) {
+        if (text.equals("obeyed")) {
+            return OBEYED;
+        }
+        String[] parts = text.toUpperCase(Locale.ROOT).split(":", 2);
+        return new Fate(Kind.valueOf(parts[0]), Reason.valueOf(parts[1]).words);
+    }
+
+    /** Topic settings have no line in a table, because Kafka defines them. */
+    static Fate ofTopicSetting(String name) {
+        if (name.startsWith("remote.") || name.startsWith("local.")) {
+            return new Fate(name.equals("remote.storage.enable") ? Kind.REFUSED : Kind.IDLE, Reason.TIERING.words);
+        }
+        return name.startsWith("errors.deadletterqueue.") ? new Fate(Kind.IDLE, Reason.SHARE.words) : OBEYED;
+    }
+}
