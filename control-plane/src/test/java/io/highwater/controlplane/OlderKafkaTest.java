@@ -2,6 +2,7 @@ package io.highwater.controlplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.controlplane.access.Caller;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +12,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
@@ -22,6 +25,7 @@ import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.metadata.util.BatchFileWriter;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.MetadataVersion;
@@ -75,15 +79,30 @@ class OlderKafkaTest {
         }
     }
 
+    @Test
+    void controllersThatCannotRegisterRefuseToDescribeThemselves() throws IOException {
+        try (TestNode node = start(setting(ORDERS, "retention.ms", "1000"), MetadataVersion.IBP_3_6_IV2)) {
+            DescribeClusterResponseData response =
+                    (DescribeClusterResponseData) TestNode.await(node.controlPlane.handleControllerRequest(
+                            new RequestHeader(ApiKeys.DESCRIBE_CLUSTER, (short) 1, "", 0),
+                            new DescribeClusterRequestData().setEndpointType((byte) 2),
+                            Caller.self()));
+
+            assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.UNSUPPORTED_VERSION);
+        }
+    }
+
     private TestNode start(ConfigRecord setting) throws IOException {
+        return start(setting, MetadataVersion.IBP_3_9_IV0);
+    }
+
+    private TestNode start(ConfigRecord setting, MetadataVersion version) throws IOException {
         SocketListener listener = new SocketListener(0);
         TestNode node = TestNode.combined(
                 1, directory, listener, null, Map.of("controller.quorum.voters", "1@localhost:" + listener.port()));
         Uuid topicId = Uuid.randomUuid();
         Stream<ApiMessage> records = Stream.of(
-                new FeatureLevelRecord()
-                        .setName(MetadataVersion.FEATURE_NAME)
-                        .setFeatureLevel(MetadataVersion.IBP_3_9_IV0.featureLevel()),
+                new FeatureLevelRecord().setName(MetadataVersion.FEATURE_NAME).setFeatureLevel(version.featureLevel()),
                 new TopicRecord().setName(ORDERS.name()).setTopicId(topicId),
                 new PartitionRecord()
                         .setTopicId(topicId)

@@ -254,11 +254,7 @@ public final class PartitionReads {
         return state.lastStableOffset();
     }
 
-    /** Whether the topic has {@code compression.type=zstd}, which old clients cannot read. */
-    public boolean storesZstd() {
-        Compression compression = log.settings().messages().compression();
-        return compression != null && compression.type() == CompressionType.ZSTD;
-    }
+    
 
     private long bound(Isolation isolation) {
         return switch (isolation) {

@@ -1,5 +1,6 @@
 package io.highwater.broker.replicas;
 
+import java.util.concurrent.atomic.AtomicLong;
 import io.highwater.storage.dir.DurableFiles;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.segment.SegmentFiles;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
 final class LogCopy {
     private final PartitionLog log;
     private final Path to;
-    private volatile long copiedBytes;
+    private final AtomicLong copiedBytes = new AtomicLong();
 
     /** What the segments held when they were copied. */
     private final Set<SegmentVersion> copied = new HashSet<>();
@@ -32,38 +33,44 @@ final class LogCopy {
     /** The end of the copied records (exclusive). */
     private volatile long copiedTo;
 
-    LogCopy(PartitionLog log, Path to) {
+    /** Of the last copied segment. */
+private long baseOffset = -1;
+
+LogCopy(PartitionLog log, Path to) {
         this.log = log;
         this.to = to;
     }
 
     long copiedBytes() {
-        return copiedBytes;
+        return copiedBytes.get();
     }
 
     long copiedTo() {
         return copiedTo;
     }
 
-    /** Copies the segments that are complete now, until {@code stop} returns true. */
-    void copyFull(BooleanSupplier stop) throws IOException {
-        long endOffset = log.logEndOffset();
-        long baseOffset = -1;
-        long bytes = 0;
-        while (copiedTo < endOffset && !stop.getAsBoolean()) {
+    /** Says how fast a copy is made. */
+interface Pace {
+/** Waits until some of the bytes may be copied, and returns how many; 0 ends the copying for good. */
+long allow(long wantedBytes);
+}
+
+/** Copies the segments that are complete now, and not copied yet. Returns whether it has copied any, and may go on. */
+boolean copyFull(Pace pace) throws IOException {
+long endOffset = log.logEndOffset();
+int before = copied.size();
+while (copiedTo < endOffset) {
             try (SegmentLease segment = log.leaseSealedAbove(baseOffset)) {
-                if (segment == null) {
-                    return;
+                if (segment == null) { break;
                 }
                 SegmentVersion version = segment.version(); // first, so that a change during the copying is noticed
-                write(nameOf(version), segment::transferTo, version.sizeBytes(), segment.modifiedMs());
+                if (!write(nameOf(version), segment::transferTo, version.sizeBytes(), segment.modifiedMs(), pace)) { return false; }
                 copied.add(version);
                 baseOffset = version.baseOffset();
-                bytes += version.sizeBytes();
-                copiedBytes = bytes;
+                
                 copiedTo = segment.endOffset();
             }
-        }
+        } return copied.size() > before;
     }
 
     /** Completes the copy of the closed log, whose files the caller owns now, and flushes it. */
@@ -86,7 +93,7 @@ final class LogCopy {
                         name,
                         in::transferTo,
                         in.size(),
-                        Files.getLastModifiedTime(source).toMillis());
+                        Files.getLastModifiedTime(source).toMillis(), bytes -> bytes);
             }
         }
         DurableFiles.syncDirectory(to);
@@ -96,19 +103,20 @@ final class LogCopy {
         long transferTo(long position, long maxBytes, FileChannel target) throws IOException;
     }
 
-    private void write(String name, Source source, long sizeBytes, long modifiedMs) throws IOException {
+    /** Returns false if the pace has ended it. */
+private boolean write(String name, Source source, long sizeBytes, long modifiedMs, Pace pace) throws IOException {
         Path target = to.resolve(name);
         try (FileChannel out = FileChannel.open(target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             for (long done = 0; done < sizeBytes; ) {
-                long more = source.transferTo(done, sizeBytes - done, out);
+                long allowed = pace.allow(sizeBytes - done); if (allowed == 0) { Files.delete(target); return false; } long more = source.transferTo(done, allowed, out);
                 if (more == 0) {
                     throw new IOException(name + " of " + log.topicPartition() + " ends before byte " + sizeBytes);
                 }
-                done += more;
+                done += more; copiedBytes.addAndGet(more);
             }
             out.force(true);
         }
-        Files.setLastModifiedTime(target, FileTime.fromMillis(modifiedMs));
+        Files.setLastModifiedTime(target, FileTime.fromMillis(modifiedMs)); return true;
     }
 
     private String nameOf(SegmentVersion segment) {

@@ -1,5 +1,7 @@
 package io.highwater.broker.replicas;
 
+import java.util.function.BooleanSupplier;
+import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.partition.Partition;
 import io.highwater.storage.dir.PartitionDirectory.Kind;
@@ -22,15 +24,15 @@ import org.slf4j.LoggerFactory;
  * NOT_LEADER_OR_FOLLOWER, so that clients try again. The old files stay until the copy is complete, so a crash loses
  * nothing.
  *
- * <p>Any thread can start a move; disk workers do it. While the replica is stopped, {@link ReplicaWork} delays new
- * metadata for it.
+ * <p>Any thread can start a move; {@code num.replica.alter.log.dirs.threads} do the copying, and other moves wait for
+ * them. While the replica is stopped, {@link ReplicaWork} delays new metadata for it.
  */
 final class ReplicaMoves {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaMoves.class);
 
     private final PartitionMap map;
     private final DataDirectories directories;
-    private final DiskWorkers disk;
+    private final DiskWorkers copiers; private final MoveThrottle throttle; private final ReplicaPlacement placement;
     private final ReplicaStore store;
     private final ReplicaReopening reopening;
     private final Executor applier;
@@ -42,7 +44,9 @@ final class ReplicaMoves {
     ReplicaMoves(ReplicaServices shared, ReplicaStore store, ReplicaReopening reopening, Executor applier) {
         this.map = shared.map();
         this.directories = shared.directories();
-        this.disk = shared.partitions().disk();
+        BrokerConfig config = shared.settings().config().current();
+this.copiers = new DiskWorkers(config.value("num.replica.alter.log.dirs.threads") instanceof Integer threads ? Math.max(1, threads) : config.logDirs().size());
+this.throttle = new MoveThrottle(shared.settings().config()); this.placement = shared.placement();
         this.store = store;
         this.reopening = reopening;
         this.applier = applier;
@@ -58,7 +62,8 @@ final class ReplicaMoves {
     /**
      * Starts a move, and cancels an earlier one. A move to the current directory only cancels.
      *
-     * @return LOG_DIR_NOT_FOUND, KAFKA_STORAGE_ERROR or REPLICA_NOT_AVAILABLE if it cannot be
+     * @return LOG_DIR_NOT_FOUND or KAFKA_STORAGE_ERROR if it cannot be; REPLICA_NOT_AVAILABLE or
+     *     UNKNOWN_TOPIC_OR_PARTITION if the replica is not here, and will be created in that directory
      */
     Errors start(TopicPartition name, Path destination) {
         DataDirectory to = directories.at(destination);
@@ -72,8 +77,7 @@ final class ReplicaMoves {
         }
         DataDirectory from = partition == null ? null : directories.of(partition);
         if (partition == null || from == null) {
-            return Errors.REPLICA_NOT_AVAILABLE;
-        }
+            placement.prefer(name, to); return found.error() == Errors.UNKNOWN_TOPIC_OR_PARTITION ? found.error() : Errors.REPLICA_NOT_AVAILABLE; } placement.takePreferred(name);
         try {
             return start(partition, from, to);
         } catch (IOException e) {
@@ -95,10 +99,7 @@ final class ReplicaMoves {
     }
 
     /** Cancels all moves, because the broker stops. */
-    synchronized void end() {
-        moves.values().forEach(this::discard);
-        moves.clear();
-    }
+    void end() { synchronized (this) { moves.values().forEach(this::discard); moves.clear(); } copiers.close(); }
 
     private synchronized Errors start(Partition partition, DataDirectory from, DataDirectory to) throws IOException {
         TopicPartition name = partition.topicPartition();
@@ -117,7 +118,7 @@ final class ReplicaMoves {
         Move move = new Move(partition, from, to, copyPath, new LogCopy(partition.log(), copyPath));
         moves.put(name, move);
         LOG.info("{} is being moved from {} to {}", name, from, to);
-        var unused = disk.run(() -> copyFull(move)).onFailure(cause -> giveUp(move, cause));
+        var unused = copiers.run(() -> copyFull(move)).onFailure(cause -> giveUp(move, cause));
         return Errors.NONE;
     }
 
@@ -130,7 +131,17 @@ final class ReplicaMoves {
     }
 
     private void copyFull(Move move) throws IOException {
-        move.copy().copyFull(() -> isOver(move));
+        BooleanSupplier stop = () -> isOver(move) || move.partition().isGone();
+// A throttled round takes long, and what is written meanwhile must not be left for the stop of the replica.
+boolean again = true;
+while (again && !stop.getAsBoolean()) {
+boolean wasLimited = throttle.isLimited();
+again = move.copy().copyFull(bytes -> throttle.await(bytes, stop)) && (wasLimited || throttle.isLimited());
+}
+// The rest is copied at full speed, so the wait for it comes first.
+long restBytes = move.partition().log().sizeBytes() - move.copy().copiedBytes();
+while (restBytes > 0 && !stop.getAsBoolean()) { restBytes -= throttle.await(restBytes, stop); }
+if (!stop.getAsBoolean()) { move.copy().copyFull(bytes -> stop.getAsBoolean() ? 0 : bytes); }
         if (isOver(move)) {
             discard(move);
             return;
@@ -143,11 +154,7 @@ final class ReplicaMoves {
     }
 
     private void giveUp(Move move, Throwable cause) {
-        if (!end(move)) {
-            return;
-        }
-        discard(move);
-        if (!move.partition().isGone()) { // otherwise its files were deleted with it
+        boolean wasRunning = end(move); discard(move); if (wasRunning && !move.partition().isGone()) { // otherwise its files were deleted with it
             LOG.error("{} stays in {}: the copy in {} failed", move.name(), move.from(), move.to(), cause);
         }
     }

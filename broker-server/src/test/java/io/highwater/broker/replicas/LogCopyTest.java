@@ -54,7 +54,7 @@ class LogCopyTest {
 
     @Test
     void fullSegmentsAreCopiedFirst() throws IOException {
-        copy.copyFull(() -> false);
+        copy.copyFull(bytes -> bytes);
 
         assertThat(contents(to)).containsOnlyKeys(FIRST, SECOND);
         assertThat(copy.copiedTo()).isEqualTo(2);
@@ -63,7 +63,7 @@ class LogCopyTest {
 
     @Test
     void inTheEndTheCopyIsTheSame() throws IOException {
-        copy.copyFull(() -> false);
+        copy.copyFull(bytes -> bytes);
         deleteBelow(1);
         append("written meanwhile");
 
@@ -74,7 +74,7 @@ class LogCopyTest {
 
     @Test
     void aSegmentThatChangedAfterItWasCopiedIsCopiedAgain() throws Exception {
-        copy.copyFull(() -> false);
+        copy.copyFull(bytes -> bytes);
         node.configure("orders", Map.of("cleanup.policy", "compact", "internal.segment.bytes", "100"));
         partition.cleaning().clean(new CleanerSettings(1 << 16, 0.9, 1 << 12), CleaningPace.FREE);
 
@@ -85,7 +85,7 @@ class LogCopyTest {
 
     @Test
     void oneThatDidNotChangeIsNot() throws IOException {
-        copy.copyFull(() -> false);
+        copy.copyFull(bytes -> bytes);
         Files.writeString(to.resolve(FIRST), "Z".repeat(FIRST.length()));
 
         complete();
@@ -95,18 +95,18 @@ class LogCopyTest {
 
     @Test
     void copyingEndsWhenItIsToldTo() throws IOException {
-        copy.copyFull(() -> true);
+        copy.copyFull(bytes -> 0);
 
         assertThat(contents(to)).isEmpty();
     }
 
     @Test
     void segmentsMayBeDeletedDuringTheCopying() throws IOException {
-        copy.copyFull(() -> {
+        copy.copyFull(bytes -> {
             if (copy.copiedTo() == 1) {
                 deleteBelow(2);
             }
-            return false;
+            return bytes;
         });
 
         complete();

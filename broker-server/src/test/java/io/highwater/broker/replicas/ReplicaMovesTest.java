@@ -202,13 +202,62 @@ class ReplicaMovesTest {
     }
 
     @Test
+    void aDirectoryChosenBeforeTheReplicaExistsIsUsed() throws Exception {
+        try (TestNode node = new TestNode(dir("a"), dir("b"))) {
+            for (String topic : List.of("x", "y", "z")) {
+                node.partitions.move(new TopicPartition(topic, 0), dir("b"));
+                node.create(topic, 1);
+            }
+
+            assertThat(names("b")).contains("x-0", "y-0", "z-0");
+        }
+    }
+
+    @Test
+    void aThrottledMoveServesClientsAndEndsWhenTheLimitGoes() throws Exception {
+        try (TestNode node = new TestNode(dir("a"), dir("b"))) {
+            List<String> values = beginThrottledMove(node);
+            values.addAll(fill(node, 20));
+
+            node.config.applyDynamic(Map.of(), Map.of());
+
+            awaitIn(node, 1);
+            assertThat(values(node)).isEqualTo(values);
+        }
+    }
+
+    @Test
+    void aThrottledMoveEndsWithItsTopic() throws Exception {
+        try (TestNode node = new TestNode(dir("a"), dir("b"))) {
+            beginThrottledMove(node);
+
+            node.delete("orders");
+
+            await().until(() -> names("b").stream().noneMatch(name -> name.startsWith("orders")));
+            assertThat(node.partitions.directories().get(1).arriving()).isEmpty();
+        }
+    }
+
+    /** Until a part of the first segment is copied. */
+    private List<String> beginThrottledMove(TestNode node) {
+        node.config.applyDynamic(Map.of(), Map.of("replica.alter.log.dirs.io.max.bytes.per.second", "1"));
+        node.configure("orders", Map.of("internal.segment.bytes", "4096"));
+        node.create("orders", 1, node.partitions.directories().get(0).id());
+        List<String> values = fill(node, 20);
+        node.partitions.move(ORDERS, dir("b"));
+        await().until(() -> node.partitions.directories().get(1).arriving().stream()
+                .anyMatch(copy -> copy.sizeBytes() > 0 && copy.offsetLag() == 20));
+        return values;
+    }
+
+    @Test
     void whatCannotBeMovedIsRefused() throws Exception {
         try (TestNode node = new TestNode(dir("a"), dir("b"))) {
             node.create("orders", 1, node.partitions.directories().get(0).id());
 
             assertThat(node.partitions.move(ORDERS, dir("c"))).isEqualTo(Errors.LOG_DIR_NOT_FOUND);
             assertThat(node.partitions.move(new TopicPartition("none", 0), dir("b")))
-                    .isEqualTo(Errors.REPLICA_NOT_AVAILABLE);
+                    .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
 
             node.fail(hosted(node), new IOException("input/output error"));
 

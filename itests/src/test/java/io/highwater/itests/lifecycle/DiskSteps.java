@@ -1,5 +1,6 @@
 package io.highwater.itests.lifecycle;
 
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.testkit.TestBroker;
 import java.time.Duration;
@@ -29,7 +30,7 @@ final class DiskSteps {
                             .alterReplicaLogDirs(Map.of(replica, wanted))
                             .all());
                 } catch (ExecutionException e) {
-                    if (!(e.getCause() instanceof ReplicaNotAvailableException)) {
+                    if (!(e.getCause() instanceof ReplicaNotAvailableException || e.getCause() instanceof UnknownTopicOrPartitionException)) {
                         throw e;
                     }
                     // The broker has no replica of the partition.

@@ -28,9 +28,9 @@ record ReachableReplicas(ClusterImage image, String listener) {
         return image.broker(brokerId) != null;
     }
 
-    /** Those of the brokers that the client can reach. */
+    /** Those of the brokers that are alive, and that the client can reach. */
     List<Integer> reachable(List<Integer> brokerIds) {
-        return brokerIds.stream().filter(id -> node(id).isPresent()).toList();
+        return brokerIds.stream().filter(id -> image.aliveNode(id, listener).isPresent()).toList();
     }
 
     /**

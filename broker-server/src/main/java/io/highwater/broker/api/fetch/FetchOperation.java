@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class FetchOperation {
     private static final int FOLLOWER_READS_FROM = 11;
 
-    private static final int ZSTD_FROM = 10;
+    
 
     /** With more partitions, a disk worker reads them, even if all are in memory, because it takes long. */
     private static final int READ_ON_LOOP_MAX = 10_000;
@@ -220,9 +220,7 @@ final class FetchOperation {
 
     private FetchOutcome read(Partition partition, int at, int limit, boolean again) {
         RequestedPartition one = wanted.get(at);
-        if (request.version() < ZSTD_FROM && partition.reads().storesZstd()) {
-            return FetchOutcome.refused(Errors.UNSUPPORTED_COMPRESSION_TYPE);
-        }
+        
         FetchSpec.Follower follower = FetchRequest.isValidBrokerId(replicaId)
                 ? new FetchSpec.Follower(replicaId, body.replicaState().replicaEpoch(), one.logStartOffset(), again)
                 : null;

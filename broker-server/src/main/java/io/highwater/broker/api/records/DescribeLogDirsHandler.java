@@ -1,5 +1,8 @@
 package io.highwater.broker.api.records;
 
+import java.util.function.Supplier;
+import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.SupportedFeatures;
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.disk.DiskWorkers;
@@ -29,10 +32,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsRequestData> {
     private final Partitions partitions;
-    private final DiskWorkers disk;
+    private final DiskWorkers disk; private final Supplier<ClusterImage> image;
 
     /** Describes the directories of {@code partitions}. */
-    public DescribeLogDirsHandler(Partitions partitions, DiskWorkers disk) {
+    public DescribeLogDirsHandler(Partitions partitions, DiskWorkers disk, Supplier<ClusterImage> image) { this.image = image;
         this.partitions = partitions;
         this.disk = disk;
     }
@@ -48,11 +51,11 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
         });
     }
 
-    private static DescribeLogDirsResult describe(
+    private DescribeLogDirsResult describe(
             DirectoryView directory, DescribeLogDirsRequestData.@Nullable DescribableLogDirTopicCollection wanted) {
         DescribeLogDirsResult result = new DescribeLogDirsResult()
                 .setLogDir(directory.path().toAbsolutePath().toString())
-                .setIsCordoned(directory.cordoned());
+                .setIsCordoned(directory.cordoned() && SupportedFeatures.knowsCordonedDirectories(image.get()));
         if (!directory.online()) {
             return result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
         }

@@ -45,7 +45,8 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     /** For so long at most, a broker that is about to lead a partition holds back NOT_LEADER_OR_FOLLOWER. */
     private static final int MAX_LEADER_WAIT_MS = 2_000;
 
-    private static final int ZSTD_FROM = 7;
+    private static final int TOPIC_IDS_FROM = 13;
+private static final int ZSTD_FROM = 7;
     private static final String ADMIN_CLIENT_ID = "__admin_client";
 
     private final Partitions partitions;
@@ -205,7 +206,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
             Appends appends, TopicProduceData topic, PartitionProduceData data, ValidationBudget work) {
         ApiRequest request = appends.request;
         ProduceRequestData body = appends.body;
-        Errors accessError = appends.access.error(topic);
+        if (request.version() >= TOPIC_IDS_FROM && ClusterImage.isByName(topic.topicId())) { return refused(Errors.UNKNOWN_TOPIC_ID, null); } Errors accessError = appends.access.error(topic);
         if (accessError == Errors.TOPIC_AUTHORIZATION_FAILED) {
             return refused(accessError, null);
         }

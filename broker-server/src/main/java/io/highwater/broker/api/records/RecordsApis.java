@@ -116,7 +116,7 @@ public final class RecordsApis {
                         ApiKeys.DESCRIBE_LOG_DIRS,
                         DescribeLogDirsRequestData.class,
                         AccessRule.cluster(AclOperation.DESCRIBE),
-                        new DescribeLogDirsHandler(partitions, disk))
+                        new DescribeLogDirsHandler(partitions, disk, image))
                 .handle(
                         ApiKeys.ALTER_REPLICA_LOG_DIRS,
                         AlterReplicaLogDirsRequestData.class,

@@ -87,7 +87,7 @@ class MetadataHandlerTest {
 
         MetadataResponsePartition partition = onlyTopic(answer).partitions().get(0);
         assertThat(partition.errorCode()).isEqualTo(Errors.REPLICA_NOT_AVAILABLE.code());
-        assertThat(partition.replicaNodes()).containsExactly(1, 3);
+        assertThat(partition.replicaNodes()).containsExactly(1);
     }
 
     @Test

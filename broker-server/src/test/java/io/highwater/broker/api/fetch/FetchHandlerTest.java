@@ -275,6 +275,14 @@ class FetchHandlerTest {
     }
 
     @Test
+    void theZeroTopicIdIsAnUnknownId() {
+        FetchRequestData request = request(500, 1);
+        request.topics().add(new FetchTopic().setPartitions(List.of(want(0, 0))));
+
+        assertThat(Errors.forCode(part(fetch(request).result(), 0).errorCode())).isEqualTo(Errors.UNKNOWN_TOPIC_ID);
+    }
+
+    @Test
     void anUnknownTopicIdIsSaidSo() {
         FetchRequestData request = request(500, 1);
         request.topics().add(new FetchTopic().setTopicId(Uuid.randomUuid()).setPartitions(List.of(want(0, 0))));
@@ -401,13 +409,13 @@ class FetchHandlerTest {
     }
 
     @Test
-    void zstdIsKeptFromThoseWhoCannotReadIt() {
+    void oldVersionsMayFetchFromAZstdTopicAsInKafka() {
         node.configure("orders", Map.of("compression.type", "zstd"));
         FetchRequestData request = request(NO_WAIT, 1);
         request.topics().add(new FetchTopic().setTopic("orders").setPartitions(List.of(want(0, 0))));
 
         assertThat(Errors.forCode(part(fetch(request, 9).result(), 0).errorCode()))
-                .isEqualTo(Errors.UNSUPPORTED_COMPRESSION_TYPE);
+                .isEqualTo(Errors.NONE);
     }
 
     @Test

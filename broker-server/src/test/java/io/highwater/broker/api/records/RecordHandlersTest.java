@@ -1,5 +1,6 @@
 package io.highwater.broker.api.records;
 
+import org.apache.kafka.server.common.MetadataVersion;
 import static io.highwater.broker.api.Requests.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -290,6 +291,16 @@ class RecordHandlersTest {
     }
 
     @Test
+    void theZeroTopicIdIsAnUnknownIdEvenWithoutRights() {
+        ProduceRequestData body = produce(ALL, Uuid.ZERO_UUID, part(0, "a"));
+
+        var response = new ProduceHandler(node.partitions, node::image, workers::add, transactions())
+                .handle(request(ApiKeys.PRODUCE, 13, body, Requests.allowing(access -> false)), body);
+
+        assertThat(errorsAfterWorkers(response)).containsExactly(Errors.UNKNOWN_TOPIC_ID);
+    }
+
+    @Test
     void aDeniedTopicIsNotAddedToATransaction() {
         ProduceRequestData body = produce(ALL, topic.id(), transactional(0)).setTransactionalId("t");
         TransactionCheck check = new TransactionCheck(
@@ -501,7 +512,7 @@ class RecordHandlersTest {
         produce(13, produce(ALL, topic.id(), part(0, "a"))).result();
 
         DescribeLogDirsResponseData response = handle(
-                new DescribeLogDirsHandler(node.partitions, node.disk),
+                new DescribeLogDirsHandler(node.partitions, node.disk, node::image),
                 ApiKeys.DESCRIBE_LOG_DIRS,
                 5,
                 new DescribeLogDirsRequestData().setTopics(null),
@@ -516,6 +527,19 @@ class RecordHandlersTest {
     }
 
     @Test
+void aDirectoryIsCordonedOnlyIfTheClusterCanCordon() {
+node.config.applyDynamic(Map.of(), Map.of("cordoned.log.dirs", "*"));
+
+assertThat(isCordonedAt(MetadataVersion.IBP_4_2_IV1)).isFalse();
+assertThat(isCordonedAt(MetadataVersion.latestProduction())).isTrue();
+}
+
+private boolean isCordonedAt(MetadataVersion version) {
+ClusterImage image = ClusterImage.builder().feature("metadata.version", version.featureLevel()).build();
+return handle(new DescribeLogDirsHandler(node.partitions, node.disk, () -> image), ApiKeys.DESCRIBE_LOG_DIRS, 5, new DescribeLogDirsRequestData().setTopics(null), DescribeLogDirsResponseData.class).results().get(0).isCordoned();
+}
+
+@Test
     void idempotentProducersGetAnId() {
         InitProducerIdResponseData given = init(null, -1, -1, 60_000);
 

@@ -1,0 +1,56 @@
+package io.highwater.broker.replicas;
+
+import java.util.concurrent.TimeUnit;
+import static org.awaitility.Awaitility.await;
+import io.highwater.controlplane.quota.RateBucket;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import io.highwater.broker.config.LiveConfig;
+import java.util.concurrent.locks.LockSupport;
+
+/** Shares {@code replica.alter.log.dirs.io.max.bytes.per.second} among the moves between log directories. Any thread. */
+final class MoveThrottle {
+    /** After this time a waiting move notices a new limit, or its end. */
+    private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** After so many bytes a running move notices them. */
+    private static final long MAX_STEP_BYTES = 16 << 20;
+
+    private final LiveConfig config;
+    private @Nullable RateBucket bucket;
+
+    MoveThrottle(LiveConfig config) {
+        this.config = config;
+    }
+
+    boolean isLimited() {
+        return bytesPerSecond() != Long.MAX_VALUE;
+    }
+
+    /** Waits until some of the bytes may be copied, and returns how many; 0 as soon as {@code stop} is true. */
+    long await(long wantedBytes, BooleanSupplier stop) {
+        while (!stop.getAsBoolean()) {
+            long rate = bytesPerSecond();
+            long bytes = Math.min(Math.min(wantedBytes, MAX_STEP_BYTES), Math.max(1, rate / 10));
+            long waitNanos = rate == 0 ? MAX_WAIT_NANOS : take(bytes, rate);
+            if (waitNanos == 0) {
+                return bytes;
+            }
+            LockSupport.parkNanos(Math.min(waitNanos, MAX_WAIT_NANOS));
+        }
+        return 0;
+    }
+
+    private long bytesPerSecond() {
+        return config.current().getLong("replica.alter.log.dirs.io.max.bytes.per.second");
+    }
+
+    private synchronized long take(long bytes, double rate) {
+        long nowNanos = System.nanoTime();
+        if (bucket == null || bucket.perSecond() != rate) {
+            double windows = config.current().getInt("alter.log.dirs.replication.quota.window.num") - 1;
+            bucket = new RateBucket(rate, windows * config.current().getInt("alter.log.dirs.replication.quota.window.size.seconds"), nowNanos);
+        }
+        return bucket.takeUnlessInDebt((double) bytes, nowNanos);
+    }
+}
