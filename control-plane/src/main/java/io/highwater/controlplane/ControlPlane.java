@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -37,6 +38,11 @@ public interface ControlPlane extends AutoCloseable {
      */
     ClusterImage image();
 
+    /** The feature levels of an image, and {@code kraft.version}, which the quorum keeps. */
+    default Map<String, Short> finalizedFeatures(ClusterImage image) {
+        return image.finalizedFeatures();
+    }
+
     /**
      * Adds a listener. Its first change comes when the node has caught up, and contains everything.
      *
@@ -58,7 +64,8 @@ public interface ControlPlane extends AutoCloseable {
 
     /**
      * Answers a request that came in on the CONTROLLER listener, for every API that {@code ControllerListener} of Kafka
-     * 4.4 has. Requests that arrive before {@link #start} has finished wait for it. Records in responses are in memory.
+     * 4.4 has, except DescribeConfigs. Requests that arrive before {@link #start} has finished wait for it. Records in
+     * responses are in memory.
      *
      * @return the response; fails only if the connection must be closed, because the envelope or the API is invalid
      *     here
@@ -104,6 +111,11 @@ public interface ControlPlane extends AutoCloseable {
 
     /** Decides what clients may do. Also for the handlers of the broker. */
     Authorizer authorizer();
+
+    /** The plugins that want dynamic settings. */
+    default List<Reconfigurable> reconfigurablePlugins() {
+        return List.of();
+    }
 
     /** What this node knows about ACLs, SCRAM users and delegation tokens. */
     SecurityMetadata securityMetadata();

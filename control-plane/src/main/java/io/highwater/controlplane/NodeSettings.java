@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param rack {@code broker.rack}, or null
  * @param properties the static configuration under Kafka's names; quorum addresses, timeouts and defaults of topics are
  *     read from it
+ * @param brokerDefinition types and defaults of the settings of brokers, for the controller; must not be changed
  */
 public record NodeSettings(
         int nodeId,
@@ -38,7 +40,8 @@ public record NodeSettings(
         List<String> controllerListenerNames,
         SecurityProtocol controllerProtocol,
         @Nullable String rack,
-        Map<String, String> properties) {
+        Map<String, String> properties,
+        ConfigDef brokerDefinition) {
 
     public NodeSettings {
         roles = Set.copyOf(roles);
@@ -109,6 +112,7 @@ public record NodeSettings(
         private SecurityProtocol controllerProtocol = SecurityProtocol.PLAINTEXT;
         private @Nullable String rack;
         private Map<String, String> properties = Map.of();
+        private ConfigDef brokerDefinition = new ConfigDef();
 
         private Builder(int nodeId, Set<Role> roles) {
             this.nodeId = nodeId;
@@ -151,6 +155,12 @@ public record NodeSettings(
             return this;
         }
 
+        /** Sets the definition of brokers' settings; without it the controller knows only those of logs. */
+        public Builder brokerDefinition(ConfigDef definition) {
+            brokerDefinition = definition;
+            return this;
+        }
+
         /** Sets the rack. */
         public Builder rack(@Nullable String name) {
             rack = name;
@@ -179,7 +189,8 @@ public record NodeSettings(
                     controllerListenerNames,
                     controllerProtocol,
                     rack,
-                    properties);
+                    properties,
+                    brokerDefinition);
         }
     }
 }

@@ -26,12 +26,12 @@ public final class SupportedFeatures {
     }
 
     /** Whether the cluster's metadata version is too old for controllers to register their addresses. */
-public static boolean lacksControllerRegistrations(ClusterImage image) {
-Short level = image.finalizedFeatures().get(MetadataVersion.FEATURE_NAME);
-return level != null && !MetadataVersion.fromFeatureLevel(level).isControllerRegistrationSupported();
-}
+    public static boolean lacksControllerRegistrations(ClusterImage image) {
+        Short level = image.finalizedFeatures().get(MetadataVersion.FEATURE_NAME);
+        return level != null && !MetadataVersion.fromFeatureLevel(level).isControllerRegistrationSupported();
+    }
 
-private static Map<String, SupportedVersionRange> ranges() {
+    private static Map<String, SupportedVersionRange> ranges() {
         Map<String, SupportedVersionRange> ranges = new TreeMap<>();
         library().forEach((name, range) -> ranges.put(name, new SupportedVersionRange(range.min(), range.max())));
         return java.util.Collections.unmodifiableMap(ranges);

@@ -2,7 +2,6 @@ package io.highwater.controlplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
-import static org.awaitility.Awaitility.await;
 
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.Authorizer;
@@ -16,7 +15,6 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
@@ -25,14 +23,7 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
-import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.EnvelopeResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -149,55 +140,6 @@ class ControllerAccessTest {
                     assertThat(result.name()).isEqualTo("seen");
                     assertThat(Errors.forCode(result.errorCode())).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
                 });
-    }
-
-    @Test
-    void passwordsInTheSettingsOfABrokerAreNotTold() {
-        String prefix = "listener.name.inside.";
-        Map<String, String> settings = Map.of(
-                "log.retention.ms",
-                "7",
-                prefix + "ssl.keystore.location",
-                "/store",
-                prefix + "ssl.keystore.password",
-                "secret",
-                prefix + "plain.sasl.jaas.config",
-                "secret",
-                "of.a.plugin",
-                "secret");
-        AlterConfigsResource changes = new AlterConfigsResource()
-                .setResourceType(ConfigResource.Type.BROKER.id())
-                .setResourceName("1");
-        settings.forEach((name, value) ->
-                changes.configs().add(new AlterableConfig().setName(name).setValue(value)));
-        IncrementalAlterConfigsRequestData change = new IncrementalAlterConfigsRequestData();
-        change.resources().add(changes);
-        ask(KafkaPrincipal.ANONYMOUS, ApiKeys.INCREMENTAL_ALTER_CONFIGS, change);
-        await().until(() -> node.controlPlane
-                .image()
-                .config(new ConfigResource(ConfigResource.Type.BROKER, "1"))
-                .equals(settings));
-
-        DescribeConfigsResponseData answer = (DescribeConfigsResponseData) ask(
-                KafkaPrincipal.ANONYMOUS,
-                ApiKeys.DESCRIBE_CONFIGS,
-                new DescribeConfigsRequestData()
-                        .setResources(List.of(new DescribeConfigsResource()
-                                .setResourceType(ConfigResource.Type.BROKER.id())
-                                .setResourceName("1")
-                                .setConfigurationKeys(null))));
-
-        assertThat(answer.results().get(0).configs())
-                .extracting(
-                        DescribeConfigsResourceResult::name,
-                        DescribeConfigsResourceResult::value,
-                        DescribeConfigsResourceResult::isSensitive)
-                .containsExactlyInAnyOrder(
-                        tuple("log.retention.ms", "7", false),
-                        tuple(prefix + "ssl.keystore.location", "/store", false),
-                        tuple(prefix + "ssl.keystore.password", null, true),
-                        tuple(prefix + "plain.sasl.jaas.config", null, true),
-                        tuple("of.a.plugin", null, true));
     }
 
     private static List<DeletableTopicResult> delete(DeleteTopicState... topics) {

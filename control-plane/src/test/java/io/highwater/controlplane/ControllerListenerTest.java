@@ -66,7 +66,7 @@ class ControllerListenerTest {
                 ApiVersionsResponseData.class);
 
         assertThat(answer.apiKeys().stream().map(api -> ApiKeys.forId(api.apiKey())))
-                .containsExactlyInAnyOrderElementsOf(ApiKeys.apisForListener(ApiMessageType.ListenerType.CONTROLLER));
+                .containsExactlyInAnyOrderElementsOf(answeredHere().toList());
         assertThat(answer.finalizedFeatures().find("metadata.version").maxVersionLevel())
                 .isEqualTo((short) 33);
     }
@@ -84,10 +84,15 @@ class ControllerListenerTest {
         }
     }
 
+    /** The broker's handler describes settings. */
+    private static Stream<ApiKeys> answeredHere() {
+        return ApiKeys.apisForListener(ApiMessageType.ListenerType.CONTROLLER).stream()
+                .filter(api -> api != ApiKeys.DESCRIBE_CONFIGS);
+    }
+
     static Stream<ApiKeys> announced() {
         // An empty filter of ACLs cannot even be read; envelopes have tests of their own.
-        return ApiKeys.apisForListener(ApiMessageType.ListenerType.CONTROLLER).stream()
-                .filter(api -> api != ApiKeys.ENVELOPE && api != ApiKeys.DESCRIBE_ACLS);
+        return answeredHere().filter(api -> api != ApiKeys.ENVELOPE && api != ApiKeys.DESCRIBE_ACLS);
     }
 
     @Test

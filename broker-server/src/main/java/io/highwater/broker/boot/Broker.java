@@ -2,10 +2,14 @@ package io.highwater.broker.boot;
 
 import io.highwater.broker.api.BrokerVersions;
 import io.highwater.broker.api.BrokerVersions.FeatureRange;
+import io.highwater.broker.api.LongAnswers;
 import io.highwater.broker.api.RequestRouter;
+import io.highwater.broker.api.configs.DynamicConfigListener;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.config.ListenerEndpoint;
+import io.highwater.broker.config.LiveConfig;
+import io.highwater.broker.config.PluginSettings;
 import io.highwater.broker.fencing.EarlyFencing;
 import io.highwater.broker.fencing.FencingSettings;
 import io.highwater.broker.http.HttpEndpoint;
@@ -15,10 +19,8 @@ import io.highwater.broker.metrics.Dialects;
 import io.highwater.broker.metrics.LoopMetrics;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.metrics.StallMetrics;
-import io.highwater.broker.net.Listener;
 import io.highwater.broker.net.NetworkContext;
 import io.highwater.broker.security.Certificates;
-import io.highwater.broker.security.ListenerSecurity;
 import io.highwater.broker.time.Clock;
 import io.highwater.broker.watch.StallLog;
 import io.highwater.broker.watch.StallWatch;
@@ -29,12 +31,12 @@ import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.SupportedFeatures;
-import io.highwater.controlplane.access.Credentials;
 import io.highwater.controlplane.access.PluginFailure;
 import io.highwater.controlplane.boot.KRaftControlPlane;
 import io.highwater.controlplane.format.NodeFormat;
 import io.highwater.storage.dir.DirectoryRefusedException;
 import io.highwater.storage.dir.LogDirectory;
+import io.highwater.wire.api.ListenerRole;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -44,7 +46,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -198,16 +199,16 @@ public final class Broker {
             startHttp(status, held);
 
             ControlPlane controlPlane = node.controlPlane();
-            RequestRouter controllerRouter =
-                    node.withTestHooks(ControllerRouter.of(controlPlane, node.versions(), earlyFencing(node)));
-            for (ListenerEndpoint endpoint : config.controllerListeners()) {
-                open(endpoint, held, controllerRouter, node);
+            if (config.isController()) {
+                openControllerListeners(node, held);
             }
             controlPlane.start();
             steps.done("being in the quorum", controlPlane::leaveQuorum, controlPlane::abandonQuorum);
             inside = new NodeInspection(node, partition -> null, Future::succeededFuture);
             if (config.isBroker()) {
                 startBroker(node, status, directories, held);
+            } else {
+                var unused = controlPlane.listen(new DynamicConfigListener(node.live()));
             }
             readiness.setReady();
             String otlpUrl = config.getString("highwater.metrics.otlp.url");
@@ -221,10 +222,10 @@ public final class Broker {
         }
     }
 
-    /** Null if this node is not a controller, or if it is turned off. */
+    /** Null if it is turned off. */
     private @Nullable EarlyFencing earlyFencing(NodeParts node) {
         FencingSettings settings = FencingSettings.of(config);
-        if (!config.isController() || !settings.fencesEarly()) {
+        if (!settings.fencesEarly()) {
             return null;
         }
         EarlyFencing fencing = new EarlyFencing(node.vertx(), node.controlPlane(), settings, Clock.SYSTEM);
@@ -256,15 +257,20 @@ public final class Broker {
         Certificates certificates = new Certificates(config);
         steps.done("updates of certificates", certificates::close);
         ControllerCertificates.follow(config, certificates, controlPlane);
+        LiveConfig live = new LiveConfig(config);
+        NetworkSettings.follow(live, network);
+        certificates.follow(live);
+        controlPlane.reconfigurablePlugins().forEach(plugin -> PluginSettings.follow(live, plugin));
         return new NodeParts(
                 config,
+                live,
                 identity,
                 vertx,
                 metrics,
                 network,
                 controlPlane,
                 certificates,
-                () -> versions(identity, controlPlane.image()),
+                () -> versions(identity, controlPlane),
                 testHooks);
     }
 
@@ -283,12 +289,10 @@ public final class Broker {
                 lifecycle.caughtUp());
         readiness.setNotReady("it is opening its logs");
         waits.starting(() -> "the logs to open", broker.loaded().toCompletionStage());
-        for (ListenerEndpoint endpoint : config.brokerListeners()) {
-            waits.starting(
-                    () -> "the users and ACLs of listener " + endpoint.name(),
-                    node.controlPlane().securityMetadata().loadedFor(endpoint.name()));
-            open(endpoint, held, node.withTestHooks(broker.clientRouter(), status.interceptor()), node);
-        }
+        BrokerListeners listeners = new BrokerListeners(
+                node, node.withTestHooks(broker.clientRouter(), status.interceptor()), waits, status::onListeners);
+        steps.done("the listeners", () -> listeners.closeAll(false), () -> listeners.closeAll(true));
+        listeners.start(held);
         readiness.setNotReady("the controller has not unfenced it yet");
         // This is undone first: while leaderships move to other brokers, the listeners still tell clients about it.
         steps.done("leading partitions", () -> leave(node.controlPlane()), () -> {});
@@ -302,6 +306,9 @@ public final class Broker {
      * controller waits for the end of its session.
      */
     private void leave(ControlPlane controlPlane) {
+        if (!config.getBoolean("controlled.shutdown.enable")) {
+            return;
+        }
         boolean alone = controlPlane.image().brokers().stream()
                 .allMatch(broker -> broker.id() == config.nodeId() || broker.fenced() || broker.inControlledShutdown());
         try {
@@ -340,41 +347,37 @@ public final class Broker {
         }
     }
 
-    private void open(ListenerEndpoint endpoint, ReservedPorts held, RequestRouter router, NodeParts node)
-            throws IOException {
-        ListenerSecurity security =
-                security(endpoint, router, node.controlPlane().credentials());
-        steps.done("the security of listener " + endpoint.name(), security::close);
-        security.keepUpToDate(node.certificates());
-        int port = held.release(endpoint.name());
-        Listener listener = new Listener(
-                node.vertx(), NetworkSettings.listener(config, endpoint, port), router, node.network(), security);
-        String name = "listener " + endpoint.name();
-        // Before the start, because a start that takes too long may still open the port.
-        steps.done(name, () -> awaitClosed(name, listener.close()), () -> awaitClosed(name, listener.abort()));
-        waits.opening(name, listener.start());
+    private void openControllerListeners(NodeParts node, ReservedPorts held) throws IOException {
+        LongAnswers longAnswers = new LongAnswers();
+        steps.done("long answers of the controller", longAnswers::close);
+        RequestRouter router = node.withTestHooks(ControllerRouter.of(
+                node.configs(longAnswers, ListenerRole.CONTROLLER), node.versions(), earlyFencing(node)));
+        for (ListenerEndpoint endpoint : config.controllerListeners()) {
+            OpenListener listener = OpenListener.of(endpoint, held.port(endpoint.name()), config, router, node);
+            // Before the start, because a start that takes too long may still open the port.
+            steps.done(
+                    listener.toString(),
+                    () -> listener.close(node.certificates(), waits, false),
+                    () -> listener.close(node.certificates(), waits, true));
+            held.release(endpoint.name());
+            waits.opening(listener.toString(), listener.start(node.certificates()));
+        }
     }
 
     private void awaitClosed(String what, Future<?> closed) throws IOException {
         waits.stopping(() -> what + " to close", closed.toCompletionStage(), CLOSE_WAIT_MS);
     }
 
-    private ListenerSecurity security(ListenerEndpoint endpoint, RequestRouter router, Credentials credentials) {
-        return StartRefusedException.unlessSecured(
-                endpoint.toString(),
-                () -> ListenerSecurity.of(
-                        config,
-                        endpoint,
-                        credentials.users(),
-                        credentials.tokens(),
-                        version -> new ApiVersionsResponse(router.versions(version))));
-    }
-
-    private static BrokerVersions versions(NodeIdentity identity, ClusterImage image) {
+    private static BrokerVersions versions(NodeIdentity identity, ControlPlane controlPlane) {
+        ClusterImage image = controlPlane.image();
         Map<String, FeatureRange> supported = new HashMap<>();
         SupportedFeatures.RANGES.forEach(
                 (name, range) -> supported.put(name, new FeatureRange(range.min(), range.max())));
         return new BrokerVersions(
-                identity.clusterId(), identity.nodeId(), supported, image.finalizedFeatures(), image.offset());
+                identity.clusterId(),
+                identity.nodeId(),
+                supported,
+                controlPlane.finalizedFeatures(image),
+                image.offset());
     }
 }

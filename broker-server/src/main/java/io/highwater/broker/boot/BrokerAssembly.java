@@ -8,7 +8,6 @@ import io.highwater.broker.api.cluster.ClusterServices;
 import io.highwater.broker.api.cluster.LeadersServing;
 import io.highwater.broker.api.cluster.TopicAutoCreation;
 import io.highwater.broker.api.configs.ConfigsApis;
-import io.highwater.broker.api.configs.ConfigsServices;
 import io.highwater.broker.api.configs.DynamicConfigListener;
 import io.highwater.broker.api.fetch.FetchAccess;
 import io.highwater.broker.api.fetch.FetchHandler;
@@ -62,6 +61,7 @@ import io.vertx.core.Future;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -96,14 +96,13 @@ final class BrokerAssembly {
         this.node = node;
         BrokerConfig atStart = node.config();
         ControlPlane controlPlane = node.controlPlane();
-        config = new LiveConfig(atStart);
-        NetworkSettings.follow(config, node.network());
-        config.onChange(node.certificates()::use);
+        config = node.live();
         readReplicas = ReadReplicas.of(
                 atStart.getString("replica.selector.class"), atStart.nodeId(), atStart.raw(), controlPlane::image);
         steps.done("the replica selector", readReplicas::close);
         disk = new DiskWorkers(atStart.getInt("background.threads"));
         steps.done("disk workers", disk::close);
+        config.onChange(now -> disk.resize(now.getInt("background.threads")));
         deadlines = new DeadlineWheel();
         steps.done("deadlines", deadlines::close);
 
@@ -115,7 +114,7 @@ final class BrokerAssembly {
                 config,
                 controlPlane::image,
                 () -> controlPlane.lifecycle().brokerEpoch(),
-                throttle("follower"),
+                throttle("follower", () -> config.current().getLong("follower.replication.throttled.rate")),
                 peers,
                 Clock.SYSTEM);
         steps.done("fetchers", fetchers::close);
@@ -215,7 +214,7 @@ final class BrokerAssembly {
                         node.metrics().replicas().isrChanges()),
                 node.network()::follow);
         steps.done("following the metadata", feed::stop);
-        status.serves(config, partitions, groups, transactions);
+        status.serves(partitions, groups, transactions);
     }
 
     /** The router for requests of clients and other brokers. */
@@ -299,7 +298,7 @@ final class BrokerAssembly {
                         longAnswers),
                 new TopicAutoCreation(controlPlane, config));
         SecurityApi.addTo(routes, controlPlane, longAnswers);
-        ConfigsApis.addTo(routes, new ConfigsServices(config, controlPlane, longAnswers, node.certificates()));
+        ConfigsApis.addTo(routes, node.configs(longAnswers, ListenerRole.BROKER));
         GroupApi.addTo(
                 routes,
                 groups,
@@ -325,13 +324,13 @@ final class BrokerAssembly {
     }
 
     /** The throttle for one side, {@code leader} or {@code follower}. */
-    private ReplicationThrottle throttle(String side) {
+    private ReplicationThrottle throttle(String side, LongSupplier bytesPerSecond) {
         BrokerConfig atStart = node.config();
         String list = side + ".replication.throttled.replicas";
-        String rate = side + ".replication.throttled.rate";
+
         return new ReplicationThrottle(
                 atStart.nodeId(),
-                () -> config.current().getLong(rate),
+                bytesPerSecond,
                 topic -> node.controlPlane()
                         .image()
                         .config(new ConfigResource(ConfigResource.Type.TOPIC, topic))
@@ -354,7 +353,7 @@ final class BrokerAssembly {
                         disk,
                         () -> config.current().getInt("fetch.max.bytes"),
                         readReplicas,
-                        throttle("leader"),
+                        throttle("leader", () -> config.current().getLong("leader.replication.throttled.rate")),
                         node.metrics().traffic(),
                         node.metrics().waits(),
                         loops::here),

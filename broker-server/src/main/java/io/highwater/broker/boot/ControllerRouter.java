@@ -3,6 +3,8 @@ package io.highwater.broker.boot;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.BrokerVersions;
 import io.highwater.broker.api.RequestRouter;
+import io.highwater.broker.api.configs.ConfigsApis;
+import io.highwater.broker.api.configs.ConfigsServices;
 import io.highwater.broker.fencing.EarlyFencing;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.access.Access;
@@ -20,16 +22,18 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the router of controller listeners, which passes all requests to the control plane. */
+/** Creates the router of controller listeners, which passes requests to the control plane. */
 final class ControllerRouter {
     private ControllerRouter() {}
 
     /** @param fencing receives heartbeats and refused registrations; null if it is turned off */
     static RequestRouter of(
-            ControlPlane controlPlane, Supplier<BrokerVersions> versions, @Nullable EarlyFencing fencing) {
+            ConfigsServices configs, Supplier<BrokerVersions> versions, @Nullable EarlyFencing fencing) {
         RequestRouter.Builder router = RequestRouter.builder(ListenerRole.CONTROLLER);
+        ControlPlane controlPlane = configs.controlPlane();
+        ConfigsApis.addSettingsTo(router, configs);
         for (ApiKeys api : ApiSupport.known(ListenerRole.CONTROLLER)) {
-            if (api != ApiKeys.API_VERSIONS) {
+            if (api != ApiKeys.API_VERSIONS && !ConfigsApis.OF_SETTINGS.contains(api)) {
                 router.handle(
                         api, api.messageType.newRequest().getClass(), AccessRule.controllerAsks(), (request, body) -> {
                             Future<@Nullable ApiMessage> answer = answer(controlPlane, request);

@@ -47,7 +47,7 @@ final class HttpAssembly {
     }
 
     /** Null without an authorizer: then everybody may ask everything. */
-    static @Nullable HttpRights rights(NodeParts node, StartSteps steps) {
+    static @Nullable HttpLogins logins(NodeParts node, StartSteps steps) {
         BrokerConfig config = node.config();
         String authorizer = config.getString("authorizer.class.name");
         if (authorizer == null || authorizer.isEmpty() || config.http().port() < 0) {
@@ -63,11 +63,16 @@ final class HttpAssembly {
                         controlPlane.credentials().users(),
                         controlPlane.credentials().tokens()));
         steps.done("logins over HTTP", logins::close);
+        return logins;
+    }
+
+    static HttpRights rights(NodeParts node, HttpLogins logins) {
+        ControlPlane controlPlane = node.controlPlane();
         return new HttpRights(
                 node.vertx(),
                 logins,
                 controlPlane.authorizer(),
                 () -> controlPlane.image().offset() >= 0,
-                config.getLong("connection.failed.authentication.delay.ms"));
+                node.config().getLong("connection.failed.authentication.delay.ms"));
     }
 }

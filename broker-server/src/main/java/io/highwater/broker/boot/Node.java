@@ -2,6 +2,7 @@ package io.highwater.broker.boot;
 
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
+import io.highwater.broker.config.SettingTable;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.Role;
 import java.net.InetAddress;
@@ -41,6 +42,7 @@ public final class Node {
                 .controllerProtocol(config.listenerProtocols()
                         .getOrDefault(config.controllerListenerNames().get(0), SecurityProtocol.PLAINTEXT))
                 .rack(config.rack())
+                .brokerDefinition(SettingTable.BROKER.definition())
                 .properties(properties(config, ports));
         if (config.isBroker()) {
             config.advertisedBrokerListeners().forEach(each -> node.brokerEndpoint(endpoint(each, ports)));

@@ -1,14 +1,19 @@
 package io.highwater.broker.boot;
 
 import io.highwater.broker.api.BrokerVersions;
+import io.highwater.broker.api.LongAnswers;
 import io.highwater.broker.api.RequestInterceptor;
 import io.highwater.broker.api.RequestRouter;
+import io.highwater.broker.api.configs.ConfigsServices;
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.net.NetworkContext;
 import io.highwater.broker.security.Certificates;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.NodeIdentity;
+import io.highwater.controlplane.access.PluginThreads;
+import io.highwater.wire.api.ListenerRole;
 import io.vertx.core.Vertx;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** The parts that every node has, for all roles. */
 record NodeParts(
         BrokerConfig config,
+        LiveConfig live,
         NodeIdentity identity,
         Vertx vertx,
         Metrics metrics,
@@ -24,6 +30,11 @@ record NodeParts(
         Certificates certificates,
         Supplier<BrokerVersions> versions,
         TestHooks testHooks) {
+
+    /** For the handlers of settings on one kind of listener. */
+    ConfigsServices configs(LongAnswers longAnswers, ListenerRole role) {
+        return new ConfigsServices(live, controlPlane, longAnswers, PluginThreads.pool("settings", 2), role);
+    }
 
     /** Adds the interceptor of a test to a router. */
     RequestRouter withTestHooks(RequestRouter router) {

@@ -2,7 +2,7 @@ package io.highwater.broker.boot;
 
 import io.highwater.broker.api.RequestInterceptor;
 import io.highwater.broker.config.BrokerConfig;
-import io.highwater.broker.config.LiveConfig;
+import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.broker.http.AnswerThread;
 import io.highwater.broker.http.HttpEndpoint;
 import io.highwater.broker.http.HttpPeers;
@@ -21,6 +21,7 @@ import io.highwater.broker.plugin.Console;
 import io.highwater.broker.plugin.ConsoleContext;
 import io.highwater.broker.plugin.ConsolePlugin;
 import io.highwater.broker.replicas.Partitions;
+import io.highwater.broker.security.HttpLogins;
 import io.highwater.broker.status.BrokerStatus;
 import io.highwater.broker.status.GroupLagSource;
 import io.highwater.broker.time.Clock;
@@ -29,6 +30,7 @@ import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.txn.TransactionCoordination;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,23 +47,24 @@ final class StatusAssembly {
     private final AnswerThread thread;
     private final LintWatch lint;
     private final Console console;
-    private volatile Supplier<BrokerConfig> current;
+    private final @Nullable HttpLogins logins;
 
     /** Creates all parts, and adds to {@code steps} how to stop each of them. */
     StatusAssembly(NodeParts node, StartSteps steps) {
         this.node = node;
         BrokerConfig config = node.config();
-        current = () -> config;
+
         ControlPlane controlPlane = node.controlPlane();
         status = new BrokerStatus(config.nodeId(), node.identity().clusterId(), journal, isrHistory);
         thread = new AnswerThread();
         steps.done("the answer thread", thread::close);
-        security = HttpAssembly.security(config, () -> current.get());
-        rights = HttpAssembly.rights(node, steps);
+        security = HttpAssembly.security(config, node.live()::current);
+        logins = HttpAssembly.logins(node, steps);
+        rights = logins == null ? null : HttpAssembly.rights(node, logins);
         peers = new HttpPeers(node.vertx(), security, thread, node.identity().clusterId());
         steps.done("requests to other brokers", peers::close);
         onNewCertificates(peers::renewCertificates);
-        TopicSettings settings = new TopicSettings(name -> current.get().value(name));
+        TopicSettings settings = new TopicSettings(name -> node.live().current().value(name));
         lint = new LintWatch(status, controlPlane::image, settings, Clock.SYSTEM::wallMs);
         node.metrics().add(lint);
         console = config.http().port() < 0
@@ -96,6 +99,13 @@ final class StatusAssembly {
         return http;
     }
 
+    /** HTTP has the users of the open listeners. */
+    void onListeners(Map<ListenerEndpoint, BrokerConfig> open) {
+        if (logins != null) {
+            logins.use(open);
+        }
+    }
+
     /** The events of replicas. */
     Journal journal() {
         return journal;
@@ -128,9 +138,8 @@ final class StatusAssembly {
     }
 
     /** Adds the parts that only brokers have. */
-    void serves(
-            LiveConfig config, Partitions partitions, GroupCoordination groups, TransactionCoordination transactions) {
-        current = config::current;
+    void serves(Partitions partitions, GroupCoordination groups, TransactionCoordination transactions) {
+
         status.serves(partitions, groups, transactions);
         var unused = thread.every(LintWatch.PERIOD_MS, lint::look);
     }

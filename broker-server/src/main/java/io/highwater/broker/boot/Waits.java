@@ -56,7 +56,7 @@ final class Waits {
     }
 
     /**
-     * Waits for a step of the stop.
+     * Waits for a step of the stop, or for other work that the limits of the start do not hold for.
      *
      * @throws IOException after a failure or a timeout
      */

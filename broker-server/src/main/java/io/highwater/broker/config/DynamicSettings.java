@@ -19,6 +19,11 @@ public final class DynamicSettings {
                 && (setting.change() == Setting.Change.BROKER || (ofListener && !isSharedByListeners(base)));
     }
 
+    /** Whether only the node that has the config provider can check this value. */
+    public static boolean hasVariable(String value) {
+        return Variables.areIn(value);
+    }
+
     /**
      * Checks a value of a dynamic setting. Unknown names are allowed.
      *

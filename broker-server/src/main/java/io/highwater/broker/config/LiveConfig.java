@@ -2,9 +2,11 @@ package io.highwater.broker.config;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -19,10 +21,31 @@ public final class LiveConfig {
     private static final Logger LOG = LoggerFactory.getLogger(LiveConfig.class);
 
     private final List<Consumer<BrokerConfig>> followers = new CopyOnWriteArrayList<>();
+    private final List<Check> checks = new CopyOnWriteArrayList<>();
+    private final BrokerConfig atStart;
     private volatile BrokerConfig current;
+
+    /** The dynamic settings as the metadata have them: with variables, and with those that are skipped. */
+    private volatile Stored stored = new Stored(Map.of(), Map.of(), Set.of(), Set.of());
+
+    private record Stored(
+            Map<String, String> forAll, Map<String, String> own, Set<String> skippedForAll, Set<String> skippedOwn) {}
+
+    /** Can refuse a change before the controller stores it. */
+    @FunctionalInterface
+    public interface Check {
+        /**
+         * Throws any exception to refuse; the client gets its message. May wait.
+         *
+         * @param then the configuration after the change
+         * @param named the settings in the request, also those that keep their value
+         */
+        void check(BrokerConfig then, Set<String> named);
+    }
 
     /** Starts with the settings from the file. */
     public LiveConfig(BrokerConfig atStart) {
+        this.atStart = atStart;
         this.current = atStart;
     }
 
@@ -39,6 +62,35 @@ public final class LiveConfig {
         followers.add(follower);
     }
 
+    /** Adds a check for the changes that clients ask this node for. */
+    public void beforeChange(Check check) {
+        checks.add(check);
+    }
+
+    /** Runs the checks of {@link #beforeChange}. Waits for files and plugins. */
+    public void check(BrokerConfig then, Set<String> named) {
+        checks.forEach(each -> each.check(then, named));
+    }
+
+    /** The stored settings that are not in use: of this broker, or for all. */
+    public Set<String> skipped(boolean ofThisBroker) {
+        return ofThisBroker ? stored.skippedOwn() : stored.skippedForAll();
+    }
+
+    /**
+     * The configuration with other dynamic settings of this broker, or for all. Waits for config providers.
+     *
+     * @throws InvalidSettingException if one of them could not be used
+     */
+    public BrokerConfig preview(Map<String, String> entries, boolean ofThisBroker) {
+        BrokerConfig now = current;
+        Map<String, String> all =
+                ofThisBroker ? withFile(now.clusterDefaults(), entries) : withFile(entries, now.ofThisBroker());
+        Map<String, String> values = new HashMap<>();
+        entries.forEach((name, text) -> values.put(name, checkedValue(name, text, all)));
+        return ofThisBroker ? with(now.clusterDefaults(), values) : with(values, now.ofThisBroker());
+    }
+
     /**
      * Uses new dynamic settings. Invalid ones are ignored: another version may have stored them, or they contradict the
      * file, and the broker must start nevertheless.
@@ -48,19 +100,27 @@ public final class LiveConfig {
     public synchronized List<String> applyDynamic(
             Map<String, String> clusterDefaults, Map<String, String> ofThisBroker) {
         List<String> leftOut = new ArrayList<>();
-        Map<String, String> forAll = usable(clusterDefaults, leftOut);
-        Map<String, String> own = usable(ofThisBroker, leftOut);
-        if (forAll.equals(current.clusterDefaults()) && own.equals(current.ofThisBroker())) {
-            return leftOut;
-        }
         BrokerConfig before = current;
-        try {
-            current = before.withDynamic(forAll, own);
-        } catch (InvalidSettingException contradiction) {
-            current = withoutContradictions(before, forAll, own, leftOut);
+        Map<String, String> all = withFile(clusterDefaults, ofThisBroker);
+        Map<String, String> forAll = usable(clusterDefaults, all, stored.forAll(), before.clusterDefaults(), leftOut);
+        Map<String, String> own = usable(ofThisBroker, all, stored.own(), before.ofThisBroker(), leftOut);
+        if (!forAll.equals(before.clusterDefaults()) || !own.equals(before.ofThisBroker())) {
+            try {
+                current = with(forAll, own);
+            } catch (InvalidSettingException contradiction) {
+                current = withoutContradictions(forAll, own, leftOut);
+            }
         }
+        stored = new Stored(
+                Map.copyOf(clusterDefaults),
+                Map.copyOf(ofThisBroker),
+                missing(clusterDefaults, current.clusterDefaults()),
+                missing(ofThisBroker, current.ofThisBroker()));
         if (!current.clusterDefaults().equals(before.clusterDefaults())
                 || !current.ofThisBroker().equals(before.ofThisBroker())) {
+            List<String> warnings = Warnings.ofNames(current);
+            warnings.removeAll(before.warnings());
+            warnings.forEach(LOG::warn);
             followers.forEach(this::tell);
         }
         return leftOut;
@@ -70,7 +130,7 @@ public final class LiveConfig {
     private void tell(Consumer<BrokerConfig> follower) {
         try {
             follower.accept(current);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | LinkageError e) {
             LOG.error("a part of the broker could not handle a change of the configuration", e);
         }
     }
@@ -79,9 +139,9 @@ public final class LiveConfig {
      * Adds the settings one by one, again and again while any of them can be added, because one may need another: for
      * example a minimum that is higher than the old maximum.
      */
-    private static BrokerConfig withoutContradictions(
-            BrokerConfig before, Map<String, String> clusterDefaults, Map<String, String> own, List<String> leftOut) {
-        BrokerConfig result = before.withDynamic(Map.of(), Map.of());
+    private BrokerConfig withoutContradictions(
+            Map<String, String> clusterDefaults, Map<String, String> own, List<String> leftOut) {
+        BrokerConfig result = with(Map.of(), Map.of());
         Map<String, String> ownLeft = new TreeMap<>(own);
         Map<String, String> defaultsLeft = new TreeMap<>(clusterDefaults);
         Map<String, String> why = new TreeMap<>();
@@ -93,11 +153,11 @@ public final class LiveConfig {
         } while (ownLeft.size() + defaultsLeft.size() < leftBefore);
         Stream.of(ownLeft, defaultsLeft)
                 .flatMap(left -> left.entrySet().stream())
-                .forEach(entry -> leftOut.add(entry + ", because " + why.get(entry.getKey())));
+                .forEach(entry -> leftOut.add(shown(entry) + ", because " + why.get(entry.getKey())));
         return result;
     }
 
-    private static BrokerConfig addWhatFits(
+    private BrokerConfig addWhatFits(
             BrokerConfig start, Map<String, String> left, boolean areOwn, Map<String, String> why) {
         BrokerConfig result = start;
         Iterator<Map.Entry<String, String>> entries = left.entrySet().iterator();
@@ -106,9 +166,7 @@ public final class LiveConfig {
             Map<String, String> more = new HashMap<>(areOwn ? result.ofThisBroker() : result.clusterDefaults());
             more.put(entry.getKey(), entry.getValue());
             try {
-                result = areOwn
-                        ? result.withDynamic(result.clusterDefaults(), more)
-                        : result.withDynamic(more, result.ofThisBroker());
+                result = areOwn ? with(result.clusterDefaults(), more) : with(more, result.ofThisBroker());
                 entries.remove();
             } catch (InvalidSettingException contradiction) {
                 why.put(entry.getKey(), String.valueOf(contradiction.getMessage()));
@@ -117,16 +175,58 @@ public final class LiveConfig {
         return result;
     }
 
-    private static Map<String, String> usable(Map<String, String> entries, List<String> leftOut) {
+    /** A provider that fails for a while must not take a value away: a shorter retention would delete records. */
+    private static Map<String, String> usable(
+            Map<String, String> entries,
+            Map<String, String> all,
+            Map<String, String> oldTexts,
+            Map<String, String> oldValues,
+            List<String> leftOut) {
         Map<String, String> usable = new HashMap<>();
-        entries.forEach((name, value) -> {
+        entries.forEach((name, text) -> {
             try {
-                DynamicSettings.check(name, value);
-                usable.put(name, value);
+                usable.put(name, checkedValue(name, text, all));
             } catch (InvalidSettingException e) {
-                leftOut.add(e.getMessage());
+                String old = oldValues.get(name);
+                if (old != null && text.equals(oldTexts.get(name))) {
+                    usable.put(name, old);
+                    LOG.warn("a dynamic setting keeps its value: {}", e.getMessage());
+                } else {
+                    leftOut.add(e.getMessage());
+                }
             }
         });
         return usable;
+    }
+
+    private static String checkedValue(String name, String text, Map<String, String> all) {
+        String value = Variables.resolve(name, text, all);
+        DynamicSettings.check(name, value);
+        return value;
+    }
+
+    private BrokerConfig with(Map<String, String> forAll, Map<String, String> own) {
+        BrokerConfig then = atStart.withDynamic(forAll, own);
+        ListenerChanges.refuse(atStart, then);
+        return then;
+    }
+
+    private Map<String, String> withFile(Map<String, String> forAll, Map<String, String> own) {
+        Map<String, String> all = new HashMap<>(atStart.fromFile());
+        all.putAll(forAll);
+        all.putAll(own);
+        return all;
+    }
+
+    private static Set<String> missing(Map<String, String> given, Map<String, String> used) {
+        Set<String> names = new HashSet<>(given.keySet());
+        names.removeAll(used.keySet());
+        return Set.copyOf(names);
+    }
+
+    /** An unknown setting may be a password. */
+    private static String shown(Map.Entry<String, String> entry) {
+        Setting setting = SettingTable.BROKER.find(entry.getKey());
+        return setting == null || setting.sensitive() ? entry.getKey() : entry.toString();
     }
 }

@@ -65,6 +65,16 @@ public final class SettingTable {
         return byName.values();
     }
 
+    /** Names, types and defaults in Kafka's form. Classes are text, so that none is loaded. */
+    public ConfigDef definition() {
+        ConfigDef definition = new ConfigDef();
+        for (Setting setting : all()) {
+            ConfigDef.Type type = setting.type() == ConfigDef.Type.CLASS ? ConfigDef.Type.STRING : setting.type();
+            definition.define(setting.name(), type, setting.defaultText(), setting.importance(), "");
+        }
+        return definition;
+    }
+
     /** Warnings for those of these settings that have no effect: one for each reason. */
     public List<String> withoutEffect(Collection<String> names) {
         Map<String, List<String>> byReason = new TreeMap<>();

@@ -45,6 +45,12 @@ public final class DiskWorkers implements AutoCloseable {
         appenders.allowCoreThreadTimeOut(true);
     }
 
+    /** Changes the number of workers. Surplus ones end when they are idle. */
+    public void resize(int threads) {
+        // A smaller size interrupts only idle threads, so no file is closed by it.
+        executor.setCorePoolSize(threads);
+    }
+
     /** Work that may wait for a disk. */
     @FunctionalInterface
     public interface Task {

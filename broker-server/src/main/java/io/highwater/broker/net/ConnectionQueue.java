@@ -171,6 +171,11 @@ final class ConnectionQueue {
         return queue;
     }
 
+    /** Removes a listener that closes. Its connections count until they have closed. */
+    synchronized void remove(ListenerQueue queue) {
+        listeners.remove(queue);
+    }
+
     /** Changes the limits. Open connections stay. */
     void update(Limits newLimits) {
         synchronized (this) {

@@ -173,6 +173,7 @@ public final class Listener {
     /** Stops accepting and closes all connections. Responses that are not sent yet are lost. */
     public Future<Void> close() {
         closed = true;
+        network.connections().queue().remove(queue);
         Future<Void> done = stopAccepting();
         for (NetServer server : servers) {
             done = done.eventually(server::close);

@@ -12,11 +12,9 @@ import io.highwater.storage.segment.TimestampedOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
@@ -253,8 +251,6 @@ public final class PartitionReads {
     public long lastStableOffset() {
         return state.lastStableOffset();
     }
-
-    
 
     private long bound(Isolation isolation) {
         return switch (isolation) {

@@ -29,7 +29,7 @@ import org.apache.kafka.common.utils.Utils;
  */
 public final class ReplicaFetchers implements RoleListener, AutoCloseable {
     private final VertxInternal vertx;
-    private final LiveConfig config;
+
     private final PeerSettings settings;
     private final Supplier<ClusterImage> image;
     private final LongSupplier brokerEpoch;
@@ -39,6 +39,7 @@ public final class ReplicaFetchers implements RoleListener, AutoCloseable {
     private final NetClient client;
     private final Map<FetcherId, FetcherEntry> fetchers = new HashMap<>();
     private final Map<Partition, FetcherId> assigned = new HashMap<>();
+    private int fetchersPerLeader;
     private boolean closed;
 
     /** Identifies one of the fetchers of a leader. */
@@ -70,7 +71,7 @@ public final class ReplicaFetchers implements RoleListener, AutoCloseable {
             PeerConnector peers,
             Clock clock) {
         this.vertx = (VertxInternal) vertx;
-        this.config = config;
+
         this.settings = PeerSettings.of(config.current());
         this.image = image;
         this.brokerEpoch = brokerEpoch;
@@ -78,6 +79,19 @@ public final class ReplicaFetchers implements RoleListener, AutoCloseable {
         this.peers = peers;
         this.clock = clock;
         this.client = vertx.createNetClient(sockets(settings));
+        this.fetchersPerLeader = config.current().getInt("num.replica.fetchers");
+        config.onChange(now -> resize(now.getInt("num.replica.fetchers")));
+    }
+
+    private synchronized void resize(int count) {
+        if (count != fetchersPerLeader) {
+            fetchersPerLeader = count;
+            Map.copyOf(assigned).forEach((partition, id) -> {
+                if (id.number() != fetcherNumber(partition.topicPartition())) {
+                    onRoleChanged(partition);
+                }
+            });
+        }
     }
 
     /** The options of connections to leaders. */
@@ -129,7 +143,7 @@ public final class ReplicaFetchers implements RoleListener, AutoCloseable {
     /** Uses the same formula as Kafka. */
     private int fetcherNumber(TopicPartition partition) {
         int hash = 31 * partition.topic().hashCode() + partition.partition();
-        return Utils.abs(hash) % config.current().getInt("num.replica.fetchers");
+        return Utils.abs(hash) % fetchersPerLeader;
     }
 
     private ReplicaFetcher fetcher(FetcherId id) {

@@ -1,6 +1,5 @@
 package io.highwater.broker.replicas;
 
-import java.util.concurrent.atomic.AtomicLong;
 import io.highwater.storage.dir.DurableFiles;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.segment.SegmentFiles;
@@ -14,7 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -34,9 +33,9 @@ final class LogCopy {
     private volatile long copiedTo;
 
     /** Of the last copied segment. */
-private long baseOffset = -1;
+    private long baseOffset = -1;
 
-LogCopy(PartitionLog log, Path to) {
+    LogCopy(PartitionLog log, Path to) {
         this.log = log;
         this.to = to;
     }
@@ -50,27 +49,31 @@ LogCopy(PartitionLog log, Path to) {
     }
 
     /** Says how fast a copy is made. */
-interface Pace {
-/** Waits until some of the bytes may be copied, and returns how many; 0 ends the copying for good. */
-long allow(long wantedBytes);
-}
+    interface Pace {
+        /** Waits until some of the bytes may be copied, and returns how many; 0 ends the copying for good. */
+        long allow(long wantedBytes);
+    }
 
-/** Copies the segments that are complete now, and not copied yet. Returns whether it has copied any, and may go on. */
-boolean copyFull(Pace pace) throws IOException {
-long endOffset = log.logEndOffset();
-int before = copied.size();
-while (copiedTo < endOffset) {
+    /** Copies the segments that are complete now, and not copied yet. Returns whether it has copied any, and may go on. */
+    boolean copyFull(Pace pace) throws IOException {
+        long endOffset = log.logEndOffset();
+        int before = copied.size();
+        while (copiedTo < endOffset) {
             try (SegmentLease segment = log.leaseSealedAbove(baseOffset)) {
-                if (segment == null) { break;
+                if (segment == null) {
+                    break;
                 }
                 SegmentVersion version = segment.version(); // first, so that a change during the copying is noticed
-                if (!write(nameOf(version), segment::transferTo, version.sizeBytes(), segment.modifiedMs(), pace)) { return false; }
+                if (!write(nameOf(version), segment::transferTo, version.sizeBytes(), segment.modifiedMs(), pace)) {
+                    return false;
+                }
                 copied.add(version);
                 baseOffset = version.baseOffset();
-                
+
                 copiedTo = segment.endOffset();
             }
-        } return copied.size() > before;
+        }
+        return copied.size() > before;
     }
 
     /** Completes the copy of the closed log, whose files the caller owns now, and flushes it. */
@@ -93,7 +96,8 @@ while (copiedTo < endOffset) {
                         name,
                         in::transferTo,
                         in.size(),
-                        Files.getLastModifiedTime(source).toMillis(), bytes -> bytes);
+                        Files.getLastModifiedTime(source).toMillis(),
+                        bytes -> bytes);
             }
         }
         DurableFiles.syncDirectory(to);
@@ -104,19 +108,26 @@ while (copiedTo < endOffset) {
     }
 
     /** Returns false if the pace has ended it. */
-private boolean write(String name, Source source, long sizeBytes, long modifiedMs, Pace pace) throws IOException {
+    private boolean write(String name, Source source, long sizeBytes, long modifiedMs, Pace pace) throws IOException {
         Path target = to.resolve(name);
         try (FileChannel out = FileChannel.open(target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             for (long done = 0; done < sizeBytes; ) {
-                long allowed = pace.allow(sizeBytes - done); if (allowed == 0) { Files.delete(target); return false; } long more = source.transferTo(done, allowed, out);
+                long allowed = pace.allow(sizeBytes - done);
+                if (allowed == 0) {
+                    Files.delete(target);
+                    return false;
+                }
+                long more = source.transferTo(done, allowed, out);
                 if (more == 0) {
                     throw new IOException(name + " of " + log.topicPartition() + " ends before byte " + sizeBytes);
                 }
-                done += more; copiedBytes.addAndGet(more);
+                done += more;
+                copiedBytes.addAndGet(more);
             }
             out.force(true);
         }
-        Files.setLastModifiedTime(target, FileTime.fromMillis(modifiedMs)); return true;
+        Files.setLastModifiedTime(target, FileTime.fromMillis(modifiedMs));
+        return true;
     }
 
     private String nameOf(SegmentVersion segment) {

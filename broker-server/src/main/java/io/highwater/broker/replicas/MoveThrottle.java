@@ -1,12 +1,11 @@
 package io.highwater.broker.replicas;
 
-import java.util.concurrent.TimeUnit;
-import static org.awaitility.Awaitility.await;
+import io.highwater.broker.config.LiveConfig;
 import io.highwater.controlplane.quota.RateBucket;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import io.highwater.broker.config.LiveConfig;
-import java.util.concurrent.locks.LockSupport;
 
 /** Shares {@code replica.alter.log.dirs.io.max.bytes.per.second} among the moves between log directories. Any thread. */
 final class MoveThrottle {
@@ -32,7 +31,7 @@ final class MoveThrottle {
         while (!stop.getAsBoolean()) {
             long rate = bytesPerSecond();
             long bytes = Math.min(Math.min(wantedBytes, MAX_STEP_BYTES), Math.max(1, rate / 10));
-            long waitNanos = rate == 0 ? MAX_WAIT_NANOS : take(bytes, rate);
+            long waitNanos = rate == 0 ? MAX_WAIT_NANOS : take(bytes, (double) rate);
             if (waitNanos == 0) {
                 return bytes;
             }
@@ -49,7 +48,10 @@ final class MoveThrottle {
         long nowNanos = System.nanoTime();
         if (bucket == null || bucket.perSecond() != rate) {
             double windows = config.current().getInt("alter.log.dirs.replication.quota.window.num") - 1;
-            bucket = new RateBucket(rate, windows * config.current().getInt("alter.log.dirs.replication.quota.window.size.seconds"), nowNanos);
+            bucket = new RateBucket(
+                    rate,
+                    windows * config.current().getInt("alter.log.dirs.replication.quota.window.size.seconds"),
+                    nowNanos);
         }
         return bucket.takeUnlessInDebt((double) bytes, nowNanos);
     }

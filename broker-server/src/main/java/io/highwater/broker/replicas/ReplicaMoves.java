@@ -1,6 +1,5 @@
 package io.highwater.broker.replicas;
 
-import java.util.function.BooleanSupplier;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.partition.Partition;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
@@ -32,7 +32,9 @@ final class ReplicaMoves {
 
     private final PartitionMap map;
     private final DataDirectories directories;
-    private final DiskWorkers copiers; private final MoveThrottle throttle; private final ReplicaPlacement placement;
+    private final DiskWorkers copiers;
+    private final MoveThrottle throttle;
+    private final ReplicaPlacement placement;
     private final ReplicaStore store;
     private final ReplicaReopening reopening;
     private final Executor applier;
@@ -45,8 +47,12 @@ final class ReplicaMoves {
         this.map = shared.map();
         this.directories = shared.directories();
         BrokerConfig config = shared.settings().config().current();
-this.copiers = new DiskWorkers(config.value("num.replica.alter.log.dirs.threads") instanceof Integer threads ? Math.max(1, threads) : config.logDirs().size());
-this.throttle = new MoveThrottle(shared.settings().config()); this.placement = shared.placement();
+        this.copiers = new DiskWorkers(
+                config.value("num.replica.alter.log.dirs.threads") instanceof Integer threads
+                        ? Math.max(1, threads)
+                        : config.logDirs().size());
+        this.throttle = new MoveThrottle(shared.settings().config());
+        this.placement = shared.placement();
         this.store = store;
         this.reopening = reopening;
         this.applier = applier;
@@ -77,7 +83,10 @@ this.throttle = new MoveThrottle(shared.settings().config()); this.placement = s
         }
         DataDirectory from = partition == null ? null : directories.of(partition);
         if (partition == null || from == null) {
-            placement.prefer(name, to); return found.error() == Errors.UNKNOWN_TOPIC_OR_PARTITION ? found.error() : Errors.REPLICA_NOT_AVAILABLE; } placement.takePreferred(name);
+            placement.prefer(name, to);
+            return found.error() == Errors.UNKNOWN_TOPIC_OR_PARTITION ? found.error() : Errors.REPLICA_NOT_AVAILABLE;
+        }
+        placement.takePreferred(name);
         try {
             return start(partition, from, to);
         } catch (IOException e) {
@@ -99,7 +108,13 @@ this.throttle = new MoveThrottle(shared.settings().config()); this.placement = s
     }
 
     /** Cancels all moves, because the broker stops. */
-    void end() { synchronized (this) { moves.values().forEach(this::discard); moves.clear(); } copiers.close(); }
+    void end() {
+        synchronized (this) {
+            moves.values().forEach(this::discard);
+            moves.clear();
+        }
+        copiers.close();
+    }
 
     private synchronized Errors start(Partition partition, DataDirectory from, DataDirectory to) throws IOException {
         TopicPartition name = partition.topicPartition();
@@ -132,16 +147,20 @@ this.throttle = new MoveThrottle(shared.settings().config()); this.placement = s
 
     private void copyFull(Move move) throws IOException {
         BooleanSupplier stop = () -> isOver(move) || move.partition().isGone();
-// A throttled round takes long, and what is written meanwhile must not be left for the stop of the replica.
-boolean again = true;
-while (again && !stop.getAsBoolean()) {
-boolean wasLimited = throttle.isLimited();
-again = move.copy().copyFull(bytes -> throttle.await(bytes, stop)) && (wasLimited || throttle.isLimited());
-}
-// The rest is copied at full speed, so the wait for it comes first.
-long restBytes = move.partition().log().sizeBytes() - move.copy().copiedBytes();
-while (restBytes > 0 && !stop.getAsBoolean()) { restBytes -= throttle.await(restBytes, stop); }
-if (!stop.getAsBoolean()) { move.copy().copyFull(bytes -> stop.getAsBoolean() ? 0 : bytes); }
+        // A throttled round takes long, and what is written meanwhile must not be left for the stop of the replica.
+        boolean again = true;
+        while (again && !stop.getAsBoolean()) {
+            boolean wasLimited = throttle.isLimited();
+            again = move.copy().copyFull(bytes -> throttle.await(bytes, stop)) && (wasLimited || throttle.isLimited());
+        }
+        // The rest is copied at full speed, so the wait for it comes first.
+        long restBytes = move.partition().log().sizeBytes() - move.copy().copiedBytes();
+        while (restBytes > 0 && !stop.getAsBoolean()) {
+            restBytes -= throttle.await(restBytes, stop);
+        }
+        if (!stop.getAsBoolean()) {
+            move.copy().copyFull(bytes -> stop.getAsBoolean() ? 0 : bytes);
+        }
         if (isOver(move)) {
             discard(move);
             return;
@@ -154,7 +173,9 @@ if (!stop.getAsBoolean()) { move.copy().copyFull(bytes -> stop.getAsBoolean() ? 
     }
 
     private void giveUp(Move move, Throwable cause) {
-        boolean wasRunning = end(move); discard(move); if (wasRunning && !move.partition().isGone()) { // otherwise its files were deleted with it
+        boolean wasRunning = end(move);
+        discard(move);
+        if (wasRunning && !move.partition().isGone()) { // otherwise its files were deleted with it
             LOG.error("{} stays in {}: the copy in {} failed", move.name(), move.from(), move.to(), cause);
         }
     }

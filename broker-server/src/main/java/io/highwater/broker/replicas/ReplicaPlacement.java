@@ -1,20 +1,20 @@
 package io.highwater.broker.replicas;
 
-import org.apache.kafka.common.internals.Topic;
-import java.util.Map;
-import java.util.LinkedHashMap;
-import org.apache.kafka.common.TopicPartition;
 import io.highwater.broker.partition.PartitionServices;
 import io.highwater.controlplane.PartitionView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,12 +33,12 @@ final class ReplicaPlacement {
     static final Uuid LOST = new Uuid(0, 2);
 
     /** With more directories chosen for replicas that do not exist, the oldest choice is forgotten. */
-private static final int MAX_PREFERRED = 100_000;
+    private static final int MAX_PREFERRED = 100_000;
 
-/** Lost at a restart, as in Kafka. Guarded by this. */
-private final Map<TopicPartition, DataDirectory> preferred = new LinkedHashMap<>();
+    /** Lost at a restart, as in Kafka. Guarded by this. */
+    private final Map<TopicPartition, DataDirectory> preferred = new LinkedHashMap<>();
 
-private final DataDirectories directories;
+    private final DataDirectories directories;
     private final CurrentSettings settings;
     private final PartitionServices services;
 
@@ -52,21 +52,28 @@ private final DataDirectories directories;
     }
 
     /** Notes the directory that an administrator wants for a replica that is not here yet. */
-synchronized void prefer(TopicPartition replica, DataDirectory directory) {
-if (Topic.isValid(replica.topic())) { preferred.put(replica, directory); }
-if (preferred.size() > MAX_PREFERRED) { preferred.remove(preferred.keySet().iterator().next()); }
-}
+    synchronized void prefer(TopicPartition replica, DataDirectory directory) {
+        if (Topic.isValid(replica.topic())) {
+            preferred.put(replica, directory);
+        }
+        if (preferred.size() > MAX_PREFERRED) {
+            preferred.remove(preferred.keySet().iterator().next());
+        }
+    }
 
-/** Forgets the choice of {@link #prefer}, and returns it. */
-synchronized @Nullable DataDirectory takePreferred(TopicPartition replica) { return preferred.remove(replica); }
+    /** Forgets the choice of {@link #prefer}, and returns it. */
+    synchronized @Nullable DataDirectory takePreferred(TopicPartition replica) {
+        return preferred.remove(replica);
+    }
 
-/**
+    /**
      * The directories for a new log, best first: the one that the controller has assigned; if there is none, or if it
      * is unknown, all directories: the preferred one, then those with the fewest logs, and cordoned ones last.
      */
     List<DataDirectory> candidates(PartitionView view) {
         Uuid wanted = view.directoryOf(services.nodeId());
-        DataDirectory chosen = takePreferred(view.topicPartition()); boolean allOnline = true;
+        DataDirectory chosen = takePreferred(view.topicPartition());
+        boolean allOnline = true;
         List<DataDirectory> online = new ArrayList<>();
         for (DataDirectory directory : directories.all()) {
             if (directory.isOnline()) {
@@ -82,7 +89,8 @@ synchronized @Nullable DataDirectory takePreferred(TopicPartition replica) { ret
             // The log may be in a directory that is offline. A new one would be empty.
             return List.of();
         }
-        online.sort(Comparator.comparing(DataDirectory::isCordoned).thenComparing(directory -> directory != chosen)
+        online.sort(Comparator.comparing(DataDirectory::isCordoned)
+                .thenComparing(directory -> directory != chosen)
                 .thenComparing(directory -> directory.partitions().size()));
         return online;
     }

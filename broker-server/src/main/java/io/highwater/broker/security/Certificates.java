@@ -1,6 +1,7 @@
 package io.highwater.broker.security;
 
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.time.Clock;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -12,7 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,12 +27,14 @@ import org.slf4j.LoggerFactory;
 public final class Certificates implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
     static final long LOOK_EVERY_MS = 3_000;
+    private static final long MAX_CHECK_SECONDS = 60;
 
     private final List<Watched> all = new CopyOnWriteArrayList<>();
     private final List<WatchedFiles> files = new CopyOnWriteArrayList<>();
     private final List<Follower> followers = new CopyOnWriteArrayList<>();
     private final ScheduledThreadPoolExecutor thread;
     private final Clock clock;
+    private final AtomicBoolean isLooking = new AtomicBoolean();
     private volatile BrokerConfig config;
 
     private record Follower(String listener, Runnable task) {}
@@ -99,8 +104,31 @@ public final class Certificates implements AutoCloseable {
         lookFromNowOn();
     }
 
+    /** Forgets the engines of a listener that has closed. */
+    public void remove(String listener) {
+        all.removeIf(each -> each.listener.equals(listener));
+    }
+
+    /** Checks and uses dynamic settings. Others than those of TLS can change even if a certificate is unusable. */
+    public void follow(LiveConfig live) {
+        live.beforeChange((then, named) -> {
+            if (named.stream().anyMatch(name -> name.contains("ssl."))) {
+                check(then).orTimeout(MAX_CHECK_SECONDS, TimeUnit.SECONDS).join();
+            }
+        });
+        live.onChange(this::use);
+    }
+
+    /** Without the listeners that these settings close. */
+    private Stream<Watched> remaining(BrokerConfig then) {
+        return all.stream()
+                .filter(each -> then.isControllerListener(each.listener)
+                        || then.listeners().stream()
+                                .anyMatch(listener -> listener.name().equals(each.listener)));
+    }
+
     private void lookFromNowOn() {
-        if (all.size() + files.size() == 1) {
+        if (!isLooking.getAndSet(true)) {
             lookLater();
         }
     }
@@ -154,7 +182,7 @@ public final class Certificates implements AutoCloseable {
         CompletableFuture<Void> checked = new CompletableFuture<>();
         thread.execute(() -> {
             try {
-                all.forEach(each -> each.engines.check(ListenerConfigs.of(then, each.listener)));
+                remaining(then).forEach(each -> each.engines.check(ListenerConfigs.of(then, each.listener)));
                 checked.complete(null);
             } catch (RuntimeException | Error e) {
                 checked.completeExceptionally(e);
@@ -168,7 +196,7 @@ public final class Certificates implements AutoCloseable {
         config = now;
         if (!all.isEmpty()) {
             thread.execute(() -> {
-                all.forEach(each -> each.configs = ListenerConfigs.of(now, each.listener));
+                remaining(now).forEach(each -> each.configs = ListenerConfigs.of(now, each.listener));
                 look();
             });
         }

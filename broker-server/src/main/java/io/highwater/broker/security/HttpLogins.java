@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -70,8 +71,9 @@ public final class HttpLogins implements AutoCloseable {
 
     private final String listener;
     private final Supplier<KafkaPrincipalBuilder> principals;
-    private final List<SaslLogins> listeners = new ArrayList<>();
-    private final List<Mechanism> mechanisms = new ArrayList<>();
+    private final CredentialCache users;
+    private final DelegationTokenCache tokens;
+    private volatile List<Mechanism> mechanisms = List.of();
     private final byte[] salt = new byte[32];
 
     /** Users who have logged in lately, by {@link #key}. */
@@ -95,18 +97,44 @@ public final class HttpLogins implements AutoCloseable {
         new SecureRandom().nextBytes(salt);
         Map<String, Object> configs = ListenerConfigs.of(config, listener);
         principals = ListenerSecurity.principalBuilders(configs);
+        this.users = users;
+        this.tokens = tokens;
+        Map<ListenerEndpoint, BrokerConfig> all = new LinkedHashMap<>();
+        config.listeners().forEach(each -> all.put(each, config));
+        use(all);
+    }
+
+    /** From now on the users are those of these listeners, each with its settings. After a failure, some are missing. */
+    public synchronized void use(Map<ListenerEndpoint, BrokerConfig> listeners) {
+        List<Mechanism> before = mechanisms;
+        List<Mechanism> found = new ArrayList<>();
+        try {
+            addMechanisms(listeners, found);
+        } finally {
+            mechanisms = found;
+            remembered.invalidateAll();
+            closeAll(before);
+        }
+    }
+
+    private static void closeAll(List<Mechanism> unused) {
+        unused.stream().map(Mechanism::listener).distinct().forEach(SaslLogins::close);
+    }
+
+    private void addMechanisms(Map<ListenerEndpoint, BrokerConfig> listeners, List<Mechanism> found) {
         Set<String> scram = new HashSet<>();
-        for (ListenerEndpoint each : config.listeners()) {
+        for (Map.Entry<ListenerEndpoint, BrokerConfig> entry : listeners.entrySet()) {
+            ListenerEndpoint each = entry.getKey();
             if (each.protocol() != SecurityProtocol.SASL_PLAINTEXT && each.protocol() != SecurityProtocol.SASL_SSL) {
                 continue;
             }
-            Map<String, Object> own = ListenerConfigs.of(config, each.name());
+            Map<String, Object> own = ListenerConfigs.of(entry.getValue(), each.name());
             List<String> wanted = passwordMechanisms(own, scram);
             if (!wanted.isEmpty()) {
                 own.put(BrokerSecurityConfigs.SASL_ENABLED_MECHANISMS_CONFIG, wanted);
                 SaslLogins logins = logins(each, own, users, tokens);
-                listeners.add(logins);
-                wanted.forEach(mechanism -> mechanisms.add(new Mechanism(logins, mechanism)));
+
+                wanted.forEach(mechanism -> found.add(new Mechanism(logins, mechanism)));
             }
         }
     }
@@ -267,6 +295,6 @@ public final class HttpLogins implements AutoCloseable {
 
     @Override
     public void close() {
-        listeners.forEach(SaslLogins::close);
+        closeAll(mechanisms);
     }
 }

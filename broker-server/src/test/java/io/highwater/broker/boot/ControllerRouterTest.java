@@ -5,13 +5,17 @@ import static org.awaitility.Awaitility.await;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.BrokerVersions;
 import io.highwater.broker.api.FakeControlPlane;
+import io.highwater.broker.api.LongAnswers;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.Requests;
+import io.highwater.broker.api.TestCluster;
+import io.highwater.broker.api.configs.ConfigsServices;
 import io.highwater.broker.fencing.EarlyFencing;
 import io.highwater.broker.fencing.FencingSettings;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
+import io.highwater.wire.api.ListenerRole;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -48,8 +52,15 @@ class ControllerRouterTest {
         controlPlane.activeController = true;
         FencingSettings settings = new FencingSettings(1, "PLAINTEXT", 10, HOUR_MS, HOUR_MS);
         EarlyFencing fencing = new EarlyFencing(vertx, controlPlane, settings, Clock.SYSTEM);
-        RequestRouter router =
-                ControllerRouter.of(controlPlane, () -> new BrokerVersions("c", 1, Map.of(), Map.of(), -1), fencing);
+        RequestRouter router = ControllerRouter.of(
+                new ConfigsServices(
+                        TestCluster.config(Map.of()),
+                        controlPlane,
+                        new LongAnswers(),
+                        Runnable::run,
+                        ListenerRole.CONTROLLER),
+                () -> new BrokerVersions("c", 1, Map.of(), Map.of(), -1),
+                fencing);
         BrokerHeartbeatRequestData heartbeat =
                 new BrokerHeartbeatRequestData().setBrokerId(2).setBrokerEpoch(1);
         Promise<Void> closed = Promise.promise();

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.api.BrokerVersions;
 import io.highwater.broker.api.FakeControlPlane;
+import io.highwater.broker.api.LongAnswers;
 import io.highwater.broker.api.PartitionsPerRequest;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.Requests;
+import io.highwater.broker.api.TestCluster;
 import io.highwater.broker.api.UnanswerableException;
+import io.highwater.broker.api.configs.ConfigsServices;
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.metrics.Dialects;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.security.Certificates;
@@ -149,6 +153,7 @@ class RegisteredHandlersTest {
                 "controller.quorum.bootstrap.servers", "127.0.0.1:9093"));
         NodeParts node = new NodeParts(
                 config,
+                new LiveConfig(config),
                 new NodeIdentity("c", 1, List.of(), List.of(), false),
                 vertx,
                 metrics,
@@ -163,7 +168,15 @@ class RegisteredHandlersTest {
 
     @Test
     void controllersHandleEveryApiOfTheTable() {
-        RequestRouter router = ControllerRouter.of(controlPlane, RegisteredHandlersTest::versions, null);
+        RequestRouter router = ControllerRouter.of(
+                new ConfigsServices(
+                        TestCluster.config(Map.of()),
+                        controlPlane,
+                        new LongAnswers(),
+                        Runnable::run,
+                        ListenerRole.CONTROLLER),
+                RegisteredHandlersTest::versions,
+                null);
 
         assertThat(router.support().apis()).isEqualTo(ApiSupport.known(ListenerRole.CONTROLLER));
     }

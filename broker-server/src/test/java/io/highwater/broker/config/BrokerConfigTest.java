@@ -100,7 +100,8 @@ class BrokerConfigTest {
                 .as("a file gets Kafka's defaults")
                 .isEqualTo(3);
         assertThat(config.warnings())
-                .containsExactly("set, but without effect in Highwater: num.io.threads, num.network.threads" + " (requests run on event loops, without a queue)");
+                .containsExactly("set, but without effect in Highwater: num.io.threads, num.network.threads"
+                        + " (requests run on event loops, without a queue)");
     }
 
     @ParameterizedTest

@@ -2,10 +2,15 @@ package io.highwater.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.config.provider.FileConfigProvider;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class LiveConfigTest {
     private final LiveConfig live = new LiveConfig(
@@ -102,5 +107,42 @@ class LiveConfigTest {
 
         assertThat(leftOut).singleElement().asString().contains("lets nobody in");
         assertThat(live.current().getInt("max.connections.per.ip")).isEqualTo(2147483647);
+    }
+
+    @Test
+    void aVariableKeepsItsValueWhileItsProviderFails(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("values"), "ms=-1");
+        Map<String, String> own = Map.of(
+                "config.providers",
+                "file",
+                "config.providers.file.class",
+                FileConfigProvider.class.getName(),
+                "log.retention.ms",
+                "${file:" + file + ":ms}");
+        assertThat(live.applyDynamic(Map.of(), own)).isEmpty();
+
+        Files.delete(file);
+        live.applyDynamic(Map.of("message.max.bytes", "20"), own);
+
+        assertThat(live.current().topicConfig(Map.of()))
+                .containsEntry("retention.ms", "-1")
+                .containsEntry("max.message.bytes", "20");
+    }
+
+    @Test
+    void aStoredLoginOfTheListenerForBrokersIsSkippedWithoutShowingIt() {
+        LiveConfig secured = new LiveConfig(BrokerConfig.of(ContradictionsTest.combinedWith(
+                "listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT")));
+
+        List<String> leftOut = secured.applyDynamic(
+                Map.of(),
+                Map.of("listener.name.plaintext.plain.sasl.jaas.config", "secret", "message.max.bytes", "20"));
+
+        assertThat(leftOut)
+                .singleElement()
+                .asString()
+                .contains("change the file and restart")
+                .doesNotContain("secret");
+        assertThat(secured.current().ofThisBroker()).containsOnlyKeys("message.max.bytes");
     }
 }

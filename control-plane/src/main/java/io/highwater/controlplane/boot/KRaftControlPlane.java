@@ -41,6 +41,7 @@ import io.highwater.controlplane.session.ForwardedRequests;
 import io.highwater.controlplane.session.IsrProposals;
 import io.highwater.controlplane.session.ProducerIdRequests;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -48,12 +49,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.server.common.KRaftVersion;
 import org.jspecify.annotations.Nullable;
 
 /** The control plane, built on Kafka's library: creates its parts, and stops them in reverse order. */
@@ -227,6 +230,20 @@ public final class KRaftControlPlane implements ControlPlane {
     }
 
     @Override
+    public Map<String, Short> finalizedFeatures(ClusterImage image) {
+        Map<String, Short> levels = new HashMap<>(image.finalizedFeatures());
+        Running parts = parts();
+        // Before the first image, the quorum's client may not have read its log.
+        short level = parts == null || image.offset() < 0
+                ? 0
+                : parts.quorum.client().kraftVersion().featureLevel();
+        if (level > 0) {
+            levels.put(KRaftVersion.FEATURE_NAME, level);
+        }
+        return levels;
+    }
+
+    @Override
     public Collection<Measurement> measurements() {
         Running parts = parts();
         List<Measurement> all = Measurements.of(metrics, controllerMetrics);
@@ -295,6 +312,11 @@ public final class KRaftControlPlane implements ControlPlane {
     @Override
     public Authorizer authorizer() {
         return security.authorizer();
+    }
+
+    @Override
+    public List<Reconfigurable> reconfigurablePlugins() {
+        return security.reconfigurablePlugins();
     }
 
     @Override

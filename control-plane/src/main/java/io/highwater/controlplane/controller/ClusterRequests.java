@@ -100,9 +100,11 @@ final class ClusterRequests {
     private DescribeClusterResponseData describe(ControllerCall call) {
         DescribeClusterRequestData request = call.body(DescribeClusterRequestData.class);
         if (SupportedFeatures.lacksControllerRegistrations(image.get())) {
-return new DescribeClusterResponseData().setErrorCode(Errors.UNSUPPORTED_VERSION.code()).setErrorMessage("Clients can call controllers from metadata.version 3.7-IV0 on; call a broker.");
-}
-byte wanted = request.endpointType();
+            return new DescribeClusterResponseData()
+                    .setErrorCode(Errors.UNSUPPORTED_VERSION.code())
+                    .setErrorMessage("Clients can call controllers from metadata.version 3.7-IV0 on; call a broker.");
+        }
+        byte wanted = request.endpointType();
         if (wanted != CONTROLLER_ENDPOINTS) {
             boolean known = wanted == BROKER_ENDPOINTS;
             Errors error = call.header().apiVersion() == 0

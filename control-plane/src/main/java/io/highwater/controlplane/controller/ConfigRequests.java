@@ -1,6 +1,5 @@
 package io.highwater.controlplane.controller;
 
-import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.AccessRule;
 import java.util.AbstractMap;
@@ -11,33 +10,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
-import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.controller.Controller;
-import org.apache.kafka.metadata.KafkaConfigSchema;
 
-/** Requests about the settings of topics, brokers, groups and metrics subscriptions. */
+/** Changes of the settings of topics, brokers, groups and metrics subscriptions. */
 final class ConfigRequests {
     private final Controller controller;
-    private final KafkaConfigSchema schema;
-    private final Supplier<ClusterImage> image;
 
-    ConfigRequests(Controller controller, KafkaConfigSchema schema, Supplier<ClusterImage> image) {
+    ConfigRequests(Controller controller) {
         this.controller = controller;
-        this.schema = schema;
-        this.image = image;
     }
 
     void addTo(ControllerApis apis) {
@@ -57,15 +47,6 @@ final class ConfigRequests {
                                 AclOperation.ALTER_CONFIGS, resource.resourceType(), resource.resourceName()),
                         AlterConfigsResponseData::responses),
                 this::alter);
-        apis.add(
-                ApiKeys.DESCRIBE_CONFIGS,
-                AccessRule.each(
-                        DescribeConfigsRequestData::resources,
-                        resource -> Access.toSettings(
-                                AclOperation.DESCRIBE_CONFIGS, resource.resourceType(), resource.resourceName()),
-                        DescribeConfigsResponseData::results),
-                call -> java.util.concurrent.CompletableFuture.completedFuture(
-                        describe(call.body(DescribeConfigsRequestData.class))));
     }
 
     private CompletionStage<IncrementalAlterConfigsResponseData> incrementalAlter(ControllerCall call) {
@@ -131,51 +112,6 @@ final class ConfigRequests {
                                             .setErrorMessage(outcome.error.message())));
                     return answer;
                 });
-    }
-
-    /** Without defaults, which only a broker knows. */
-    private DescribeConfigsResponseData describe(DescribeConfigsRequestData request) {
-        DescribeConfigsResponseData answer = new DescribeConfigsResponseData();
-        for (DescribeConfigsRequestData.DescribeConfigsResource resource : request.resources()) {
-            ConfigResource.Type type = ConfigResource.Type.forId(resource.resourceType());
-            DescribeConfigsResponseData.DescribeConfigsResult result =
-                    new DescribeConfigsResponseData.DescribeConfigsResult()
-                            .setResourceType(resource.resourceType())
-                            .setResourceName(resource.resourceName());
-            image.get()
-                    .config(new ConfigResource(type, resource.resourceName()))
-                    .forEach((name, value) -> {
-                        if (resource.configurationKeys() == null
-                                || resource.configurationKeys().contains(name)) {
-                            boolean sensitive = type == ConfigResource.Type.BROKER && isSensitive(name);
-                            result.configs()
-                                    .add(new DescribeConfigsResponseData.DescribeConfigsResourceResult()
-                                            .setName(name)
-                                            .setValue(sensitive ? null : value)
-                                            .setIsSensitive(sensitive)
-                                            .setConfigSource(source(type, resource.resourceName())
-                                                    .id()));
-                        }
-                    });
-            answer.results().add(result);
-        }
-        return answer;
-    }
-
-    /** Passwords, and what this node does not know: it may be one. */
-    private boolean isSensitive(String name) {
-        return schema.isSensitive(ConfigResource.Type.BROKER, name.replaceFirst("^listener\\.name\\.[^.]*\\.", ""));
-    }
-
-    private static ConfigSource source(ConfigResource.Type type, String name) {
-        return switch (type) {
-            case BROKER ->
-                name.isEmpty() ? ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG : ConfigSource.DYNAMIC_BROKER_CONFIG;
-            case TOPIC -> ConfigSource.TOPIC_CONFIG;
-            case GROUP -> ConfigSource.GROUP_CONFIG;
-            case CLIENT_METRICS -> ConfigSource.CLIENT_METRICS_CONFIG;
-            case BROKER_LOGGER, UNKNOWN -> ConfigSource.UNKNOWN;
-        };
     }
 
     private record Outcome(byte type, String name, ApiError error) {}

@@ -21,8 +21,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -42,12 +42,9 @@ import org.apache.kafka.metadata.KafkaConfigSchema;
 import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
 import org.apache.kafka.server.common.MetadataVersion;
 import org.apache.kafka.server.config.DelegationTokenManagerConfigs;
-import org.apache.kafka.server.config.QuotaConfig;
-import org.apache.kafka.server.config.ServerConfigs;
 import org.apache.kafka.server.config.ServerTopicConfigSynonyms;
 import org.apache.kafka.server.policy.AlterConfigPolicy;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
-import org.apache.kafka.storage.internals.log.CleanerConfig;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,20 +55,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ControllerNode {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerNode.class);
-
-    /** Has the brokers' settings that Kafka's libraries define, not all of them. */
-    private static final KafkaConfigSchema SCHEMA = new KafkaConfigSchema(
-            Map.of(
-                    ConfigResource.Type.BROKER,
-                    Utils.mergeConfigs(List.of(
-                            LogConfig.SERVER_CONFIG_DEF,
-                            CleanerConfig.CONFIG_DEF,
-                            ServerConfigs.CONFIG_DEF,
-                            QuotaConfig.brokerQuotaConfigs(),
-                            BrokerSecurityConfigs.CONFIG_DEF)),
-                    ConfigResource.Type.TOPIC,
-                    LogConfig.configDefCopy()),
-            ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS);
 
     private final QuorumController controller;
     private final long sessionTimeoutNs;
@@ -110,7 +93,7 @@ public final class ControllerNode {
         MutationQuotas quotas = new MutationQuotas(image, config.mutationQuotaBurstSeconds());
         new TopicRequests(controller, config.deleteTopicEnabled(), quotas, new Reassignments(controller, image))
                 .addTo(requests);
-        new ConfigRequests(controller, SCHEMA, image).addTo(requests);
+        new ConfigRequests(controller).addTo(requests);
         new BrokerRequests(controller, this::endSession).addTo(requests);
         new SecurityRequests(controller, security.aclRequests(controller), security.metadata()).addTo(requests);
         new ClusterRequests(controller, identity, quorum, controllers, image).addTo(requests);
@@ -133,7 +116,7 @@ public final class ControllerNode {
                     .setTime(Time.SYSTEM)
                     .setMetrics(metrics)
                     .setThreadNamePrefix("highwater-" + settings.nodeId() + "-controller-")
-                    .setConfigSchema(SCHEMA)
+                    .setConfigSchema(schema(settings))
                     .setRaftClient(quorum.client())
                     .setQuorumFeatures(
                             new QuorumFeatures(settings.nodeId(), SupportedFeatures.library(), config.voterIds()))
@@ -165,6 +148,15 @@ public final class ControllerNode {
         } catch (Exception failed) {
             throw new IllegalStateException("the controller could not be built", failed);
         }
+    }
+
+    /** Tells the controller which settings are lists or passwords, and their defaults. */
+    private static KafkaConfigSchema schema(NodeSettings settings) {
+        ConfigDef broker = new ConfigDef(LogConfig.SERVER_CONFIG_DEF);
+        broker.configKeys().putAll(settings.brokerDefinition().configKeys());
+        return new KafkaConfigSchema(
+                Map.of(ConfigResource.Type.BROKER, broker, ConfigResource.Type.TOPIC, LogConfig.configDefCopy()),
+                ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS);
     }
 
     /** The first metadata of a directory in Kafka's older format. In the current one they are in the log. */

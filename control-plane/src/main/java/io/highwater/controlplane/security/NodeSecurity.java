@@ -9,6 +9,7 @@ import io.highwater.controlplane.quorum.Faults;
 import io.highwater.controlplane.quorum.StaticConfig;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.image.publisher.MetadataPublisher;
@@ -40,6 +41,13 @@ public final class NodeSecurity implements AutoCloseable {
     /** Decides what clients may do. */
     public Authorizer authorizer() {
         return authorizer;
+    }
+
+    /** The authorizer, if it wants dynamic settings. */
+    public List<Reconfigurable> reconfigurablePlugins() {
+        return authorization != null && authorization.acls() instanceof Reconfigurable plugin
+                ? List.of(plugin)
+                : List.of();
     }
 
     /** What clients can log in with. */

@@ -1,6 +1,5 @@
 package io.highwater.itests.lifecycle;
 
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.testkit.TestBroker;
 import java.time.Duration;
@@ -8,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Steps that move replicas between log directories, or start a broker without some of them. */
 final class DiskSteps {
@@ -30,7 +30,8 @@ final class DiskSteps {
                             .alterReplicaLogDirs(Map.of(replica, wanted))
                             .all());
                 } catch (ExecutionException e) {
-                    if (!(e.getCause() instanceof ReplicaNotAvailableException || e.getCause() instanceof UnknownTopicOrPartitionException)) {
+                    if (!(e.getCause() instanceof ReplicaNotAvailableException
+                            || e.getCause() instanceof UnknownTopicOrPartitionException)) {
                         throw e;
                     }
                     // The broker has no replica of the partition.

@@ -30,7 +30,9 @@ record ReachableReplicas(ClusterImage image, String listener) {
 
     /** Those of the brokers that are alive, and that the client can reach. */
     List<Integer> reachable(List<Integer> brokerIds) {
-        return brokerIds.stream().filter(id -> image.aliveNode(id, listener).isPresent()).toList();
+        return brokerIds.stream()
+                .filter(id -> image.aliveNode(id, listener).isPresent())
+                .toList();
     }
 
     /**

@@ -2,7 +2,6 @@ package io.highwater.broker.api.configs;
 
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
-import io.highwater.broker.api.cluster.Forwarding;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.List;
@@ -24,24 +23,32 @@ import org.jspecify.annotations.Nullable;
  */
 final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequestData> {
     private final ConfigsServices services;
-    private final Forwarding forwarding;
 
-    AlterConfigsHandler(ConfigsServices services, Forwarding forwarding) {
+    AlterConfigsHandler(ConfigsServices services) {
         this.services = services;
-        this.forwarding = forwarding;
     }
 
     @Override
     public Future<@Nullable ApiMessage> handle(ApiRequest request, AlterConfigsRequestData body) {
         AlterResults results = new AlterResults();
-        List<AlterConfigsResource> rest =
-                results.settleHere(body.resources(), AlterConfigsHandler::keyOf, resource -> settle(request, resource));
+        boolean ofBroker =
+                body.resources().stream().anyMatch(each -> each.resourceType() == ConfigResource.Type.BROKER.id());
+        return services.check(
+                        request,
+                        ofBroker,
+                        () -> results.settleHere(
+                                body.resources(), AlterConfigsHandler::keyOf, resource -> settle(request, resource)))
+                .compose(rest -> forward(request, body, rest, results));
+    }
+
+    private Future<@Nullable ApiMessage> forward(
+            ApiRequest request, AlterConfigsRequestData body, List<AlterConfigsResource> rest, AlterResults results) {
         if (rest.isEmpty()) {
             return Future.succeededFuture(answer(body, results));
         }
         AlterConfigsRequestData forwarded = new AlterConfigsRequestData().setValidateOnly(body.validateOnly());
         rest.forEach(resource -> forwarded.resources().add(resource.duplicate()));
-        return forwarding.forward(request, forwarded).map(controllers -> {
+        return services.store(request, forwarded).map(controllers -> {
             ((AlterConfigsResponseData) controllers)
                     .responses()
                     .forEach(each -> results.settle(
@@ -60,9 +67,10 @@ final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequestData> {
         if (type == ConfigResource.Type.BROKER) {
             ResourceChecks.requireRight(request, type);
         }
-        ResourceChecks checks = new ResourceChecks(services.config().current());
+        ResourceChecks checks = new ResourceChecks(services);
         checks.requireOurs(resource.resourceType(), resource.resourceName());
-        checks.check(new ConfigResource(type, resource.resourceName()), entries(resource));
+        Map<String, String> entries = entries(resource);
+        checks.check(new ConfigResource(type, resource.resourceName()), entries, entries.keySet());
         return false;
     }
 

@@ -3,12 +3,17 @@ package io.highwater.broker.api.configs;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.DynamicSettings;
 import io.highwater.broker.config.InvalidSettingException;
+import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.config.Setting;
+import io.highwater.controlplane.access.PluginFailure;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.metrics.MetricsReporter;
 import org.apache.kafka.common.protocol.Errors;
@@ -28,18 +33,16 @@ final class BrokerChanges {
     /** Local retention is not set, so that of the whole log is used. */
     private static final long AS_ALL = -2;
 
+    private final LiveConfig live;
     private final BrokerConfig now;
 
-    BrokerChanges(BrokerConfig now) {
-        this.now = now;
+    BrokerChanges(LiveConfig live) {
+        this.live = live;
+        this.now = live.current();
     }
 
-    /**
-     * Checks the settings that this broker, or the default of all brokers, would have.
-     *
-     * @param ofOneBroker whether they are of this broker only
-     */
-    void check(Map<String, String> entries, boolean ofOneBroker) throws RefusedException {
+    /** Checks what holds for every node, whatever its file and its plugins. */
+    static void checkEach(Map<String, String> entries, boolean ofOneBroker) throws RefusedException {
         refuseAny(
                 entries.keySet().stream().filter(DynamicSettings::isFixed).toList(),
                 "Cannot update these configs dynamically");
@@ -50,7 +53,7 @@ final class BrokerChanges {
                 "These security configs can be dynamically updated only per-listener using the listener prefix");
         for (Map.Entry<String, String> entry : entries.entrySet()) {
             Setting setting = BrokerSources.setting(entry.getKey());
-            if (setting != null) {
+            if (setting != null && !DynamicSettings.hasVariable(entry.getValue())) {
                 parse(setting, entry.getValue());
             }
         }
@@ -61,14 +64,29 @@ final class BrokerChanges {
                             .toList(),
                     "Cannot update these configs at default cluster level, broker id must be specified");
         }
-        BrokerConfig then;
+    }
+
+    /**
+     * Checks the settings that this node, or the default of all brokers, would have. Waits for files and plugins.
+     *
+     * @param named those in the request. Others that this node skips do not stand in their way
+     * @param ofOneBroker whether they are of this node only
+     */
+    void check(Map<String, String> all, Set<String> named, boolean ofOneBroker) throws RefusedException {
+        Map<String, String> entries = new HashMap<>(all);
+        entries.keySet().removeIf(name -> live.skipped(ofOneBroker).contains(name) && !named.contains(name));
+        checkEach(entries, ofOneBroker);
         try {
-            then = ofOneBroker
-                    ? now.withDynamic(now.clusterDefaults(), entries)
-                    : now.withDynamic(entries, now.ofThisBroker());
-        } catch (InvalidSettingException e) {
-            throw new RefusedException(Errors.INVALID_REQUEST, e.getMessage());
+            BrokerConfig then = live.preview(entries, ofOneBroker);
+            checkTogether(then);
+            live.check(then, named);
+        } catch (RuntimeException | LinkageError e) {
+            Throwable cause = e instanceof CompletionException ? Objects.requireNonNullElse(e.getCause(), e) : e;
+            throw new RefusedException(Errors.INVALID_REQUEST, PluginFailure.reason(cause));
         }
+    }
+
+    private void checkTogether(BrokerConfig then) throws RefusedException {
         for (String threads : THREAD_COUNTS) {
             requireStep(threads, now.getInt(threads), then.getInt(threads));
         }

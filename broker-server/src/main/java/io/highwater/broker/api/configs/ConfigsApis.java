@@ -1,9 +1,9 @@
 package io.highwater.broker.api.configs;
 
 import io.highwater.broker.api.RequestRouter;
-import io.highwater.broker.api.cluster.Forwarding;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.AccessRule;
+import java.util.Set;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
@@ -16,11 +16,14 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The handlers of this package. */
 public final class ConfigsApis {
+    /** The APIs that brokers and controllers answer with the same handlers. */
+    public static final Set<ApiKeys> OF_SETTINGS =
+            Set.of(ApiKeys.DESCRIBE_CONFIGS, ApiKeys.INCREMENTAL_ALTER_CONFIGS, ApiKeys.ALTER_CONFIGS);
+
     private ConfigsApis() {}
 
-    /** Adds them to the router of the brokers' listeners. */
-    public static RequestRouter.Builder addTo(RequestRouter.Builder router, ConfigsServices services) {
-        Forwarding forwarding = new Forwarding(services.controlPlane());
+    /** Adds the handlers of {@link #OF_SETTINGS} to a router. */
+    public static RequestRouter.Builder addSettingsTo(RequestRouter.Builder router, ConfigsServices services) {
         return router.handle(
                         ApiKeys.DESCRIBE_CONFIGS,
                         DescribeConfigsRequestData.class,
@@ -36,12 +39,17 @@ public final class ConfigsApis {
                         ApiKeys.INCREMENTAL_ALTER_CONFIGS,
                         IncrementalAlterConfigsRequestData.class,
                         AccessRule.handlerAsks(),
-                        new IncrementalAlterConfigsHandler(services, forwarding))
+                        new IncrementalAlterConfigsHandler(services))
                 .handle(
                         ApiKeys.ALTER_CONFIGS,
                         AlterConfigsRequestData.class,
                         AccessRule.handlerAsks(),
-                        new AlterConfigsHandler(services, forwarding))
+                        new AlterConfigsHandler(services));
+    }
+
+    /** Adds all to the router of the brokers' listeners. */
+    public static RequestRouter.Builder addTo(RequestRouter.Builder router, ConfigsServices services) {
+        return addSettingsTo(router, services)
                 .handle(
                         ApiKeys.LIST_CONFIG_RESOURCES,
                         ListConfigResourcesRequestData.class,
@@ -62,6 +70,6 @@ public final class ConfigsApis {
                         ApiKeys.ALTER_CLIENT_QUOTAS,
                         AlterClientQuotasRequestData.class,
                         AccessRule.controllerAsks(),
-                        (request, body) -> forwarding.forward(request, body).map(answer -> answer));
+                        (request, body) -> services.store(request, body).map(answer -> answer));
     }
 }

@@ -1,9 +1,12 @@
 package io.highwater.broker.api.configs;
 
 import io.highwater.broker.config.LiveConfig;
+import io.highwater.broker.config.SettingTable;
 import io.highwater.controlplane.ImageChange;
 import io.highwater.controlplane.ImageListener;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.config.ConfigResource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +23,9 @@ public final class DynamicConfigListener implements ImageListener {
     private final ConfigResource own;
     private List<String> overridden = List.of();
 
+    /** The settings of topics, groups and subscriptions that have been seen. Each gets its warning only once. */
+    private final Set<String> seen = new HashSet<>();
+
     /** Changes that configuration. */
     public DynamicConfigListener(LiveConfig config) {
         this.config = config;
@@ -33,6 +39,16 @@ public final class DynamicConfigListener implements ImageListener {
             config.applyDynamic(change.after().config(ofAll), change.after().config(own))
                     .forEach(left -> LOG.warn("a dynamic setting has no effect: {}", left));
             reportOverridden();
+        }
+        for (ConfigResource resource : change.changedConfigs()) {
+            if (resource.type() != ConfigResource.Type.BROKER) {
+                SettingTable table = ResourceChecks.tableOf(resource.type());
+                List<String> names = change.after().config(resource).keySet().stream()
+                        .filter(name -> table.find(name) != null && seen.add(name))
+                        .toList();
+                table.withoutEffect(names)
+                        .forEach(warning -> LOG.warn("{} {}: {}", resource.type(), resource.name(), warning));
+            }
         }
     }
 

@@ -2,13 +2,13 @@ package io.highwater.broker.api.configs;
 
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
-import io.highwater.broker.api.cluster.Forwarding;
 import io.highwater.broker.config.BrokerConfig;
 import io.vertx.core.Future;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
@@ -28,48 +28,26 @@ import org.jspecify.annotations.Nullable;
  */
 final class IncrementalAlterConfigsHandler implements ApiHandler<IncrementalAlterConfigsRequestData> {
     private final ConfigsServices services;
-    private final Forwarding forwarding;
 
-    IncrementalAlterConfigsHandler(ConfigsServices services, Forwarding forwarding) {
+    IncrementalAlterConfigsHandler(ConfigsServices services) {
         this.services = services;
-        this.forwarding = forwarding;
     }
 
     @Override
     public Future<@Nullable ApiMessage> handle(ApiRequest request, IncrementalAlterConfigsRequestData body) {
         AlterResults results = new AlterResults();
-        List<AlterConfigsResource> rest = results.settleHere(
-                body.resources(),
-                IncrementalAlterConfigsHandler::keyOf,
-                resource -> settle(request, resource, body.validateOnly()));
-        return checkCertificates(rest, results)
+        boolean ofBroker =
+                body.resources().stream().anyMatch(each -> each.resourceType() == ConfigResource.Type.BROKER.id());
+        return services.check(
+                        request,
+                        ofBroker,
+                        () -> results.settleHere(
+                                body.resources(),
+                                IncrementalAlterConfigsHandler::keyOf,
+                                resource -> settle(request, resource, body.validateOnly())))
                 .compose(allowed -> allowed.isEmpty()
                         ? Future.succeededFuture(answer(body, results))
                         : forward(request, body, allowed, results));
-    }
-
-    /**
-     * Checks the certificates that this broker would have, which takes files. Returns the allowed changes. Others than
-     * those of TLS are allowed even if a certificate has become unusable.
-     */
-    private Future<List<AlterConfigsResource>> checkCertificates(
-            List<AlterConfigsResource> changes, AlterResults results) {
-        String ownName = String.valueOf(services.config().current().nodeId());
-        for (AlterConfigsResource own : changes) {
-            if (own.resourceType() == ConfigResource.Type.BROKER.id()
-                    && own.resourceName().equals(ownName)
-                    && own.configs().stream().anyMatch(each -> each.name().contains("ssl."))) {
-                return Future.fromCompletionStage(services.certificates().check(configWith(own)))
-                        .map(checked -> changes)
-                        .otherwise(refusal -> {
-                            results.settle(keyOf(own), new ApiError(Errors.INVALID_REQUEST, refusal.getMessage()));
-                            return changes.stream()
-                                    .filter(each -> !keyOf(each).equals(keyOf(own)))
-                                    .toList();
-                        });
-            }
-        }
-        return Future.succeededFuture(changes);
     }
 
     private Future<@Nullable ApiMessage> forward(
@@ -80,7 +58,7 @@ final class IncrementalAlterConfigsHandler implements ApiHandler<IncrementalAlte
         IncrementalAlterConfigsRequestData forwarded =
                 new IncrementalAlterConfigsRequestData().setValidateOnly(body.validateOnly());
         rest.forEach(resource -> forwarded.resources().add(resource.duplicate()));
-        return forwarding.forward(request, forwarded).map(controllers -> {
+        return services.store(request, forwarded).map(controllers -> {
             ((IncrementalAlterConfigsResponseData) controllers)
                     .responses()
                     .forEach(each -> results.settle(
@@ -124,22 +102,15 @@ final class IncrementalAlterConfigsHandler implements ApiHandler<IncrementalAlte
             LogLevels.change(resource, validateOnly);
             return true;
         }
-        ResourceChecks checks = new ResourceChecks(config);
+        ResourceChecks checks = new ResourceChecks(services);
         checks.requireOurs(resource.resourceType(), resource.resourceName());
         if (type != ConfigResource.Type.TOPIC) {
-            checks.check(new ConfigResource(type, resource.resourceName()), wouldBe(resource));
+            checks.check(
+                    new ConfigResource(type, resource.resourceName()),
+                    wouldBe(resource),
+                    resource.configs().stream().map(AlterableConfig::name).collect(Collectors.toSet()));
         }
         return false;
-    }
-
-    /** The configuration that this broker would have, if the changes are valid. */
-    private BrokerConfig configWith(AlterConfigsResource changes) {
-        BrokerConfig now = services.config().current();
-        try {
-            return now.withDynamic(now.clusterDefaults(), wouldBe(changes));
-        } catch (RefusedException e) {
-            throw new IllegalStateException("these changes were checked before", e);
-        }
     }
 
     /** The settings that the resource would have. */

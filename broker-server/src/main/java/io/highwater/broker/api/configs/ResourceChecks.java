@@ -2,19 +2,27 @@ package io.highwater.broker.api.configs;
 
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.config.SettingTable;
 import io.highwater.controlplane.access.Access;
+import io.highwater.wire.api.ListenerRole;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Checks changes of a resource's settings, as far as this broker can. The controller checks those of topics. */
 final class ResourceChecks {
+    private final LiveConfig live;
     private final BrokerConfig broker;
+    private final ListenerRole role;
 
-    ResourceChecks(BrokerConfig broker) {
-        this.broker = broker;
+    ResourceChecks(ConfigsServices services) {
+        this.live = services.config();
+        this.broker = live.current();
+        this.role = services.role();
     }
 
     /** The settings of resources of this type. */
@@ -41,25 +49,36 @@ final class ResourceChecks {
         }
     }
 
-    /** Refuses resources that this broker does not forward. */
+    /** Refuses resources that this broker does not forward. A controller takes those of any node, also a stopped one. */
     void requireOurs(byte typeId, String name) throws RefusedException {
         ConfigResource.Type type = ConfigResource.Type.forId(typeId);
         if (type == ConfigResource.Type.UNKNOWN || type == ConfigResource.Type.BROKER_LOGGER) {
             throw new RefusedException(Errors.INVALID_REQUEST, "resources of type " + typeId + " cannot be changed");
         }
-        if (type == ConfigResource.Type.BROKER && !name.isEmpty()) {
+        if (type == ConfigResource.Type.BROKER && !name.isEmpty() && role == ListenerRole.BROKER) {
             new BrokerIdentity(broker.nodeId()).require(name);
         }
     }
 
-    /** Checks the settings that the resource would have. */
-    void check(ConfigResource resource, Map<String, String> entries) throws RefusedException {
+    /** Checks the settings that the resource would have, after a request with the {@code named} ones. */
+    void check(ConfigResource resource, Map<String, String> entries, Set<String> named) throws RefusedException {
         switch (resource.type()) {
-            case BROKER ->
-                new BrokerChanges(broker).check(entries, !resource.name().isEmpty());
+            case BROKER -> checkBroker(resource.name(), entries, named);
             case GROUP -> new GroupChanges(broker).check(entries);
             case CLIENT_METRICS -> ClientMetricsChanges.check(resource.name(), entries);
             case TOPIC, BROKER_LOGGER, UNKNOWN -> {}
+        }
+    }
+
+    private void checkBroker(String id, Map<String, String> entries, Set<String> named) throws RefusedException {
+        boolean isOwn = role == ListenerRole.BROKER
+                || (id.isEmpty() ? broker.isBroker() : id.equals(String.valueOf(broker.nodeId())));
+        if (isOwn) {
+            new BrokerChanges(live).check(entries, named, !id.isEmpty());
+        } else {
+            Map<String, String> changed = new HashMap<>(entries);
+            changed.keySet().retainAll(named);
+            BrokerChanges.checkEach(changed, !id.isEmpty());
         }
     }
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FetchAccess implements AccessRule<FetchRequestData> {
     private static final int TOPIC_IDS_FROM = 13;
-private static final Access TO_FOLLOW = Access.toCluster(AclOperation.CLUSTER_ACTION);
+    private static final Access TO_FOLLOW = Access.toCluster(AclOperation.CLUSTER_ACTION);
 
     private static final PartitionLookup DENIED = new PartitionLookup(null, Errors.TOPIC_AUTHORIZATION_FAILED);
     private static final PartitionLookup UNKNOWN = new PartitionLookup(null, Errors.UNKNOWN_TOPIC_ID);
@@ -68,7 +68,10 @@ private static final Access TO_FOLLOW = Access.toCluster(AclOperation.CLUSTER_AC
     /** The error that a consumer gets for all partitions of this topic; null if it may read it. Hot. */
     static @Nullable PartitionLookup refusal(
             RequestedPartition wanted, ClientRequest request, Supplier<ClusterImage> image) {
-        if (request.version() >= TOPIC_IDS_FROM && ClusterImage.isByName(wanted.topicId())) { return UNKNOWN; } if (request.mayDoEverything()) {
+        if (request.version() >= TOPIC_IDS_FROM && ClusterImage.isByName(wanted.topicId())) {
+            return UNKNOWN;
+        }
+        if (request.mayDoEverything()) {
             return null;
         }
         String topic = image.get().topicName(wanted.topic(), wanted.topicId());

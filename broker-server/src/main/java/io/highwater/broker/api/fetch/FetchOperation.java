@@ -31,8 +31,6 @@ import org.jspecify.annotations.Nullable;
 final class FetchOperation {
     private static final int FOLLOWER_READS_FROM = 11;
 
-    
-
     /** With more partitions, a disk worker reads them, even if all are in memory, because it takes long. */
     private static final int READ_ON_LOOP_MAX = 10_000;
 
@@ -220,7 +218,7 @@ final class FetchOperation {
 
     private FetchOutcome read(Partition partition, int at, int limit, boolean again) {
         RequestedPartition one = wanted.get(at);
-        
+
         FetchSpec.Follower follower = FetchRequest.isValidBrokerId(replicaId)
                 ? new FetchSpec.Follower(replicaId, body.replicaState().replicaEpoch(), one.logStartOffset(), again)
                 : null;

@@ -1,8 +1,5 @@
 package io.highwater.broker.api.records;
 
-import java.util.function.Supplier;
-import io.highwater.controlplane.ClusterImage;
-import io.highwater.controlplane.SupportedFeatures;
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.disk.DiskWorkers;
@@ -10,11 +7,14 @@ import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.ArrivingReplica;
 import io.highwater.broker.replicas.DirectoryView;
 import io.highwater.broker.replicas.Partitions;
+import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.SupportedFeatures;
 import io.highwater.storage.dir.DiskSpace;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
@@ -32,10 +32,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsRequestData> {
     private final Partitions partitions;
-    private final DiskWorkers disk; private final Supplier<ClusterImage> image;
+    private final DiskWorkers disk;
+    private final Supplier<ClusterImage> image;
 
     /** Describes the directories of {@code partitions}. */
-    public DescribeLogDirsHandler(Partitions partitions, DiskWorkers disk, Supplier<ClusterImage> image) { this.image = image;
+    public DescribeLogDirsHandler(Partitions partitions, DiskWorkers disk, Supplier<ClusterImage> image) {
+        this.image = image;
         this.partitions = partitions;
         this.disk = disk;
     }

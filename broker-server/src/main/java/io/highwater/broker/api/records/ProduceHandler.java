@@ -46,7 +46,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     private static final int MAX_LEADER_WAIT_MS = 2_000;
 
     private static final int TOPIC_IDS_FROM = 13;
-private static final int ZSTD_FROM = 7;
+    private static final int ZSTD_FROM = 7;
     private static final String ADMIN_CLIENT_ID = "__admin_client";
 
     private final Partitions partitions;
@@ -206,7 +206,10 @@ private static final int ZSTD_FROM = 7;
             Appends appends, TopicProduceData topic, PartitionProduceData data, ValidationBudget work) {
         ApiRequest request = appends.request;
         ProduceRequestData body = appends.body;
-        if (request.version() >= TOPIC_IDS_FROM && ClusterImage.isByName(topic.topicId())) { return refused(Errors.UNKNOWN_TOPIC_ID, null); } Errors accessError = appends.access.error(topic);
+        if (request.version() >= TOPIC_IDS_FROM && ClusterImage.isByName(topic.topicId())) {
+            return refused(Errors.UNKNOWN_TOPIC_ID, null);
+        }
+        Errors accessError = appends.access.error(topic);
         if (accessError == Errors.TOPIC_AUTHORIZATION_FAILED) {
             return refused(accessError, null);
         }

@@ -7,12 +7,11 @@ import io.highwater.broker.api.FakeControlPlane;
 import io.highwater.broker.api.LongAnswers;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.TestCluster;
-import io.highwater.broker.api.cluster.Forwarding;
 import io.highwater.broker.config.LiveConfig;
-import io.highwater.broker.security.Certificates;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageChange;
 import io.highwater.controlplane.access.Authorizer;
+import io.highwater.wire.api.ListenerRole;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
@@ -48,9 +47,8 @@ class AlterConfigsHandlersTest {
             .config(BROKER, Map.of("log.cleanup.policy", "compact"))
             .build());
     private final ConfigsServices needs =
-            new ConfigsServices(config, controlPlane, new LongAnswers(), new Certificates(config.current()));
-    private final IncrementalAlterConfigsHandler handler =
-            new IncrementalAlterConfigsHandler(needs, new Forwarding(controlPlane));
+            new ConfigsServices(config, controlPlane, new LongAnswers(), Runnable::run, ListenerRole.BROKER);
+    private final IncrementalAlterConfigsHandler handler = new IncrementalAlterConfigsHandler(needs);
 
     @ParameterizedTest(name = "{1} {2}={3} of {0}: {4}")
     @MethodSource("refusedHere")
@@ -140,10 +138,8 @@ class AlterConfigsHandlersTest {
                 request(change(ConfigResource.Type.GROUP, "g", OpType.SET, "consumer.heartbeat.interval.ms", "50000"));
 
         IncrementalAlterConfigsResponseData answer =
-                (IncrementalAlterConfigsResponseData) new IncrementalAlterConfigsHandler(
-                                new ConfigsServices(
-                                        wide, controlPlane, new LongAnswers(), new Certificates(wide.current())),
-                                new Forwarding(controlPlane))
+                (IncrementalAlterConfigsResponseData) new IncrementalAlterConfigsHandler(new ConfigsServices(
+                                wide, controlPlane, new LongAnswers(), Runnable::run, ListenerRole.BROKER))
                         .handle(Requests.request(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, body), body)
                         .result();
 
@@ -231,7 +227,7 @@ class AlterConfigsHandlersTest {
 
     @Test
     void anOldClientReplacesAllSettingsAtOnce() {
-        AlterConfigsHandler old = new AlterConfigsHandler(needs, new Forwarding(controlPlane));
+        AlterConfigsHandler old = new AlterConfigsHandler(needs);
         AlterConfigsRequestData body = new AlterConfigsRequestData();
         body.resources().mustAdd(oldChange("1", "node.id", "3"));
         body.resources().mustAdd(oldChange("", "log.retention.ms", "5"));
@@ -260,10 +256,9 @@ class AlterConfigsHandlersTest {
         IncrementalAlterConfigsResponseData answer = (IncrementalAlterConfigsResponseData)
                 handler.handle(Requests.request(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, body, nothing), body)
                         .result();
-        AlterConfigsResponseData oldAnswer =
-                (AlterConfigsResponseData) new AlterConfigsHandler(needs, new Forwarding(controlPlane))
-                        .handle(Requests.request(ApiKeys.ALTER_CONFIGS, 2, oldBody, nothing), oldBody)
-                        .result();
+        AlterConfigsResponseData oldAnswer = (AlterConfigsResponseData) new AlterConfigsHandler(needs)
+                .handle(Requests.request(ApiKeys.ALTER_CONFIGS, 2, oldBody, nothing), oldBody)
+                .result();
 
         assertThat(answer.responses().get(0).errorCode()).isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED.code());
         assertThat(oldAnswer.responses().get(0).errorCode()).isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED.code());

@@ -9,8 +9,8 @@ import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.TestCluster;
 import io.highwater.broker.api.UnanswerableException;
 import io.highwater.broker.config.LiveConfig;
-import io.highwater.broker.security.Certificates;
 import io.highwater.controlplane.ClusterImage;
+import io.highwater.wire.api.ListenerRole;
 import io.highwater.wire.frame.PreEncodedMessage;
 import io.vertx.core.Future;
 import java.io.IOException;
@@ -58,7 +58,7 @@ class DescribeConfigsHandlerTest {
             .build());
 
     private final DescribeConfigsHandler handler = new DescribeConfigsHandler(
-            new ConfigsServices(config, controlPlane, new LongAnswers(), new Certificates(config.current())));
+            new ConfigsServices(config, controlPlane, new LongAnswers(), Runnable::run, ListenerRole.BROKER));
 
     DescribeConfigsHandlerTest() {
         config.applyDynamic(Map.of("min.insync.replicas", "1"), Map.of());

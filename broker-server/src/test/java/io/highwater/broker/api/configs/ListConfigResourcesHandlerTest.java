@@ -6,8 +6,8 @@ import io.highwater.broker.api.FakeControlPlane;
 import io.highwater.broker.api.LongAnswers;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.TestCluster;
-import io.highwater.broker.security.Certificates;
 import io.highwater.controlplane.ClusterImage;
+import io.highwater.wire.api.ListenerRole;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigResource;
@@ -53,7 +53,8 @@ class ListConfigResourcesHandlerTest {
                         TestCluster.config(Map.of()),
                         controlPlane,
                         new LongAnswers(),
-                        new Certificates(TestCluster.config(Map.of()).current())))
+                        Runnable::run,
+                        ListenerRole.BROKER))
                 .handle(Requests.request(ApiKeys.LIST_CONFIG_RESOURCES, version, body), body)
                 .result();
     }

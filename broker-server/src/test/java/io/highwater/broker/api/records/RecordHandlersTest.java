@@ -1,6 +1,5 @@
 package io.highwater.broker.api.records;
 
-import org.apache.kafka.server.common.MetadataVersion;
 import static io.highwater.broker.api.Requests.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -62,6 +61,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.server.common.MetadataVersion;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -527,19 +527,29 @@ class RecordHandlersTest {
     }
 
     @Test
-void aDirectoryIsCordonedOnlyIfTheClusterCanCordon() {
-node.config.applyDynamic(Map.of(), Map.of("cordoned.log.dirs", "*"));
+    void aDirectoryIsCordonedOnlyIfTheClusterCanCordon() {
+        node.config.applyDynamic(Map.of(), Map.of("cordoned.log.dirs", "*"));
 
-assertThat(isCordonedAt(MetadataVersion.IBP_4_2_IV1)).isFalse();
-assertThat(isCordonedAt(MetadataVersion.latestProduction())).isTrue();
-}
+        assertThat(isCordonedAt(MetadataVersion.IBP_4_2_IV1)).isFalse();
+        assertThat(isCordonedAt(MetadataVersion.latestProduction())).isTrue();
+    }
 
-private boolean isCordonedAt(MetadataVersion version) {
-ClusterImage image = ClusterImage.builder().feature("metadata.version", version.featureLevel()).build();
-return handle(new DescribeLogDirsHandler(node.partitions, node.disk, () -> image), ApiKeys.DESCRIBE_LOG_DIRS, 5, new DescribeLogDirsRequestData().setTopics(null), DescribeLogDirsResponseData.class).results().get(0).isCordoned();
-}
+    private boolean isCordonedAt(MetadataVersion version) {
+        ClusterImage image = ClusterImage.builder()
+                .feature("metadata.version", version.featureLevel())
+                .build();
+        return handle(
+                        new DescribeLogDirsHandler(node.partitions, node.disk, () -> image),
+                        ApiKeys.DESCRIBE_LOG_DIRS,
+                        5,
+                        new DescribeLogDirsRequestData().setTopics(null),
+                        DescribeLogDirsResponseData.class)
+                .results()
+                .get(0)
+                .isCordoned();
+    }
 
-@Test
+    @Test
     void idempotentProducersGetAnId() {
         InitProducerIdResponseData given = init(null, -1, -1, 60_000);
 
