@@ -26,6 +26,9 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -148,7 +151,7 @@ class ArchitectureTest {
                         .filter(type -> !type.isEquivalentTo(HighwaterMain.class))
                         .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
                         .filter(use -> use.getTargetClass().getPackageName().startsWith(ROOT))
-                        .filter(use -> !mayUse(layerOf(use.getOriginClass()), layerOf(use.getTargetClass())))
+                        .filter(use -> !usableBy(layerOf(use.getOriginClass())).contains(layerOf(use.getTargetClass())))
                         .map(Dependency::getDescription))
                 .isEmpty();
     }
@@ -263,10 +266,17 @@ class ArchitectureTest {
         return type.getPackageName().substring(ROOT.length());
     }
 
-    private static boolean mayUse(String from, String to) {
-        return from.equals(to)
-                || ALLOWED.getOrDefault(from, List.of()).stream()
-                        .anyMatch(allowed -> allowed.equals(to) || (!isFacade(from, allowed) && mayUse(allowed, to)));
+    private static Set<String> usableBy(String layer) {
+        Set<String> usable = new HashSet<>(Set.of(layer));
+        Deque<String> open = new ArrayDeque<>(usable);
+        while (!open.isEmpty()) {
+            for (String below : ALLOWED.getOrDefault(open.pop(), List.of())) {
+                if (usable.add(below) && !isFacade(layer, below)) {
+                    open.push(below);
+                }
+            }
+        }
+        return usable;
     }
 
     /** What the control plane builds on Kafka's server modules must not get out. */
