@@ -1,5 +1,6 @@
 package io.highwater.broker.security;
 
+import io.highwater.controlplane.pem.PemEngineFactory;
 import java.security.PublicKey;
 import java.security.Security;
 import java.security.cert.X509Certificate;
@@ -70,8 +71,8 @@ record BoringSslRules(Set<String> systemProperties, Function<String, @Nullable S
 
     private static Optional<String> ofSettings(Map<String, Object> configs) {
         return SETTINGS_OF_THE_JDK.stream()
-                .filter(name ->
-                        configs.get(name) != null && !Set.of("", List.of()).contains(configs.get(name)))
+                .filter(name -> configs.get(name) != null
+                        && !Set.of("", List.of(), PemEngineFactory.class).contains(configs.get(name)))
                 .findFirst()
                 .map(name -> name + " is set");
     }

@@ -3,9 +3,11 @@ package io.highwater.broker.security;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.Setting;
 import io.highwater.broker.config.SettingTable;
+import io.highwater.controlplane.pem.PemEngineFactory;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.network.ListenerName;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,7 @@ public final class ListenerConfigs {
                 values.put(name, text);
             }
         });
+        values.putIfAbsent(SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG, PemEngineFactory.class);
         return values;
     }
 

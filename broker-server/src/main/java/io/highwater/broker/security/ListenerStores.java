@@ -1,6 +1,7 @@
 package io.highwater.broker.security;
 
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.controlplane.pem.PemEngineFactory;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
@@ -19,7 +20,6 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.security.auth.SslEngineFactory;
-import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +37,7 @@ public final class ListenerStores {
     ListenerStores(SslEngineFactory factory, Map<String, Object> configs) {
         this.keys = factory.keystore();
         this.trusted = factory.truststore();
-        this.password = password(configs);
+        this.password = factory instanceof PemEngineFactory pem && pem.hasConvertedKey() ? null : password(configs);
         this.keyAlgorithm = String.valueOf(configs.get(SslConfigs.SSL_KEYMANAGER_ALGORITHM_CONFIG));
         this.trustAlgorithm = String.valueOf(configs.get(SslConfigs.SSL_TRUSTMANAGER_ALGORITHM_CONFIG));
     }
@@ -52,7 +52,7 @@ public final class ListenerStores {
     }
 
     static ListenerStores read(Map<String, Object> configs) {
-        try (DefaultSslEngineFactory factory = new DefaultSslEngineFactory()) {
+        try (PemEngineFactory factory = new PemEngineFactory()) {
             factory.configure(configs);
             return new ListenerStores(factory, configs);
         } catch (KafkaException e) {

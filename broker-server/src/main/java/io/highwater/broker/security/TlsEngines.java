@@ -2,6 +2,7 @@ package io.highwater.broker.security;
 
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
+import io.highwater.controlplane.pem.PemEngineFactory;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
@@ -175,7 +176,8 @@ public final class TlsEngines implements AutoCloseable {
 
     private boolean hasPlugin() {
         return configs.get(SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG) instanceof Class<?> type
-                && type != DefaultSslEngineFactory.class;
+                && type != DefaultSslEngineFactory.class
+                && type != PemEngineFactory.class;
     }
 
     /** Whether {@link #handler} calls a plugin, so that it must not run on an event loop. */

@@ -225,8 +225,8 @@ class TlsEnginesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "RSA PRIVATE KEY, openssl pkcs8 -topk8",
-        "EC PRIVATE KEY, openssl pkcs8 -topk8",
+        "RSA PRIVATE KEY, the key is damaged",
+        "EC PRIVATE KEY, the key is damaged",
         "ENCRYPTED PRIVATE KEY, ssl.key.password",
         "PUBLIC KEY, PRIVATE KEY"
     })

@@ -2,6 +2,7 @@ package io.highwater.controlplane.quorum;
 
 import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.controlplane.ControlPlaneException.Reason;
+import io.highwater.controlplane.pem.PemEngineFactory;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -68,6 +69,9 @@ public final class StaticConfig {
         Map<String, String> withDefaults = new HashMap<>(properties);
         withDefaults.putIfAbsent(QuorumConfig.QUORUM_LINGER_MS_CONFIG, DEFAULT_LINGER_MS);
         withDefaults.putIfAbsent(KRaftConfigs.BROKER_HEARTBEAT_INTERVAL_MS_CONFIG, DEFAULT_HEARTBEAT_INTERVAL_MS);
+        if (properties.keySet().stream().anyMatch(name -> name.contains("ssl.keystore."))) {
+            withDefaults.putIfAbsent(SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG, PemEngineFactory.class.getName());
+        }
         try {
             values = new AbstractConfig(DEFINITIONS, withDefaults, false);
             quorum = new QuorumConfig(values);
