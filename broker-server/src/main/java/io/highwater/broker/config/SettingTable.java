@@ -1,6 +1,6 @@
 package io.highwater.broker.config;
 
-import io.highwater.storage.log.LogSettings;
+import io.highwater.controlplane.TopicDefinition;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,7 +27,7 @@ public final class SettingTable {
     /** Settings of a broker; the fallbacks of the topic settings are among them. */
     public static final SettingTable BROKER = read("broker-settings.txt");
 
-    /** Settings of a topic, as the log defines them. */
+    /** Settings of a topic, as Kafka defines them. */
     public static final SettingTable TOPIC = ofTopics();
 
     /** Settings of a group. */
@@ -92,10 +92,8 @@ public final class SettingTable {
     }
 
     private static SettingTable ofTopics() {
-        Map<String, String> fallbacks =
-                lines("topic-settings.txt").collect(Collectors.toMap(columns -> columns[0], columns -> columns[1]));
         Map<String, Setting> settings = new TreeMap<>();
-        for (ConfigDef.ConfigKey key : LogSettings.definition().configKeys().values()) {
+        for (ConfigDef.ConfigKey key : TopicDefinition.SETTINGS.configKeys().values()) {
             settings.put(
                     key.name,
                     new Setting(
@@ -106,7 +104,9 @@ public final class SettingTable {
                             key.importance,
                             Setting.Change.OWN,
                             key.internalConfig,
-                            fallbacks(fallbacks.getOrDefault(key.name, "-")),
+                            TopicDefinition.fallbacks(key.name).stream()
+                                    .map(each -> new Setting.Fallback(each.getKey(), each.getValue()))
+                                    .toList(),
                             AllowedValues.of(key.validator),
                             Fate.ofTopicSetting(key.name)));
         }

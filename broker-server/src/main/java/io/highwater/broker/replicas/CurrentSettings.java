@@ -3,6 +3,7 @@ package io.highwater.broker.replicas;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.partition.LagLimits;
 import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.TopicDefinition;
 import io.highwater.storage.log.LogSettings;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigException;
@@ -20,8 +21,10 @@ record CurrentSettings(LiveConfig config, Supplier<ClusterImage> image) {
     LogSettings of(String topic) {
         LogSettings settings;
         try {
-            settings = LogSettings.of(config.current()
-                    .topicConfig(image.get().config(new ConfigResource(ConfigResource.Type.TOPIC, topic))));
+            settings = LogSettings.of(
+                    TopicDefinition.SETTINGS,
+                    config.current()
+                            .topicConfig(image.get().config(new ConfigResource(ConfigResource.Type.TOPIC, topic))));
         } catch (ConfigException e) {
             throw new ConfigException(e.getMessage() + ". Change it with kafka-configs.sh --alter --topic " + topic
                     + " --add-config NAME=VALUE");

@@ -2,6 +2,7 @@ package io.highwater.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.controlplane.TopicDefinition;
 import io.highwater.replication.Leadership;
 import io.highwater.storage.log.AppendOrigin;
 import io.highwater.storage.log.LogSettings;
@@ -211,7 +212,7 @@ class DelayedFetchTest {
         ValidatedRecords records = new BatchValidator()
                 .validate(
                         Batches.of(room.clock.wallMs(), "a"),
-                        LogSettings.of(Map.of()),
+                        LogSettings.of(TopicDefinition.SETTINGS, Map.of()),
                         AppendOrigin.CLIENT,
                         room.clock.wallMs());
         assertThat(partition

@@ -7,6 +7,7 @@ import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.time.Clock;
 import io.highwater.broker.time.ManualClock;
 import io.highwater.controlplane.InSyncReplicasAnswer;
+import io.highwater.controlplane.TopicDefinition;
 import io.highwater.replication.InSyncReplicasProposal;
 import io.highwater.replication.Leadership;
 import io.highwater.replication.Membership;
@@ -96,7 +97,7 @@ final class PartitionRoom implements AutoCloseable, ControllerRequests, Partitio
                     new LogOpenOptions(
                             directory.resolve("orders-" + index),
                             new TopicPartition("orders", index),
-                            LogSettings.of(settings),
+                            LogSettings.of(TopicDefinition.SETTINGS, settings),
                             0,
                             0,
                             0,

@@ -5,6 +5,7 @@ import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.SupportedFeatures;
+import io.highwater.controlplane.TopicDefinition;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
 import io.highwater.controlplane.image.MetadataFeed;
@@ -155,7 +156,7 @@ public final class ControllerNode {
         ConfigDef broker = new ConfigDef(LogConfig.SERVER_CONFIG_DEF);
         broker.configKeys().putAll(settings.brokerDefinition().configKeys());
         return new KafkaConfigSchema(
-                Map.of(ConfigResource.Type.BROKER, broker, ConfigResource.Type.TOPIC, LogConfig.configDefCopy()),
+                Map.of(ConfigResource.Type.BROKER, broker, ConfigResource.Type.TOPIC, TopicDefinition.SETTINGS),
                 ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS);
     }
 

@@ -139,10 +139,11 @@ public record LogSettings(
     /**
      * Parses the settings of a topic. Missing ones get Kafka's default; unknown ones are only in {@link #raw}.
      *
+     * @param definition Kafka's, which is in a server module that the log does not depend on
      * @throws org.apache.kafka.common.config.ConfigException naming the setting, its value and what is allowed
      */
-    public static LogSettings of(Map<String, String> topicConfig) {
-        ParsedValues p = new ParsedValues(LogSettingsDefinition.DEFINITION.parse(topicConfig));
+    public static LogSettings of(ConfigDef definition, Map<String, String> topicConfig) {
+        ParsedValues p = new ParsedValues(definition.parse(topicConfig));
         List<String> policies = p.list(TopicConfig.CLEANUP_POLICY_CONFIG).stream()
                 .map(policy -> policy.toLowerCase(Locale.ROOT))
                 .toList();
@@ -165,14 +166,9 @@ public record LogSettings(
                 new Replication(
                         p.integer(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG),
                         p.flag(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG),
-                        p.list(LogSettingsDefinition.LEADER_THROTTLED),
-                        p.list(LogSettingsDefinition.FOLLOWER_THROTTLED)),
+                        p.list("leader.replication.throttled.replicas"),
+                        p.list("follower.replication.throttled.replicas")),
                 tiering(p));
-    }
-
-    /** Name, type, default and allowed values of every topic setting; a copy that may be changed. */
-    public static ConfigDef definition() {
-        return new ConfigDef(LogSettingsDefinition.DEFINITION);
     }
 
     /**
@@ -185,7 +181,7 @@ public record LogSettings(
     }
 
     private static Segments segments(ParsedValues p) {
-        Integer forTests = p.optionalInteger(LogSettingsDefinition.INTERNAL_SEGMENT_BYTES);
+        Integer forTests = p.optionalInteger("internal.segment.bytes");
         return new Segments(
                 forTests != null ? forTests : p.integer(TopicConfig.SEGMENT_BYTES_CONFIG),
                 p.number(TopicConfig.SEGMENT_MS_CONFIG),

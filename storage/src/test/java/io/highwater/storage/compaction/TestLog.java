@@ -7,6 +7,7 @@ import io.highwater.storage.log.LogCompaction;
 import io.highwater.storage.log.LogOpenOptions;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.log.PartitionLog;
+import io.highwater.storage.log.TestLogSettings;
 import io.highwater.storage.producer.LastBatch;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.segment.LogSlice;
@@ -75,7 +76,7 @@ final class TestLog implements CleanableLog, BackgroundTasks {
                 new LogOpenOptions(
                         directory,
                         PARTITION,
-                        LogSettings.of(config),
+                        TestLogSettings.of(config),
                         0,
                         recoveryPoint,
                         firstDirtyOffset,
@@ -183,7 +184,7 @@ final class TestLog implements CleanableLog, BackgroundTasks {
 
     void set(String name, String value) {
         config.put(name, value);
-        log.updateSettings(LogSettings.of(config));
+        log.updateSettings(TestLogSettings.of(config));
     }
 
     /** All records, markers too, as "offset key=value". */

@@ -68,7 +68,7 @@ final class LogFixture implements BackgroundTasks {
                 new LogOpenOptions(
                         directory,
                         PARTITION,
-                        LogSettings.of(config),
+                        TestLogSettings.of(config),
                         logStartOffset,
                         recoveryPoint,
                         0,

@@ -17,7 +17,7 @@ class LogReaderTest {
     @Test
     void anOffsetWhoseSegmentIsDeletedDuringTheReadIsOutOfRange() throws IOException {
         LogFixture fixture = new LogFixture(directory);
-        LogSettings settings = LogSettings.of(fixture.config);
+        LogSettings settings = TestLogSettings.of(fixture.config);
         LogFiles files = new LogFiles(LogFixture.PARTITION, directory, fixture, fixture.openSegments);
         SegmentList segments = new SegmentList();
         segments.add(files.create(5, settings, LogFixture.NOW));

@@ -14,14 +14,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class LogSettingsTest {
-    @Test
-    void knowsEveryTopicSettingOfKafka() {
-        assertThat(LogSettings.definition().names()).hasSize(38);
-    }
 
     @Test
     void defaultsAreThoseOfKafka() {
-        LogSettings settings = LogSettings.of(Map.of());
+        LogSettings settings = TestLogSettings.of(Map.of());
 
         assertThat(settings.segment())
                 .isEqualTo(new LogSettings.Segments(1073741824, 604800000L, 0, 10485760, 4096, false));
@@ -38,7 +34,7 @@ class LogSettingsTest {
 
     @Test
     void readsEverySettingByItsName() {
-        LogSettings settings = LogSettings.of(Map.ofEntries(
+        LogSettings settings = TestLogSettings.of(Map.ofEntries(
                 Map.entry("cleanup.policy", "compact, delete"),
                 Map.entry("segment.bytes", "1048576"),
                 Map.entry("segment.ms", "1000"),
@@ -88,12 +84,12 @@ class LogSettingsTest {
     void keepsTheGivenSettingsIncludingUnknownOnes() {
         Map<String, String> given = Map.of("segment.ms", "1000", "some.future.setting", "x");
 
-        assertThat(LogSettings.of(given).raw()).isEqualTo(given);
+        assertThat(TestLogSettings.of(given).raw()).isEqualTo(given);
     }
 
     @Test
     void anEmptyCleanupPolicyNeitherDeletesNorCompacts() {
-        LogSettings settings = LogSettings.of(Map.of("cleanup.policy", ""));
+        LogSettings settings = TestLogSettings.of(Map.of("cleanup.policy", ""));
 
         assertThat(settings.retention().delete()).isFalse();
         assertThat(settings.compaction().compact()).isFalse();
@@ -101,7 +97,7 @@ class LogSettingsTest {
 
     @Test
     void internalSegmentBytesAllowsSmallSegments() {
-        assertThat(LogSettings.of(Map.of("internal.segment.bytes", "100"))
+        assertThat(TestLogSettings.of(Map.of("internal.segment.bytes", "100"))
                         .segment()
                         .bytes())
                 .isEqualTo(100);
@@ -146,7 +142,7 @@ class LogSettingsTest {
         "leader.replication.throttled.replicas, 0-1",
     })
     void theErrorForAnInvalidValueNamesTheSetting(String name, String value) {
-        assertThatThrownBy(() -> LogSettings.of(Map.of(name, value)))
+        assertThatThrownBy(() -> TestLogSettings.of(Map.of(name, value)))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(name)
                 .hasMessageContaining(value);
@@ -157,25 +153,25 @@ class LogSettingsTest {
         Map<String, String> config =
                 Map.of("cleanup.policy", "compact", "segment.ms", "1000", "max.compaction.lag.ms", "500");
 
-        assertThat(LogSettings.of(config).rollMs()).isEqualTo(500);
-        assertThat(LogSettings.of(Map.of("segment.ms", "1000", "max.compaction.lag.ms", "500"))
+        assertThat(TestLogSettings.of(config).rollMs()).isEqualTo(500);
+        assertThat(TestLogSettings.of(Map.of("segment.ms", "1000", "max.compaction.lag.ms", "500"))
                         .rollMs())
                 .isEqualTo(1000);
     }
 
     @Test
     void theJitterIsBelowSegmentJitterMsAndSegmentMs() {
-        LogSettings.Segments segments = LogSettings.of(Map.of("segment.ms", "3", "segment.jitter.ms", "100"))
+        LogSettings.Segments segments = TestLogSettings.of(Map.of("segment.ms", "3", "segment.jitter.ms", "100"))
                 .segment();
 
         for (int i = 0; i < 100; i++) {
             assertThat(segments.drawJitterMs()).isBetween(0L, 2L);
         }
-        assertThat(LogSettings.of(Map.of()).segment().drawJitterMs()).isZero();
+        assertThat(TestLogSettings.of(Map.of()).segment().drawJitterMs()).isZero();
     }
 
     private static @Nullable Compression compression(String codec, String levelName, String level) {
-        return LogSettings.of(Map.of("compression.type", codec, levelName, level))
+        return TestLogSettings.of(Map.of("compression.type", codec, levelName, level))
                 .messages()
                 .compression();
     }

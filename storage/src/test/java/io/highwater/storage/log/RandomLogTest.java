@@ -181,7 +181,7 @@ class RandomLogTest {
     }
 
     private void retain(LogFixture fixture, PartitionLog log) throws IOException {
-        log.updateSettings(LogSettings.of(fixture.with("retention.bytes", 1000 + random.nextInt(20_000)).config));
+        log.updateSettings(TestLogSettings.of(fixture.with("retention.bytes", 1000 + random.nextInt(20_000)).config));
         long highWatermark = between(model.logStartOffset, model.logEndOffset);
         long sizeBefore = log.sizeBytes();
 

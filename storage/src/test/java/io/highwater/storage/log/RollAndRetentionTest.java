@@ -92,7 +92,7 @@ class RollAndRetentionTest {
         PartitionLog log = fixture.openClean();
         appendAll(log, "a", "b");
 
-        log.updateSettings(LogSettings.of(fixture.with("internal.segment.bytes", 69).config));
+        log.updateSettings(TestLogSettings.of(fixture.with("internal.segment.bytes", 69).config));
         appendAll(log, "c");
 
         assertThat(log.segmentCount()).isEqualTo(2);
@@ -102,7 +102,7 @@ class RollAndRetentionTest {
     @Test
     void sizeRetentionKeepsAtLeastRetentionBytes() throws IOException {
         PartitionLog log = threeSegments();
-        log.updateSettings(LogSettings.of(fixture.with("retention.bytes", 2 * 69).config));
+        log.updateSettings(TestLogSettings.of(fixture.with("retention.bytes", 2 * 69).config));
 
         assertThat(log.retain(NOW, 3)).isEqualTo(1);
 
@@ -115,7 +115,7 @@ class RollAndRetentionTest {
     @Test
     void timeRetentionUsesTheLatestTimestampAndMayEmptyTheLog() throws IOException {
         PartitionLog log = threeSegments();
-        log.updateSettings(LogSettings.of(fixture.with("retention.ms", 1000).config));
+        log.updateSettings(TestLogSettings.of(fixture.with("retention.ms", 1000).config));
 
         assertThat(log.retain(NOW + 1000, 3)).isZero();
         assertThat(log.retain(NOW + 1001, 3)).isEqualTo(3);
@@ -129,7 +129,7 @@ class RollAndRetentionTest {
     @Test
     void uncommittedRecordsAreNeverDeleted() throws IOException {
         PartitionLog log = threeSegments();
-        log.updateSettings(LogSettings.of(fixture.with("retention.ms", 0).config));
+        log.updateSettings(TestLogSettings.of(fixture.with("retention.ms", 0).config));
 
         assertThat(log.retain(NOW + 1001, 2)).isEqualTo(2);
         log.close();
@@ -138,7 +138,7 @@ class RollAndRetentionTest {
     @Test
     void withoutTheDeletePolicyOnlySegmentsBeforeTheLogStartAreDeleted() throws IOException {
         PartitionLog log = threeSegments();
-        log.updateSettings(LogSettings.of(fixture.with("cleanup.policy", "compact")
+        log.updateSettings(TestLogSettings.of(fixture.with("cleanup.policy", "compact")
                 .with("retention.ms", 0)
                 .with("retention.bytes", 0)
                 .config));

@@ -71,7 +71,7 @@ class WritePreparationTest {
     void aRollThatHasBegunIsCompletedUnderNewSettings() throws IOException {
         log.preparation().run(() -> {
             if (Files.exists(directory.resolve("00000000000000000001.log"))) {
-                log.updateSettings(LogSettings.of(Map.of()));
+                log.updateSettings(TestLogSettings.of(Map.of()));
             }
             tryToAppend("x".repeat(100));
         });

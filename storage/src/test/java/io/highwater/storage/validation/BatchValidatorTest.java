@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.storage.log.AppendOrigin;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.log.PreparedBatch;
+import io.highwater.storage.log.TestLogSettings;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -79,7 +80,7 @@ class BatchValidatorTest extends ValidatorFixture {
         MemoryRecords sent =
                 MemoryRecords.withIdempotentRecords(Compression.of(from).build(), 9L, (short) 3, 17, records);
 
-        PreparedBatch batch = accepted(sent, LogSettings.of(Map.of("compression.type", to)));
+        PreparedBatch batch = accepted(sent, TestLogSettings.of(Map.of("compression.type", to)));
         batch.place(1000, 5);
 
         MutableRecordBatch header = batch.header();
@@ -99,7 +100,7 @@ class BatchValidatorTest extends ValidatorFixture {
     void aRewrittenTransactionalBatchIsStillTransactional() {
         MemoryRecords sent = MemoryRecords.withTransactionalRecords(Compression.NONE, 9L, (short) 3, 0, record("a", 0));
 
-        PreparedBatch batch = accepted(sent, LogSettings.of(Map.of("compression.type", "zstd")));
+        PreparedBatch batch = accepted(sent, TestLogSettings.of(Map.of("compression.type", "zstd")));
 
         assertThat(batch.header().isTransactional()).isTrue();
     }
@@ -109,7 +110,7 @@ class BatchValidatorTest extends ValidatorFixture {
     void logAppendTimeReplacesTheTimestamps(CompressionType codec) {
         MemoryRecords sent = batch(codec, record("a", -1_000_000_000_000L), record("b", 1_000_000_000_000L));
 
-        PreparedBatch batch = accepted(sent, LogSettings.of(Map.of("message.timestamp.type", "LogAppendTime")));
+        PreparedBatch batch = accepted(sent, TestLogSettings.of(Map.of("message.timestamp.type", "LogAppendTime")));
 
         assertThat(batch.header().timestampType()).isEqualTo(TimestampType.LOG_APPEND_TIME);
         assertThat(batch.header().isValid()).isTrue();
@@ -134,15 +135,15 @@ class BatchValidatorTest extends ValidatorFixture {
     void recordsWithoutATimestampAreAccepted() {
         MemoryRecords sent = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(-1L, null, bytes("v")));
 
-        assertThat(accepted(sent, LogSettings.of(Map.of("message.timestamp.before.max.ms", "1")))
+        assertThat(accepted(sent, TestLogSettings.of(Map.of("message.timestamp.before.max.ms", "1")))
                         .maxTimestamp())
                 .isEqualTo(-1);
     }
 
     @Test
     void timestampsExactlyAtTheLimitsAreAccepted() {
-        LogSettings settings =
-                LogSettings.of(Map.of("message.timestamp.before.max.ms", "10", "message.timestamp.after.max.ms", "20"));
+        LogSettings settings = TestLogSettings.of(
+                Map.of("message.timestamp.before.max.ms", "10", "message.timestamp.after.max.ms", "20"));
 
         accepted(batch(CompressionType.NONE, record("a", -10), record("b", 20)), settings);
     }
@@ -179,7 +180,7 @@ class BatchValidatorTest extends ValidatorFixture {
 
     @Test
     void aMarkerMayBeLargerThanTheTopicsLimit() {
-        LogSettings tiny = LogSettings.of(Map.of("max.message.bytes", "10"));
+        LogSettings tiny = TestLogSettings.of(Map.of("max.message.bytes", "10"));
 
         assertThat(validator
                         .validate(marker(), tiny, AppendOrigin.marker((short) 2), NOW)
@@ -192,7 +193,10 @@ class BatchValidatorTest extends ValidatorFixture {
         for (String codec : List.of("producer", "zstd")) {
             PreparedBatch batch = validator
                     .validate(
-                            marker(), LogSettings.of(Map.of("compression.type", codec)), AppendOrigin.COORDINATOR, NOW)
+                            marker(),
+                            TestLogSettings.of(Map.of("compression.type", codec)),
+                            AppendOrigin.COORDINATOR,
+                            NOW)
                     .batch();
 
             assertThat(batch.header().isControlBatch()).isTrue();

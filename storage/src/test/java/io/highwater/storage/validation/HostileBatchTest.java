@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.storage.log.AppendOrigin;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.log.PreparedBatch;
+import io.highwater.storage.log.TestLogSettings;
 import io.highwater.storage.log.ValidatedRecords;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -34,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Invalid batches with a correct checksum are refused with an error, never with an exception or much memory. */
 class HostileBatchTest {
     private static final long NOW = 1_700_000_000_000L;
-    private static final LogSettings DEFAULTS = LogSettings.of(Map.of());
+    private static final LogSettings DEFAULTS = TestLogSettings.of(Map.of());
     private static final MemoryRecords HEADER =
             MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(NOW, bytes("key"), bytes("value")));
 
@@ -95,8 +96,9 @@ class HostileBatchTest {
         MemoryRecords sent =
                 MemoryRecords.withRecords(Compression.of(codec).build(), new SimpleRecord(NOW, bytes("k"), value));
 
-        ValidatedRecords within = validate(sent, LogSettings.of(Map.of("max.decompressed.message.bytes", "100100")));
-        ValidatedRecords above = validate(sent, LogSettings.of(Map.of("max.decompressed.message.bytes", "100000")));
+        ValidatedRecords within =
+                validate(sent, TestLogSettings.of(Map.of("max.decompressed.message.bytes", "100100")));
+        ValidatedRecords above = validate(sent, TestLogSettings.of(Map.of("max.decompressed.message.bytes", "100000")));
 
         assertThat(within.isRefused()).isFalse();
         assertThat(above.error()).isEqualTo(Errors.INVALID_RECORD);
@@ -107,7 +109,7 @@ class HostileBatchTest {
     void maxDecompressedMessageBytesDoesNotApplyToUncompressedRecords() {
         MemoryRecords sent = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(NOW, null, new byte[1000]));
 
-        assertThat(validate(sent, LogSettings.of(Map.of("max.decompressed.message.bytes", "10")))
+        assertThat(validate(sent, TestLogSettings.of(Map.of("max.decompressed.message.bytes", "10")))
                         .isRefused())
                 .isFalse();
     }
@@ -215,8 +217,8 @@ class HostileBatchTest {
         Random random = new Random(seed);
         LogSettings[] topics = {
             DEFAULTS,
-            LogSettings.of(Map.of("compression.type", "lz4")),
-            LogSettings.of(Map.of("cleanup.policy", "compact", "message.timestamp.type", "LogAppendTime")),
+            TestLogSettings.of(Map.of("compression.type", "lz4")),
+            TestLogSettings.of(Map.of("cleanup.policy", "compact", "message.timestamp.type", "LogAppendTime")),
         };
         for (int round = 0; round < 2000; round++) {
             MemoryRecords sent = randomlyChanged(codec, random);

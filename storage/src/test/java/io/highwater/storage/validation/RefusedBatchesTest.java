@@ -3,6 +3,7 @@ package io.highwater.storage.validation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.storage.log.LogSettings;
+import io.highwater.storage.log.TestLogSettings;
 import io.highwater.storage.log.ValidatedRecords;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -55,9 +56,12 @@ class RefusedBatchesTest extends ValidatorFixture {
         MemoryRecords sent = batch(CompressionType.NONE, record("a", 0));
         int size = sent.sizeInBytes();
 
-        accepted(sent, LogSettings.of(Map.of("max.message.bytes", "" + size)));
+        accepted(sent, TestLogSettings.of(Map.of("max.message.bytes", "" + size)));
         assertRefused(
-                sent, LogSettings.of(Map.of("max.message.bytes", "" + (size - 1))), Errors.MESSAGE_TOO_LARGE, "bytes");
+                sent,
+                TestLogSettings.of(Map.of("max.message.bytes", "" + (size - 1))),
+                Errors.MESSAGE_TOO_LARGE,
+                "bytes");
     }
 
     @Test
@@ -65,7 +69,7 @@ class RefusedBatchesTest extends ValidatorFixture {
         MemoryRecords sent = batch(CompressionType.GZIP, record("long".repeat(10_000), 0));
         Map<String, String> config = Map.of("max.message.bytes", "2000", "compression.type", "uncompressed");
 
-        assertRefused(sent, LogSettings.of(config), Errors.MESSAGE_TOO_LARGE, "max.message.bytes is 2000");
+        assertRefused(sent, TestLogSettings.of(config), Errors.MESSAGE_TOO_LARGE, "max.message.bytes is 2000");
     }
 
     @Test
@@ -176,7 +180,7 @@ class RefusedBatchesTest extends ValidatorFixture {
                 new SimpleRecord(NOW, bytes(""), bytes("v")),
                 new SimpleRecord(NOW, (byte[]) null, null));
 
-        ValidatedRecords answer = validate(sent, LogSettings.of(Map.of("cleanup.policy", "compact")));
+        ValidatedRecords answer = validate(sent, TestLogSettings.of(Map.of("cleanup.policy", "compact")));
 
         assertThat(answer.error()).isEqualTo(Errors.INVALID_RECORD);
         assertThat(answer.badRecords())
@@ -187,8 +191,8 @@ class RefusedBatchesTest extends ValidatorFixture {
     @ParameterizedTest
     @EnumSource(CompressionType.class)
     void timestampsOutOfBoundsAreRefusedRecordByRecord(CompressionType codec) {
-        LogSettings settings =
-                LogSettings.of(Map.of("message.timestamp.before.max.ms", "10", "message.timestamp.after.max.ms", "20"));
+        LogSettings settings = TestLogSettings.of(
+                Map.of("message.timestamp.before.max.ms", "10", "message.timestamp.after.max.ms", "20"));
 
         ValidatedRecords answer =
                 validate(batch(codec, record("a", 0), record("b", -11), record("c", 5), record("d", 21)), settings);
@@ -208,7 +212,7 @@ class RefusedBatchesTest extends ValidatorFixture {
                 new SimpleRecord(NOW, null, bytes("v")),
                 new SimpleRecord(NOW + 7_200_000, bytes("k"), bytes("v")));
 
-        ValidatedRecords answer = validate(sent, LogSettings.of(Map.of("cleanup.policy", "compact")));
+        ValidatedRecords answer = validate(sent, TestLogSettings.of(Map.of("cleanup.policy", "compact")));
 
         assertThat(answer.error()).isEqualTo(Errors.INVALID_TIMESTAMP);
         assertThat(answer.badRecords()).hasSize(2);
@@ -222,7 +226,7 @@ class RefusedBatchesTest extends ValidatorFixture {
 
         assertRefused(
                 sent,
-                LogSettings.of(Map.of("message.timestamp.type", "LogAppendTime")),
+                TestLogSettings.of(Map.of("message.timestamp.type", "LogAppendTime")),
                 Errors.INVALID_TIMESTAMP,
                 "LogAppendTime");
     }
@@ -234,7 +238,7 @@ class RefusedBatchesTest extends ValidatorFixture {
 
         ValidatedRecords answer = validate(
                 MemoryRecords.withRecords(Compression.NONE, records),
-                LogSettings.of(Map.of("cleanup.policy", "compact")));
+                TestLogSettings.of(Map.of("cleanup.policy", "compact")));
 
         assertThat(answer.badRecords()).hasSize(BatchValidator.BAD_RECORDS_MAX);
         assertThat(answer.message()).contains("" + records.length);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.storage.log.AppendOrigin;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.log.PreparedBatch;
+import io.highwater.storage.log.TestLogSettings;
 import io.highwater.storage.log.ValidatedRecords;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -22,7 +23,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 /** Batches for a {@link BatchValidator}, and what it makes of them. */
 abstract class ValidatorFixture {
     static final long NOW = 1_700_000_000_000L;
-    static final LogSettings DEFAULTS = LogSettings.of(Map.of());
+    static final LogSettings DEFAULTS = TestLogSettings.of(Map.of());
     final BatchValidator validator = new BatchValidator();
 
     ValidatedRecords validate(MemoryRecords records, LogSettings settings) {

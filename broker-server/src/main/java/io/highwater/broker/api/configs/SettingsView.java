@@ -4,7 +4,7 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.config.Setting;
 import io.highwater.broker.config.SettingTable;
-import io.highwater.storage.log.LogSettings;
+import io.highwater.controlplane.TopicDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates the response for each kind of resource, as Kafka does. */
 final class SettingsView {
-    private static final Map<String, ConfigDef.ConfigKey> OF_TOPICS =
-            LogSettings.definition().configKeys();
+    private static final Map<String, ConfigDef.ConfigKey> OF_TOPICS = TopicDefinition.SETTINGS.configKeys();
 
     private final BrokerConfig broker;
     private final BrokerSources sources;
