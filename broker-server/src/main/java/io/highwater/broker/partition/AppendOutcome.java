@@ -4,7 +4,6 @@ import io.highwater.storage.log.AppendResult;
 import io.highwater.storage.log.ValidatedRecords;
 import io.vertx.core.Future;
 import java.util.List;
-import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param logStartOffset of the partition at the time, -1 if not known
  * @param recordErrors the invalid records, if the error is about single records
  * @param errorMessage a sentence for the client, null if there is nothing to add to the error
- * @param rest null, unless the records are valid and wait for new files: a worker has to call it for the real outcome
+ * @param queued null, unless the records wait for new files. Completes with the real outcome when they are not needed
+ *     any more
  */
 public record AppendOutcome(
         Errors error,
@@ -29,7 +29,7 @@ public record AppendOutcome(
         long logStartOffset,
         List<BadRecord> recordErrors,
         @Nullable String errorMessage,
-        @Nullable Supplier<Future<AppendOutcome>> rest) {
+        @Nullable Future<Future<AppendOutcome>> queued) {
 
     /** Nothing was done yet, because the checks of the records would take too long on this thread. */
     public static final AppendOutcome POSTPONED = refused(Errors.NONE, "the checks were postponed");
@@ -49,8 +49,8 @@ public record AppendOutcome(
         return new AppendOutcome(refusal.error(), -1, -1, -1, logStartOffset, blamed, refusal.message(), null);
     }
 
-    static AppendOutcome waitingForFiles(Supplier<Future<AppendOutcome>> rest) {
-        return new AppendOutcome(Errors.NONE, -1, -1, -1, -1, List.of(), null, rest);
+    static AppendOutcome waitingForFiles(Future<Future<AppendOutcome>> queued) {
+        return new AppendOutcome(Errors.NONE, -1, -1, -1, -1, List.of(), null, queued);
     }
 
     static AppendOutcome of(AppendResult result, long logStartOffset) {
@@ -71,7 +71,7 @@ public record AppendOutcome(
      */
     @SuppressWarnings("ReferenceEquality") // there is one such answer
     public boolean isPostponed() {
-        return this == POSTPONED || rest != null;
+        return this == POSTPONED;
     }
 
     AppendOutcome withError(Errors newError) {

@@ -13,7 +13,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +32,7 @@ public final class LeaderSide {
     private final DirectoryTasks tasks;
     private final LogMaintenance maintenance;
     private final TopicTraffic traffic;
+    private final AppendQueue queue;
     private final AcksSeen acksSeen = new AcksSeen();
 
     /**
@@ -51,20 +51,21 @@ public final class LeaderSide {
         this.log = log;
         this.services = services;
         this.tasks = tasks;
+        this.queue = new AppendQueue(services.disk());
         this.maintenance = maintenance;
         this.traffic = services.metrics().traffic().topic(log.topicPartition().topic());
     }
 
     /**
      * A client's write. The future completes when {@code acks} is satisfied, refused or out of time; it never fails, a
-     * broken disk is KAFKA_STORAGE_ERROR. The records are written, if at all, before this returns.
+     * broken disk is KAFKA_STORAGE_ERROR. The records are written, if at all, before this returns, or queued.
      *
      * @param records exactly one batch of magic 2; patched in place, and not looked at again after this returns
      * @param guard from {@link #beginVerification}, NONE without a transaction
      * @param acks 0, 1 or -1
      * @param timeoutMs how long acks=-1 may wait for the other replicas
      * @param budget for validation on this thread; beyond it the outcome is {@link AppendOutcome#POSTPONED}, and the
-     *     records are untouched. With such a budget, the thread creates no files either: see {@link AppendOutcome#rest}
+     *     records are untouched. Only without a limit does this thread create files: see {@link AppendOutcome#queued}
      */
     public Future<AppendOutcome> produce(
             MemoryRecords records, long guard, short acks, int timeoutMs, ValidationBudget budget) {
@@ -99,17 +100,9 @@ public final class LeaderSide {
                         ANY_EPOCH,
                         timeoutMs,
                         ValidationBudget.postponedBeyond(Long.MAX_VALUE))
-                .compose(this::finishOnWorker);
-    }
-
-    private Future<AppendOutcome> finishOnWorker(AppendOutcome outcome) {
-        Supplier<Future<AppendOutcome>> rest = outcome.rest();
-        return rest == null
-                ? Future.succeededFuture(outcome)
-                : services.disk()
-                        .append(rest::get)
-                        .compose(written -> written)
-                        .otherwise(e -> AppendOutcome.refused(Errors.KAFKA_STORAGE_ERROR, e.getMessage()));
+                .compose(outcome -> outcome.queued() == null
+                        ? Future.succeededFuture(outcome)
+                        : outcome.queued().compose(real -> real));
     }
 
     /**
@@ -156,12 +149,14 @@ public final class LeaderSide {
         }
         Append append = new Append(validated, origin, acks, expectedEpoch, timeoutMs, wallMs);
         int sizeBytes = records.sizeInBytes();
-        if (lock.change(append) != null) {
+        // A marker that is sent again must not overtake its first copy, which would then end the next transaction.
+        if ((origin.isClient() || queue.isEmpty()) && lock.change(append) != null) {
             return conclude(append, sizeBytes);
         }
-        return budget.isForEventLoop()
-                ? Future.succeededFuture(AppendOutcome.waitingForFiles(() -> prepareAndAppend(append, sizeBytes)))
-                : prepareAndAppend(append, sizeBytes);
+        return budget.isUnbounded()
+                ? prepareAndAppend(append, sizeBytes)
+                : Future.succeededFuture(
+                        AppendOutcome.waitingForFiles(queue.add(() -> prepareAndAppend(append, sizeBytes))));
     }
 
     /** Waits for the disk. */

@@ -152,6 +152,9 @@ public final class PartitionReads {
         if (any) {
             return 1;
         }
+        if (!log.isOpenAt(fetchOffset)) {
+            return PLENTY; // a disk worker has to look
+        }
         try {
             LogSlice slice = log.read(fetchOffset, maxBytes, bound, true);
             if (slice == null) {

@@ -76,6 +76,18 @@ final class ImageApplier {
         reopening.recoverBroken();
         store.retryRemovals(image);
         store.unplaced().retry(this::retry);
+        offerAsLeaders();
+    }
+
+    /** The topic or the cluster may have allowed unclean elections meanwhile. */
+    private void offerAsLeaders() {
+        for (Partition partition : map.all()) {
+            boolean isLeaderless = !partition.isGone() && partition.role().leaderId() == PartitionView.NO_LEADER;
+            PartitionView view = isLeaderless ? image.wanted(partition.topicPartition()) : null;
+            if (view != null && placement.isInMissingDirectory(view)) {
+                report(view, partition);
+            }
+        }
     }
 
     /** New settings may close a log, or allow to open one. */

@@ -10,8 +10,12 @@ final class IncompleteCopy {
     private static final String FILE_NAME = ".highwater-incomplete";
 
     private IncompleteCopy() {}
-
+    /** Creates the directory: the mark must be there before the topic id. */
     static void mark(Path replica) throws IOException {
+        if (!Files.isDirectory(replica)) {
+            Files.createDirectory(replica);
+            DurableFiles.syncDirectory(replica.resolve(".."));
+        }
         DurableFiles.replace(replica.resolve(FILE_NAME), "");
     }
 
@@ -20,6 +24,8 @@ final class IncompleteCopy {
     }
 
     static void unmark(Path replica) throws IOException {
-        Files.deleteIfExists(replica.resolve(FILE_NAME));
+        if (Files.deleteIfExists(replica.resolve(FILE_NAME))) {
+            DurableFiles.syncDirectory(replica);
+        }
     }
 }

@@ -67,7 +67,7 @@ final class LogLoading {
             Map<DataDirectory, List<PartitionDirectory>> all = find(directories);
             Set<TopicPartition> present = all.values().stream()
                     .flatMap(List::stream)
-                    .filter(found -> found.kind() != Kind.STRAY) // which may be years old
+                    .filter(found -> found.kind() == Kind.LIVE || found.kind() == Kind.DELETED)
                     .map(PartitionDirectory::partition)
                     .collect(Collectors.toSet());
             for (var found : all.entrySet()) {
@@ -116,7 +116,7 @@ final class LogLoading {
         return found;
     }
 
-    /** Finds the logs that had committed records here, and are gone without a trace. */
+    /** Finds the logs that had committed records here, and were not deleted. Strays and copies are no substitute. */
     private void findLost(DataDirectory directory, Checkpoints checkpoints, Set<TopicPartition> present) {
         checkpoints.highWatermarks().forEach((name, highWatermark) -> {
             PartitionView view = image.partition(name.topic(), name.partition());

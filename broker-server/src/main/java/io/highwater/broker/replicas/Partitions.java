@@ -5,6 +5,7 @@ import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionServices;
+import io.highwater.broker.time.Deadlines;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageChange;
 import io.highwater.controlplane.ImageListener;
@@ -162,9 +163,16 @@ public final class Partitions implements ImageListener, AutoCloseable {
             return null;
         }
         Promise<Void> done = Promise.promise();
-        Runnable cancel = shared.partitions().disk().after(maxWaitMs, "a wait for a new leader", done::tryComplete);
+        Deadlines deadlines = shared.partitions().deadlines();
+        Deadlines.Deadline limit = new Deadlines.Deadline() {
+            @Override
+            protected void onPassed() {
+                done.tryComplete();
+            }
+        };
+        deadlines.set(limit, maxWaitMs);
         applied().onComplete(ended -> {
-            cancel.run();
+            deadlines.cancel(limit);
             done.tryComplete();
         });
         return done.future();

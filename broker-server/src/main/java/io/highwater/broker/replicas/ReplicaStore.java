@@ -195,10 +195,10 @@ final class ReplicaStore {
         boolean fresh = !Files.exists(directory.files().pathOf(name));
         try {
             directory.clearCheckpoints(name);
-            Path path = directory.files().createPartitionDirectory(name, view.topicId());
             if (placement.isInMissingDirectory(view)) {
-                IncompleteCopy.mark(path);
+                IncompleteCopy.mark(directory.files().pathOf(name));
             }
+            directory.files().createPartitionDirectory(name, view.topicId());
             Partition created = open(directory, replica, ClosedLog.NOTHING, RecoveryProgress.NONE);
             host(created);
             return created;

@@ -2,12 +2,21 @@ package io.highwater.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.replication.Leadership;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.validation.ValidationBudget;
+import io.vertx.core.Future;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,42 +24,74 @@ class RollByWorkerTest {
     @TempDir
     Path directory;
 
+    private final CompletableFuture<Void> workerIsFree = new CompletableFuture<>();
+    private PartitionRoom room;
+    private Partition partition;
+
+    @BeforeEach
+    void aFullSegmentAndABusyWorker() {
+        room = new PartitionRoom(directory);
+        partition =
+                room.partition(0, Map.of("internal.segment.bytes", "100", "message.timestamp.type", "LogAppendTime"));
+        partition.lead(new Leadership(0, 0, List.of(PartitionRoom.NODE), List.of(PartitionRoom.NODE)));
+        produce(ValidationBudget.unbounded());
+        room.disk.append(workerIsFree::join);
+    }
+
+    @AfterEach
+    void close() {
+        workerIsFree.complete(null);
+        room.close();
+    }
+
     @Test
-    void anEventLoopLeavesTheRollToAWorkerWhichDoesNotCheckTheStampedBatchAgain() {
-        try (PartitionRoom room = new PartitionRoom(directory)) {
-            Partition partition = full(room);
+    void anEventLoopLeavesTheRollToAWorker() {
+        AppendOutcome onLoop = produce(ValidationBudget.postponedBeyond(1_000));
+        assertThat(partition.log().segmentCount()).isOne();
 
-            AppendOutcome onLoop = produce(partition, ValidationBudget.postponedBeyond(1_000));
+        workerIsFree.complete(null);
 
-            assertThat(partition.log().segmentCount()).isOne();
-            assertThat(Objects.requireNonNull(onLoop.rest()).get().result().baseOffset())
-                    .isOne();
-            assertThat(partition.log().segmentCount()).isEqualTo(2);
-        }
+        assertThat(Objects.requireNonNull(onLoop.queued()).await().result().baseOffset())
+                .isOne();
+        assertThat(partition.log().segmentCount()).isEqualTo(2);
     }
 
     @Test
     void aLeaderThatIsReplacedMeanwhileWritesNothing() {
-        try (PartitionRoom room = new PartitionRoom(directory)) {
-            Partition partition = full(room);
-            AppendOutcome onLoop = produce(partition, ValidationBudget.postponedBeyond(1_000));
+        AppendOutcome onLoop = produce(ValidationBudget.postponedBeyond(1_000));
 
-            partition.follow(2, 1, 1);
+        partition.follow(2, 1, 1);
+        workerIsFree.complete(null);
 
-            assertThat(Objects.requireNonNull(onLoop.rest()).get().result().error())
-                    .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-            assertThat(partition.log().directory()).isDirectoryNotContaining("glob:**1.log");
-        }
+        assertThat(Objects.requireNonNull(onLoop.queued()).await().result().error())
+                .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(partition.log().directory()).isDirectoryNotContaining("glob:**1.log");
     }
 
-    private static Partition full(PartitionRoom room) {
-        Partition partition =
-                room.withFollower(Map.of("internal.segment.bytes", "100", "message.timestamp.type", "LogAppendTime"));
-        produce(partition, ValidationBudget.unbounded());
-        return partition;
+    @Test
+    void aMarkerDoesNotOvertakeOneThatWaits() {
+        Future<AppendOutcome> first = commit();
+        partition.log().updateSettings(room.partition(1, Map.of("message.timestamp.type", "LogAppendTime")).log().settings());
+        produce(ValidationBudget.unbounded()); // now the log is ready for a marker
+
+        Future<AppendOutcome> again = commit();
+        workerIsFree.complete(null);
+
+        assertThat(first.await().baseOffset()).isEqualTo(2);
+        assertThat(again.await().baseOffset()).isEqualTo(3);
     }
 
-    private static AppendOutcome produce(Partition partition, ValidationBudget budget) {
+    private Future<AppendOutcome> commit() {
+        return partition
+                .leaderSide()
+                .endTransaction(
+                        MemoryRecords.withEndTransactionMarker(
+                                7, (short) 0, new EndTransactionMarker(ControlRecordType.COMMIT, 0)),
+                        (short) 1,
+                        1_000);
+    }
+
+    private AppendOutcome produce(ValidationBudget budget) {
         return partition
                 .leaderSide()
                 .produce(Batches.of(1, "x"), VerificationGuards.NONE, (short) 1, 0, budget)

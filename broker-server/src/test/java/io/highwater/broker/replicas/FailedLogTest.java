@@ -109,6 +109,7 @@ class FailedLogTest {
                 List.of(1),
                 node.directories().get(0).id()));
         Files.createDirectory(data.resolve("orders-0." + "0".repeat(32) + "-stray")); // from an earlier loss
+        Files.createDirectory(data.resolve("orders-0." + "0".repeat(32) + "-future"));
         restart(Map.of(), () -> FileTree.delete(files));
         restart(Map.of(), () -> {});
         assertThat(produce("orders").error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
@@ -245,6 +246,11 @@ class FailedLogTest {
 
         assertThat(hosted().logEndOffset()).isZero();
         assertThat(node.assigned).isEmpty();
+
+        node.configure("orders", Map.of("unclean.leader.election.enable", "true"));
+        node.retryWithRoom();
+
+        assertThat(node.assigned).containsExactly(node.directories().get(0).id());
     }
 
     private PartitionView withoutLeader(int epoch, Uuid... directories) {

@@ -226,6 +226,12 @@ public final class PartitionLog implements AutoCloseable {
         return reads.read(fetchOffset, maxBytes, upperBound, minOneBatch);
     }
 
+    /** Whether a read from this offset finds its files open. */
+    public boolean isOpenAt(long offset) {
+        Segment segment = state.segments.floor(offset);
+        return segment != null && segment.isOpen();
+    }
+
     /** Whether a read from this offset needs only recently written data, which is in memory. */
     public boolean isHot(long fetchOffset) {
         return reads.isHot(fetchOffset);

@@ -3,6 +3,8 @@ package io.highwater.storage.log;
 import io.highwater.storage.dir.DurableFiles;
 import io.highwater.storage.segment.Segment;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,9 @@ public final class WritePreparation {
 
     /** Created, but not yet part of the log. Guarded by {@link #turn}. */
     private @Nullable Segment next;
+
+    /** Each ends a pin, which keeps prepared files open for the second attempt. Guarded by {@link #turn}. */
+    private final List<Runnable> pins = new ArrayList<>();
 
     WritePreparation(LogState state) {
         this.state = state;
@@ -83,10 +88,13 @@ public final class WritePreparation {
             attempt.run();
             BackgroundTasks.Task preparation = needed;
             if (preparation != null) {
+                pins.add(state.segments.active().pin());
                 preparation.run();
                 attempt.run();
             }
         } finally {
+            pins.forEach(Runnable::run);
+            pins.clear();
             discardNext();
             needed = null;
             turn.unlock();
@@ -134,6 +142,7 @@ public final class WritePreparation {
         state.segments.active().indexLargestTimestamp(); // first: a recovery may begin with the next segment
         Segment created = state.files.create(baseOffset, state.settings, nowMs);
         next = created;
+        pins.add(created.pin());
         return created;
     }
 

@@ -118,6 +118,12 @@ public final class Segment {
                 && indexes.isReadyFor(maxIndexEntries(sizeBytes), aborts);
     }
 
+    /** Keeps the files open until the result is run. */
+    public Runnable pin() {
+        handles.pin();
+        return handles::unpin;
+    }
+
     /** Waits for the disk until it {@link #isReadyFor} them. */
     public void prepareFor(int sizeBytes, boolean aborts) throws IOException {
         handles.run(() -> {
@@ -349,7 +355,12 @@ public final class Segment {
 
     /** Whether everything from {@code offset} on was written recently and is therefore in memory. */
     public boolean isHotFrom(long offset) {
-        return hotTail.coversOffset(offset) && handles.isOpen() && indexes.isOpenForReads();
+        return hotTail.coversOffset(offset) && isOpen();
+    }
+
+    /** Whether a read finds its files open. */
+    public boolean isOpen() {
+        return handles.isOpen() && indexes.isOpenForReads();
     }
 
     /** Adds a lease to one that the caller holds. */

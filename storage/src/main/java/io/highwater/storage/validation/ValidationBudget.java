@@ -44,9 +44,9 @@ public final class ValidationBudget {
         return new ValidationBudget(Long.MAX_VALUE, false);
     }
 
-    /** Whether long work has to be postponed. */
-    public boolean isForEventLoop() {
-        return postpones;
+    /** Whether the thread serves nobody else, and may take as long as it needs. */
+    public boolean isUnbounded() {
+        return !postpones && maxBytes == Long.MAX_VALUE;
     }
 
     /** The work that has been done so far. */

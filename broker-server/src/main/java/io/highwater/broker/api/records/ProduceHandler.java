@@ -88,7 +88,6 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         ValidationBudget onLoop = ValidationBudget.postponedBeyond(CHECKED_ON_LOOP_BYTES);
         while (appends.hasNext()) {
             if (!appends.appendNext(onLoop)) {
-                workers.execute(appends);
                 return turn.answer();
             }
         }
@@ -110,9 +109,6 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         private int next;
         private @Nullable Future<Void> leading;
         private @Nullable ValidationBudget onWorker;
-
-        /** What is left to do for the next batch, if it has been checked already. */
-        private @Nullable Supplier<Future<AppendOutcome>> rest;
 
         /** Set before the first append. */
         private TransactionCheck.Result checked = TransactionCheck.Result.NOTHING;
@@ -136,23 +132,44 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
             return true;
         }
 
-        /** False if that would be too much work; then it is still the next. */
+        /** False if another thread goes on with the request. */
         boolean appendNext(ValidationBudget work) {
             TopicProduceData of = Objects.requireNonNull(topic);
             PartitionProduceData partition = of.partitionData().get(next);
-            Future<AppendOutcome> outcome = rest != null ? rest.get() : produce(this, of, partition, work);
-            rest = null;
-            if (outcome.isComplete() && outcome.succeeded() && outcome.result().isPostponed()) {
-                rest = outcome.result().rest();
+            Future<AppendOutcome> outcome = produce(this, of, partition, work);
+            if (outcome.succeeded() && outcome.result().isPostponed()) {
+                workers.execute(this);
                 return false;
             }
-            if (outcome.succeeded() && outcome.result().error() != Errors.NONE) {
-                refusedBatches.onRefused(of, partition, outcome.result().error(), request.arrivalNanos());
-                outcome = whenWorthRetrying(outcome.result(), of, partition.index());
+            Future<Future<AppendOutcome>> queued =
+                    outcome.succeeded() ? outcome.result().queued() : null;
+            if (queued == null) {
+                add(of, partition, outcome);
+                return true;
             }
-            turn.add(of, partition, outcome);
+            queued.andThen(done -> {
+                        add(of, partition, done.result());
+                        goOn();
+                    })
+                    .onFailure(turn::fail);
+            return false;
+        }
+
+        private void add(TopicProduceData of, PartitionProduceData partition, Future<AppendOutcome> outcome) {
+            boolean isRefused = outcome.succeeded() && outcome.result().error() != Errors.NONE;
+            if (isRefused) {
+                refusedBatches.onRefused(of, partition, outcome.result().error(), request.arrivalNanos());
+            }
+            turn.add(of, partition, isRefused ? whenWorthRetrying(outcome.result(), of, partition.index()) : outcome);
             next++;
-            return true;
+        }
+
+        private void goOn() {
+            if (hasNext()) {
+                workers.execute(this);
+            } else {
+                end();
+            }
         }
 
         /** An idempotent Sarama producer retries without a pause, and would use up its retries while logs are created. */
@@ -190,11 +207,8 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
                 if (onWorker == null) {
                     onWorker = ValidationBudget.ofRequest(request.sizeBytes());
                 }
-                appendNext(onWorker);
-                if (hasNext()) {
-                    workers.execute(this);
-                } else {
-                    end();
+                if (appendNext(onWorker)) {
+                    goOn();
                 }
             } catch (RuntimeException e) {
                 turn.fail(e);

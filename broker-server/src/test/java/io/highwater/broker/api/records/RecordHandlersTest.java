@@ -9,10 +9,13 @@ import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.UnanswerableException;
 import io.highwater.broker.partition.AppendOutcome;
 import io.highwater.broker.partition.Batches;
+import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.TestNode;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ProducerIdBlock;
 import io.highwater.controlplane.TopicView;
+import io.highwater.storage.log.FetchedRecords;
+import io.highwater.storage.log.WritePreparation;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
@@ -25,7 +28,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
@@ -85,12 +87,15 @@ class RecordHandlersTest {
     /** What waits for a worker. */
     private final Deque<Runnable> workers = new ArrayDeque<>();
 
-    private Executor executor = Runnable::run;
-
     @BeforeEach
     void open() throws Exception {
         node = new TestNode(directory.resolve("a"));
         topic = node.create("orders", 2);
+        FetchedRecords any = FetchedRecords.of(Batches.of(0, "x"), 0);
+        for (Partition partition : node.partitions.hosted()) { // as after a first write: appends need no disk worker
+            WritePreparation preparation = partition.log().preparation();
+            preparation.run(() -> preparation.isReadyFor(any, 0));
+        }
     }
 
     @AfterEach
@@ -136,8 +141,7 @@ class RecordHandlersTest {
 
     @Test
     void aBatchThatInflatesToMuchIsCheckedByAWorker() {
-        produce(13, produce(ALL, topic.id(), part(1, "first")));
-        executor = workers::add;
+
         Future<ProduceResponseData> answer = produce(13, produce(ALL, topic.id(), part(1, "a"), bomb(), part(1, "b")));
 
         assertThat(workers).hasSize(1);
@@ -148,7 +152,7 @@ class RecordHandlersTest {
         assertThat(workers).isEmpty();
         assertThat(answer.result().responses().iterator().next().partitionResponses())
                 .extracting(PartitionProduceResponse::index, PartitionProduceResponse::baseOffset)
-                .containsExactly(tuple(1, 1L), tuple(0, 0L), tuple(1, 2L));
+                .containsExactly(tuple(1, 0L), tuple(0, 0L), tuple(1, 1L));
     }
 
     @ParameterizedTest
@@ -672,7 +676,7 @@ class RecordHandlersTest {
     }
 
     private Future<@Nullable ApiMessage> handleProduce(int version, ProduceRequestData body) {
-        return new ProduceHandler(node.partitions, node::image, executor, transactions())
+        return new ProduceHandler(node.partitions, node::image, workers::add, transactions())
                 .handle(request(ApiKeys.PRODUCE, version, body), body);
     }
 

@@ -100,7 +100,7 @@ class UnknownProducerTest {
                         VerificationGuards.NONE,
                         (short) 1,
                         1_000,
-                        ValidationBudget.ofRequest(1_000));
+                        ValidationBudget.unbounded());
 
         assertThat(send(PRODUCER, 1)).containsOnly(Errors.NONE);
     }

@@ -1,0 +1,37 @@
+package io.highwater.broker.partition;
+
+import io.highwater.broker.disk.DiskWorkers;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The appends of one leader that wait for new files. They run in order, and occupy one disk worker at most. A connection
+ * has those of one request at most. Any thread.
+ */
+final class AppendQueue {
+    private final DiskWorkers disk;
+    private final AtomicReference<Future<?>> last = new AtomicReference<>(Future.succeededFuture());
+
+    AppendQueue(DiskWorkers disk) {
+        this.disk = disk;
+    }
+
+    boolean isEmpty() {
+        return Objects.requireNonNull(last.get()).isComplete();
+    }
+
+    /** Completes with the result of the append when that has run; never fails. */
+    Future<Future<AppendOutcome>> add(Callable<Future<AppendOutcome>> append) {
+        Promise<Future<AppendOutcome>> done = Promise.promise();
+        last.getAndSet(done.future())
+                .onComplete(before -> disk.append(append)
+                        .otherwise(e -> Future.succeededFuture(
+                                AppendOutcome.refused(Errors.KAFKA_STORAGE_ERROR, e.getMessage())))
+                        .onSuccess(done::complete));
+        return done.future();
+    }
+}
