@@ -1,6 +1,7 @@
 package io.highwater.broker.replicas;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.highwater.broker.config.BrokerConfig;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -18,8 +19,11 @@ final class OpenSegmentLimit {
 
     private OpenSegmentLimit() {}
 
-    static int of() {
-        return (int) Math.min(maxFiles() / FILES_PER_SEGMENT, maxMappings() / MAPPINGS_PER_SEGMENT);
+    static int of(BrokerConfig config) {
+        int wanted = config.getInt("highwater.log.max.open.segments");
+        return wanted > 0
+                ? wanted
+                : (int) Math.min(maxFiles() / FILES_PER_SEGMENT, maxMappings() / MAPPINGS_PER_SEGMENT);
     }
 
     private static long maxFiles() {

@@ -84,7 +84,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
                 new ReplicaPlacement(directories, settings, services),
                 settings,
                 new ReplicaWork(services.disk(), applier),
-                new OpenSegments(OpenSegmentLimit.of()),
+                new OpenSegments(OpenSegmentLimit.of(config.current())),
                 services);
         services.metrics().disk().watchSegments(shared.openSegments()::count, shared.openSegments()::evictions);
         this.store = new ReplicaStore(shared);

@@ -71,7 +71,11 @@ class RollByWorkerTest {
     @Test
     void aMarkerDoesNotOvertakeOneThatWaits() {
         Future<AppendOutcome> first = commit();
-        partition.log().updateSettings(room.partition(1, Map.of("message.timestamp.type", "LogAppendTime")).log().settings());
+        partition
+                .log()
+                .updateSettings(room.partition(1, Map.of("message.timestamp.type", "LogAppendTime"))
+                        .log()
+                        .settings());
         produce(ValidationBudget.unbounded()); // now the log is ready for a marker
 
         Future<AppendOutcome> again = commit();

@@ -31,6 +31,8 @@ record History(int brokers, Map<String, String> settings, List<Step> steps) {
             Integer.toString(STATE_PARTITIONS),
             "log.initial.task.delay.ms",
             "50",
+            "highwater.log.max.open.segments",
+            "4", // at most eight files
             "log.index.size.max.bytes",
             "65536",
             "log.retention.check.interval.ms",
