@@ -87,6 +87,15 @@
       </properties>
     </profile>
     <profile>
+      <!-- Only the tests with @Tag("measure"), which need a quiet machine. -->
+      <id>measure</id>
+      <properties>
+        <forkCount>1</forkCount>
+        <groups>measure</groups>
+        <test.skipped.tag />
+      </properties>
+    </profile>
+    <profile>
       <!-- Tests that are chosen by name run even if they are long. -->
       <id>named-tests</id>
       <activation>
@@ -238,8 +247,8 @@
     <nullaway.version>0.13.7</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
-    <!-- Tests that take more than about ten seconds, or need more than a JDK. -->
-    <test.skipped.tag>long</test.skipped.tag>
+    <!-- Tests that take more than about ten seconds, or need more than a JDK; and limits of speed. -->
+    <test.skipped.tag>long,measure</test.skipped.tag>
     <excludedGroups>${test.skipped.tag}</excludedGroups>
     <!-- The tests of a module share two JVMs, each class runs in one of them. -->
     <forkCount>2</forkCount>
