@@ -43,7 +43,7 @@ class LeaderlessTest {
                         1,
                         directory,
                         listener,
-                        null,
+                        Uuid.randomUuid().toString(),
                         Map.of(
                                 "controller.quorum.voters",
                                 voters,

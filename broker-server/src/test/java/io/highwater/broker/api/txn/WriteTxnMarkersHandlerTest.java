@@ -41,7 +41,7 @@ class WriteTxnMarkersHandlerTest {
 
             var answer = (WriteTxnMarkersResponseData)
                     handler.handle(Requests.request(ApiKeys.WRITE_TXN_MARKERS, 2, body), body)
-                            .result();
+                            .await();
 
             assertThat(new WriteTxnMarkersResponse(answer).errorsByProducerId())
                     .containsOnly(
