@@ -32,6 +32,9 @@ public interface ControlPlane extends AutoCloseable {
      */
     void start();
 
+    /** In place of {@link #start}: creates the same parts, but does not join the quorum, and so calls no other node. */
+    void dryRun();
+
     /**
      * The latest metadata; {@link ClusterImage#empty()} until the node has caught up with the metadata log. Never
      * waits.

@@ -46,6 +46,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,6 +78,7 @@ public final class Broker {
     private final String origin;
     private final StopRequest stopRequest;
     private final TestHooks testHooks;
+    private final boolean isDryRun;
     private final Waits waits;
     private final StartSteps steps;
     private final Readiness readiness = new Readiness();
@@ -84,8 +86,9 @@ public final class Broker {
 
     private @Nullable NodeInspection inside;
 
-    private Broker(BrokerConfig config, String origin, StopRequest stopRequest, TestHooks testHooks) {
+    private Broker(BrokerConfig config, String origin, StopRequest stopRequest, TestHooks testHooks, boolean isDryRun) {
         this.config = config;
+        this.isDryRun = isDryRun;
         this.origin = origin;
         this.stopRequest = stopRequest;
         this.testHooks = testHooks;
@@ -112,7 +115,17 @@ public final class Broker {
      * @param testHooks lets the test intervene
      */
     public static Broker start(BrokerConfig config, String origin, StopRequest stopRequest, TestHooks testHooks) {
-        Broker broker = new Broker(config, origin, stopRequest, testHooks);
+        return started(new Broker(config, origin, stopRequest, testHooks, false));
+    }
+
+    /** A start that opens no port and calls no other node, and is undone at once. It writes to its log directories. */
+    static void dryRun(BrokerConfig config) {
+        started(new Broker(config, "a dry run", new StopRequest(), TestHooks.NONE, true))
+                .steps
+                .undoQuietly();
+    }
+
+    private static Broker started(Broker broker) {
         boolean started = false;
         try {
             broker.start();
@@ -121,7 +134,7 @@ public final class Broker {
         } catch (ControlPlaneException | InvalidSettingException | DirectoryRefusedException | IOException e) {
             throw StartRefusedException.of(e);
         } catch (RuntimeException | LinkageError e) {
-            if (PluginFailure.missingClass(e) != null) {
+            if (e instanceof KafkaException || PluginFailure.missingClass(e) != null) {
                 throw StartRefusedException.of(e);
             }
             throw e;
@@ -188,11 +201,11 @@ public final class Broker {
 
     private void start() throws DirectoryRefusedException, IOException {
         long startNanos = System.nanoTime();
-        try (ReservedPorts held = ReservedPorts.of(config)) {
+        try (ReservedPorts held = isDryRun ? ReservedPorts.of(List.of()) : ReservedPorts.of(config)) {
             ports.putAll(held.byListener());
             NodeSettings settings = Node.settings(config, ports);
             DiskRoom.check(settings.allDirectories(), DiskRoom.LEAST_BYTES);
-            NodeFormat.check(settings, config.getString(CLUSTER_ID));
+            StartChecks.requireDirectories(config, settings);
             List<LogDirectory> directories = openDirectories();
             NodeParts node = buildNode(settings, directories);
             StatusAssembly status = new StatusAssembly(node, steps);
@@ -201,6 +214,10 @@ public final class Broker {
             ControlPlane controlPlane = node.controlPlane();
             if (config.isController()) {
                 openControllerListeners(node, held);
+            }
+            if (isDryRun) {
+                finishDryRun(node, status);
+                return;
             }
             controlPlane.start();
             steps.done("being in the quorum", controlPlane::leaveQuorum, controlPlane::abandonQuorum);
@@ -219,6 +236,17 @@ public final class Broker {
             node.certificates()
                     .everyDay(now ->
                             SecurityWarnings.ofCertificates(now, Instant.now()).forEach(LOG::warn));
+        }
+    }
+
+    /** Creates the parts that a start creates while it waits for the quorum. */
+    private void finishDryRun(NodeParts node, StatusAssembly status) {
+        node.controlPlane().dryRun();
+        if (config.isBroker()) {
+            RequestRouter router = new BrokerAssembly(node, status, steps, stopRequest).clientRouter();
+            config.brokerListeners()
+                    .forEach(each ->
+                            OpenListener.secure(each, config, router, node).close());
         }
     }
 
@@ -341,6 +369,10 @@ public final class Broker {
     private void startHttp(StatusAssembly status, ReservedPorts held) throws IOException {
         if (config.http().port() >= 0) {
             HttpEndpoint http = status.http(readiness::reasonNotReady);
+            if (isDryRun) {
+                http.dryRun();
+                return;
+            }
             // If the start ends during this wait, the port is closed with the event loops.
             waits.opening("the HTTP port", http.start(config.http().host(), held.release(ReservedPorts.HTTP)));
             steps.done("HTTP", () -> awaitClosed("the HTTP port", http.close()));
@@ -353,6 +385,10 @@ public final class Broker {
         RequestRouter router = node.withTestHooks(ControllerRouter.of(
                 node.configs(longAnswers, ListenerRole.CONTROLLER), node.versions(), earlyFencing(node)));
         for (ListenerEndpoint endpoint : config.controllerListeners()) {
+            if (isDryRun) {
+                OpenListener.secure(endpoint, config, router, node).close();
+                continue;
+            }
             OpenListener listener = OpenListener.of(endpoint, held.port(endpoint.name()), config, router, node);
             // Before the start, because a start that takes too long may still open the port.
             steps.done(

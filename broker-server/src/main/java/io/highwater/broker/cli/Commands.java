@@ -18,8 +18,7 @@ public final class Commands {
             "",
             "  start     run one broker in the foreground; the first start formats its log directories",
             "  format    format empty log directories; needed before the first start of several controllers",
-            "  doctor    check the configuration and the log directories of a broker that is not running; changes"
-                    + " nothing",
+            "  doctor    check settings, log directories, certificates, logins and plugins of a stopped node",
             "  version   print the versions of Highwater, of Kafka's protocol, and of Java",
             "  apis      print the supported versions of each Kafka API, as Markdown",
             "  cluster   run several brokers on this machine in the background: highwater cluster help",
@@ -68,6 +67,9 @@ public final class Commands {
             Thread loader = new Thread(Commands::initializeSlowClasses, "highwater-class-loader");
             loader.setDaemon(true);
             loader.start();
+        }
+        if (words.length > 0 && words[0].equals("doctor")) {
+            System.getProperties().putIfAbsent("highwater.log.level", "WARN");
         }
         System.exit(run(words, System.out, System.err));
     }

@@ -114,15 +114,11 @@ public final class HttpEndpoint {
      * @return the port; fails with a sentence that names the setting and the address
      */
     public Future<Integer> start(String host, int port) {
-        HttpServerOptions options = new HttpServerOptions()
-                .setMaxInitialLineLength(LONGEST_REQUEST_LINE)
-                // No client needs it, and with it a connection object would be replaced while it is in use.
-                .setHttp2ClearTextEnabled(false);
+        HttpServerOptions options;
         try {
-            security.secure(options);
-            security.check(options, vertx, false);
-        } catch (KafkaException e) {
-            return Future.failedFuture(new IOException("HTTP cannot be secured: " + e.getMessage(), e));
+            options = securedOptions();
+        } catch (IOException e) {
+            return Future.failedFuture(e);
         }
         if (options.isSsl()) {
             LOG.info("HTTP has TLS by the JDK, because HTTP carries few bytes");
@@ -138,6 +134,25 @@ public final class HttpEndpoint {
                 .recover(cause -> Future.failedFuture(new IOException(
                         "highwater.http.port: cannot listen on " + host + ":" + port + ": " + cause.getMessage(),
                         cause)));
+    }
+
+    /** Reads the certificates as {@link #start} does, and opens nothing. */
+    public void dryRun() throws IOException {
+        var unused = securedOptions();
+    }
+
+    private HttpServerOptions securedOptions() throws IOException {
+        HttpServerOptions options = new HttpServerOptions()
+                .setMaxInitialLineLength(LONGEST_REQUEST_LINE)
+                // No client needs it, and with it a connection object would be replaced while it is in use.
+                .setHttp2ClearTextEnabled(false);
+        try {
+            security.secure(options);
+            security.check(options, vertx, false);
+            return options;
+        } catch (KafkaException e) {
+            throw new IOException("HTTP cannot be secured: " + e.getMessage(), e);
+        }
     }
 
     /** Uses the certificates that the files have now, for new connections. Reads files. */

@@ -77,6 +77,11 @@ public final class DiskReserve {
         }
     }
 
+    /** What {@link #releaseLeftover} would free. */
+    public static long leftoverBytes(Path directory) {
+        return directory.resolve(FILE_NAME).toFile().length();
+    }
+
     /** Whether records are refused. Hot. */
     boolean isGivenUp() {
         return givenUp;

@@ -89,6 +89,11 @@ public final class FakeControlPlane implements ControlPlane {
     }
 
     @Override
+    public void dryRun() {
+        start();
+    }
+
+    @Override
     public void start() {
         throw new UnsupportedOperationException();
     }

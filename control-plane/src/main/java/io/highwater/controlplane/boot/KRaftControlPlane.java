@@ -119,15 +119,19 @@ public final class KRaftControlPlane implements ControlPlane {
 
     @Override
     public synchronized void start() {
+        dryRun();
+        // Last, because its first events are for all parts. One of them may be a fatal error.
+        running.join().quorum.start();
+    }
+
+    @Override
+    public synchronized void dryRun() {
         if (startCalled || closed) {
             throw new IllegalStateException("start is called once, before close");
         }
         startCalled = true;
         try {
-            Running parts = build();
-            running.complete(parts);
-            // Last, because its first events are for all parts. One of them may be a fatal error.
-            parts.quorum.start();
+            running.complete(build());
         } catch (RuntimeException failed) {
             running.completeExceptionally(failed);
             throw failed;
@@ -148,19 +152,28 @@ public final class KRaftControlPlane implements ControlPlane {
                 this::onLeaderChange,
                 faults,
                 controllerMetrics);
-        ControllerNode controller = settings.isController()
-                ? new ControllerNode(
-                        settings,
-                        identity,
-                        config,
-                        quorum,
-                        feed,
-                        executor,
-                        security,
-                        images::image,
-                        faults,
-                        controllerMetrics)
-                : null;
+        ControllerNode controller;
+        try {
+            controller = settings.isController()
+                    ? new ControllerNode(
+                            settings,
+                            identity,
+                            config,
+                            quorum,
+                            feed,
+                            executor,
+                            security,
+                            images::image,
+                            faults,
+                            controllerMetrics)
+                    : null;
+        } catch (RuntimeException | LinkageError refusedPlugin) {
+            faults.expectNone();
+            quorum.closeChannel();
+            feed.close();
+            quorum.closeLog();
+            throw refusedPlugin;
+        }
         ControllerChannels channels = ControllerChannels.of(clients, quorum, config, executor);
         BrokerSession session = settings.isBroker()
                 ? new BrokerSession(

@@ -19,7 +19,11 @@ public final class NodeFormat {
      * @throws ControlPlaneException with what is wrong and how to mend it, on one line
      */
     public static void check(NodeSettings settings, @Nullable String clusterId) {
-        FormattedDirectories.load(settings).requireStartable(clusterId);
+        FormattedDirectories directories = FormattedDirectories.load(settings);
+        directories.requireStartable(clusterId);
+        if (directories.complete()) {
+            var unused = directories.identity(false);
+        }
     }
 
     /** Whether all readable directories are formatted. */

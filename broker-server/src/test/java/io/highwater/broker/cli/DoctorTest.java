@@ -1,0 +1,145 @@
+package io.highwater.broker.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.highwater.broker.boot.Broker;
+import io.highwater.broker.boot.StartChecks;
+import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.broker.boot.StopRequest;
+import io.highwater.broker.config.BrokerConfig;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What stops a start is found by {@code doctor}, with the same sentence. */
+class DoctorTest {
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "none.jks | listener.security.protocol.map=IN:PLAINTEXT,OUT:SSL,CONTROLLER:PLAINTEXT ssl.keystore.location=none.jks ssl.keystore.password=x",
+                "JAAS | listener.security.protocol.map=IN:PLAINTEXT,OUT:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT sasl.enabled.mechanisms=PLAIN",
+                "none.pem | highwater.http.port=0 highwater.http.tls.key=none.pem highwater.http.tls.certificate=none.pem",
+                "com.example.Rules | authorizer.class.name=com.example.Rules",
+                "com.example.Near | replica.selector.class=com.example.Near",
+                "CreateTopicPolicy | create.topic.policy.class.name=java.lang.Object",
+                "com.example.Fair | group.consumer.assignors=com.example.Fair"
+            })
+    void aSettingThatStopsTheStartIsFound(String cause, String settings) throws IOException {
+        BrokerConfig config = config(settings.split(" ", -1));
+
+        List<String> findings = StartChecks.run(config);
+
+        assertThat(directory).isEmptyDirectory();
+        assertThat(findings).singleElement().asString().contains(cause);
+        assertStartSays(config, findings.get(0));
+    }
+
+    @Test
+    void aStrangeDirectoryIsFoundButLostAndFoundIsNone() throws IOException {
+        Files.createDirectory(directory.resolve("lost+found"));
+        assertThat(StartChecks.run(config())).isEmpty();
+
+        Files.createDirectory(directory.resolve("backup"));
+
+        List<String> findings = StartChecks.run(config());
+        assertThat(findings).singleElement().asString().contains("'backup'");
+        assertStartSays(config(), findings.get(0));
+    }
+
+    @Test
+    void noControllerIsCalled() throws IOException {
+        try (ServerSocketChannel controller =
+                ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
+            controller.configureBlocking(false);
+
+            assertThat(StartChecks.run(config(
+                            "process.roles=broker",
+                            "listeners=IN://127.0.0.1:0",
+                            "highwater.cluster.id=QUFBQUFBQUFBQUFBQUFBQQ",
+                            "controller.quorum.bootstrap.servers=127.0.0.1:"
+                                    + controller.socket().getLocalPort())))
+                    .isEmpty();
+
+            assertThat(controller.accept()).isNull();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,0,can take this cluster over", "false,1,The check is incomplete"})
+    void aRunningClusterPassesOnlyIfAllOfItCanBeRead(boolean isAllowed, int exitCode, String verdict) throws Exception {
+        Broker broker = Broker.start(
+                config(
+                        "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                        "super.users=User:ANONYMOUS",
+                        "listener.security.protocol.map=IN:PLAINTEXT,OUT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
+                        "sasl.enabled.mechanisms=PLAIN",
+                        "allow.everyone.if.no.acl.found=" + isAllowed,
+                        "listener.name.out.plain.sasl.jaas.config=" + PlainLoginModule.class.getName()
+                                + " required user_reader=x;"),
+                "a test",
+                new StopRequest());
+        try {
+            Path client = Files.write(
+                    directory.resolve("client.properties"),
+                    List.of(
+                            "security.protocol=SASL_PLAINTEXT",
+                            "sasl.mechanism=PLAIN",
+                            "sasl.jaas.config=" + PlainLoginModule.class.getName()
+                                    + " required username=reader password=x;"));
+            String[] words = {
+                "doctor",
+                "--bootstrap-server",
+                "127.0.0.1:" + broker.ports().get("OUT"),
+                "--command-config",
+                client.toString()
+            };
+            ByteArrayOutputStream printed = new ByteArrayOutputStream();
+            PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
+
+            int result = Commands.run(words, out, out);
+
+            assertThat(printed.toString(StandardCharsets.UTF_8)).contains(verdict);
+            assertThat(result).isEqualTo(exitCode);
+        } finally {
+            broker.stop();
+        }
+    }
+
+    private static void assertStartSays(BrokerConfig config, String sentence) {
+        assertThatThrownBy(
+                        () -> Broker.start(config, "a test", new StopRequest()).stop())
+                .isInstanceOf(StartRefusedException.class)
+                .hasMessage(sentence);
+    }
+
+    private BrokerConfig config(String... lines) throws IOException {
+        Map<String, String> settings = new HashMap<>();
+        settings.put("listeners", "IN://127.0.0.1:0,OUT://127.0.0.1:0,CONTROLLER://127.0.0.1:0");
+        settings.put("listener.security.protocol.map", "IN:PLAINTEXT,OUT:PLAINTEXT,CONTROLLER:PLAINTEXT");
+        settings.put("inter.broker.listener.name", "IN");
+        settings.put("highwater.http.port", "-1");
+        settings.put("log.dirs", directory.toString());
+        Stream.of(lines).map(line -> line.split("=", 2)).forEach(pair -> settings.put(pair[0], pair[1]));
+        return BrokerConfig.load(null, settings);
+    }
+}
