@@ -66,7 +66,16 @@ record BenchmarkOptions(
                 + (data == null ? "" : " --data DIR")
                 + (factors.length() == 1 ? "" : " --length " + factors.length())
                 + (factors.size() == 1 ? "" : " --size " + factors.size())
-                + " " + section.name();
+                + " " + String.join(" ", names(section));
+    }
+
+    private List<String> names(Section chosen) {
+        Section whole = choose(factors.all(), List.of(chosen.name())).get(0);
+        return whole.scenarios().size() == chosen.scenarios().size()
+                ? List.of(chosen.name())
+                : chosen.scenarios().stream()
+                        .map(scenario -> chosen.name() + "/" + scenario.name())
+                        .toList();
     }
 
     private static List<Section> choose(List<Section> all, List<String> names) {

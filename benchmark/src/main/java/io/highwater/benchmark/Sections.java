@@ -31,8 +31,8 @@ record Sections(double length, double size) {
     List<Section> all() {
         return List.of(
                 new Section("one-node", 1, false, false, oneNode()),
-                new Section("tls", 1, true, false, List.of(produce(30, 15), consume())),
-                new Section("replicas", 3, false, false, List.of(produce(60, 20), latency(1000, 20))),
+                new Section("tls", 1, true, false, List.of(produce(28, 12), consume())),
+                new Section("replicas", 3, false, false, List.of(produce(50, 15), latency(1000, 15))),
                 new Section(
                         "start",
                         1,
@@ -79,7 +79,7 @@ record Sections(double length, double size) {
                 growth("groups", 50_000, GrowingGroups::new),
                 growth("partitions", 5000, GrowingPartitions::new),
                 growth("segments", 10_000, GrowingSegments::new),
-                growth("producer ids", 300_000, GrowingProducerIds::new));
+                growth("producer ids", 200_000, GrowingProducerIds::new));
     }
 
     private Scenario produce(int warmUpSeconds, int seconds) {

@@ -3,28 +3,19 @@ package io.highwater.benchmark.load;
 import io.highwater.benchmark.nodes.MeasuredCluster;
 import io.highwater.benchmark.nodes.MeasuredNode;
 import io.highwater.benchmark.nodes.MeasuredTopic;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ProduceRequest;
-import org.apache.kafka.common.requests.RequestHeader;
 
-/**
- * Idempotent producers that write one record each. The requests are built here, with made-up ids, because a real
- * producer for each id would cost the client far more than the broker.
- */
+/** Idempotent producers with made-up ids that write one record each. */
 public final class GrowingProducerIds implements GrowthLoad.Growing {
     /** The last version with names of topics. */
     private static final short VERSION = 12;
@@ -42,23 +33,9 @@ public final class GrowingProducerIds implements GrowthLoad.Growing {
 
     @Override
     public void grow(int existing) throws IOException {
-        RequestHeader header = new RequestHeader(ApiKeys.PRODUCE, VERSION, "benchmark", existing);
-        ByteBuffer request = request(FIRST_ID + existing).serializeWithHeader(header);
-        try (Socket socket = node.connect()) {
-            int size = request.remaining();
-            socket.getOutputStream()
-                    .write(ByteBuffer.allocate(Integer.BYTES + size)
-                            .putInt(size)
-                            .put(request)
-                            .array());
-            DataInputStream in = new DataInputStream(socket.getInputStream());
-            ByteBuffer response = ByteBuffer.wrap(in.readNBytes(in.readInt()));
-            Set<Errors> errors = AbstractResponse.parseResponse(response, header)
-                    .errorCounts()
-                    .keySet();
-            if (!errors.equals(Set.of(Errors.NONE))) {
-                throw new IOException("after " + existing + " producer ids, writes got " + errors);
-            }
+        Set<Errors> errors = DirectRequests.send(node, List.of(request(FIRST_ID + existing)));
+        if (!errors.isEmpty()) {
+            throw new IOException("after " + existing + " producer ids, writes got " + errors);
         }
     }
 

@@ -11,7 +11,7 @@ public final class GrowthLoad implements MeasuredLoad {
     /** How many things one step adds. */
     public static final int STEP = 100;
 
-    private static final int WARM_UP_WRITES = 1000;
+    private static final int WARM_UP_WRITES = 300;
 
     /** What grows. */
     public interface Growing {
