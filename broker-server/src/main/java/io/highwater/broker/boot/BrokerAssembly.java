@@ -296,7 +296,7 @@ final class BrokerAssembly {
                         leaders(),
                         (delayMs, task) -> disk.after(delayMs, "a wait for a leader", task::run),
                         longAnswers),
-                new TopicAutoCreation(controlPlane, config));
+                new TopicAutoCreation(controlPlane, config, List.of(groups.stateTopic(), transactions.stateTopic())));
         SecurityApi.addTo(routes, controlPlane, longAnswers);
         ConfigsApis.addTo(routes, node.configs(longAnswers, ListenerRole.BROKER));
         GroupApi.addTo(

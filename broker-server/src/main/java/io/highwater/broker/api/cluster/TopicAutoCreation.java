@@ -4,7 +4,9 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.access.Caller;
+import io.highwater.coordination.runtime.StateTopicSettings;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -13,7 +15,6 @@ import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -34,12 +35,14 @@ public final class TopicAutoCreation {
 
     private final ControlPlane controlPlane;
     private final LiveConfig config;
+    private final List<StateTopicSettings> stateTopics;
     private final Set<String> underWay = ConcurrentHashMap.newKeySet();
 
-    /** Creates through this control plane, with what the configuration says about new topics. */
-    public TopicAutoCreation(ControlPlane controlPlane, LiveConfig config) {
+    /** Creates through this control plane, with what the configuration and the coordinators say about new topics. */
+    public TopicAutoCreation(ControlPlane controlPlane, LiveConfig config, List<StateTopicSettings> stateTopics) {
         this.controlPlane = controlPlane;
         this.config = config;
+        this.stateTopics = stateTopics;
     }
 
     /**
@@ -107,60 +110,19 @@ public final class TopicAutoCreation {
         }
     }
 
-    private static CreatableTopic newTopic(String name, BrokerConfig config) {
-        return switch (name) {
-            case Topic.GROUP_METADATA_TOPIC_NAME ->
-                internal(name, config, "offsets.topic.num.partitions", "offsets.topic.replication.factor")
-                        .setConfigs(configs(Map.of(
-                                "cleanup.policy",
-                                "compact",
-                                "compression.type",
-                                "producer",
-                                "segment.bytes",
-                                String.valueOf(config.value("offsets.topic.segment.bytes")))));
-            case Topic.TRANSACTION_STATE_TOPIC_NAME ->
-                internal(
-                                name,
-                                config,
-                                "transaction.state.log.num.partitions",
-                                "transaction.state.log.replication.factor")
-                        .setConfigs(configs(Map.of(
-                                "cleanup.policy",
-                                "compact",
-                                "compression.type",
-                                "uncompressed",
-                                "unclean.leader.election.enable",
-                                "false",
-                                "min.insync.replicas",
-                                String.valueOf(config.value("transaction.state.log.min.isr")),
-                                "segment.bytes",
-                                String.valueOf(config.value("transaction.state.log.segment.bytes")))));
-            default ->
-                new CreatableTopic()
-                        .setName(name)
-                        .setNumPartitions(
-                                config.isSet("num.partitions")
-                                        ? config.getInt("num.partitions")
-                                        : AS_THE_CONTROLLER_HAS_IT)
-                        .setReplicationFactor((short)
-                                (config.isSet("default.replication.factor")
-                                        ? config.getInt("default.replication.factor")
-                                        : AS_THE_CONTROLLER_HAS_IT));
-        };
-    }
-
-    private static CreatableTopic internal(String name, BrokerConfig config, String partitions, String replicas) {
+    private CreatableTopic newTopic(String name, BrokerConfig config) {
+        for (StateTopicSettings topic : stateTopics) {
+            if (topic.name().equals(name)) {
+                return topic.asCreatable();
+            }
+        }
         return new CreatableTopic()
                 .setName(name)
-                .setNumPartitions(config.getInt(partitions))
-                .setReplicationFactor((short) config.getInt(replicas));
-    }
-
-    private static CreateTopicsRequestData.CreatableTopicConfigCollection configs(Map<String, String> entries) {
-        CreateTopicsRequestData.CreatableTopicConfigCollection configs =
-                new CreateTopicsRequestData.CreatableTopicConfigCollection();
-        entries.forEach((name, value) ->
-                configs.add(new CreatableTopicConfig().setName(name).setValue(value)));
-        return configs;
+                .setNumPartitions(
+                        config.isSet("num.partitions") ? config.getInt("num.partitions") : AS_THE_CONTROLLER_HAS_IT)
+                .setReplicationFactor((short)
+                        (config.isSet("default.replication.factor")
+                                ? config.getInt("default.replication.factor")
+                                : AS_THE_CONTROLLER_HAS_IT));
     }
 }

@@ -6,8 +6,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -61,16 +59,8 @@ final class StateTopicCreation {
     }
 
     private CreateTopicsRequestData request() {
-        StateTopicSettings wanted = settings.get();
-        CreatableTopic topic = new CreatableTopic()
-                .setName(wanted.name())
-                .setNumPartitions(wanted.partitions())
-                .setReplicationFactor(wanted.replicationFactor());
-        wanted.configs()
-                .forEach((name, value) -> topic.configs()
-                        .add(new CreatableTopicConfig().setName(name).setValue(value)));
         CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(timeoutMs);
-        request.topics().add(topic);
+        request.topics().add(settings.get().asCreatable());
         return request;
     }
 

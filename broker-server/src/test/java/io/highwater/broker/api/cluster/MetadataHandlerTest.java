@@ -6,10 +6,12 @@ import io.highwater.broker.api.FakeControlPlane;
 import io.highwater.broker.api.LongAnswers;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.TestCluster;
+import io.highwater.broker.api.groups.OneStatePartition;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.access.AuthorizedOperations;
+import io.highwater.coordination.group.GroupCoordination;
 import io.vertx.core.Future;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -306,7 +308,12 @@ class MetadataHandlerTest {
                 leaders,
                 (delayMs, task) -> later.accept(task),
                 new LongAnswers());
-        return new MetadataHandler(needs, new TopicAutoCreation(controlPlane, needs.config()), new LeaderWait(needs));
+        try (GroupCoordination groups = new GroupCoordination(1, Map.of(), new OneStatePartition())) {
+            return new MetadataHandler(
+                    needs,
+                    new TopicAutoCreation(controlPlane, needs.config(), List.of(groups.stateTopic())),
+                    new LeaderWait(needs));
+        }
     }
 
     private static MetadataRequestData named(String name) {
