@@ -52,6 +52,11 @@ final class NetworkSettings {
 
     /** Applies changes of the connection limits. After an invalid change, the old limits remain. */
     static void follow(LiveConfig live, NetworkContext network) {
+        live.beforeChange((then, named) -> {
+            if (named.contains(PER_IP_OVERRIDES)) {
+                var unused = overrides(then);
+            }
+        });
         live.onChange(now -> {
             try {
                 network.connections().update(limits(now));

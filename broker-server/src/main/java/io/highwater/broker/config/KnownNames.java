@@ -12,6 +12,16 @@ final class KnownNames {
     /** {@code listener.name.NAME.} or {@code listener.name.NAME.MECHANISM.} before the name of another setting. */
     static final Pattern OF_LISTENER = Pattern.compile("listener\\.name\\.[^.]*\\.(.*)");
 
+    /** What a listener can have of its own: names, and prefixes with a dot. */
+    private static final List<String> PER_LISTENER = List.of(
+            "ssl.",
+            "sasl.",
+            "principal.builder.class",
+            "connections.max.reauth.ms",
+            "max.connections",
+            "max.connection.creation.rate",
+            "num.network.threads");
+
     private static final Set<String> OF_PLUGINS = Set.of("super.users", "allow.everyone.if.no.acl.found");
     private static final List<String> PREFIXES_OF_PLUGINS = List.of("config.providers.", "rsm.config.", "rlmm.config.");
 
@@ -40,6 +50,13 @@ final class KnownNames {
     static Optional<String> complaint(String name, boolean hasPlugins) {
         if (isGone(name)) {
             return Optional.of(name + " is ignored; Kafka 4 no longer has this setting");
+        }
+        String base = baseName(name);
+        if (!base.equals(name)
+                && SettingTable.BROKER.find(base) != null
+                && PER_LISTENER.stream()
+                        .noneMatch(prefix -> prefix.endsWith(".") ? base.startsWith(prefix) : base.equals(prefix))) {
+            return Optional.of(name + " is ignored; " + base + " cannot be set for one listener");
         }
         if (isKnown(name)) {
             return Optional.empty();

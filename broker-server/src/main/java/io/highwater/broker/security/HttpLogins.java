@@ -183,8 +183,12 @@ public final class HttpLogins implements AutoCloseable {
             String key = key(authorization, address);
             KafkaPrincipal user = remembered.getIfPresent(key);
             if (user == null) {
+                List<Mechanism> asked = mechanisms;
                 user = logIn(decoded(authorization.substring(BASIC.length())), address);
                 remembered.put(key, user);
+                if (!asked.equals(mechanisms)) {
+                    remembered.invalidate(key); // the users have changed during this login
+                }
             }
             return user;
         }

@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.security.ListenerStores;
+import io.highwater.broker.security.TestCertificate;
+import io.highwater.broker.security.TestCertificates;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.BindException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
@@ -20,7 +24,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.Set;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
@@ -80,7 +88,7 @@ class DynamicSettingsTest {
         settings.put("listeners", LISTENERS);
         settings.put(
                 "listener.security.protocol.map",
-                "PLAINTEXT:PLAINTEXT,LOGIN:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT,EXTRA:PLAINTEXT");
+                "PLAINTEXT:PLAINTEXT,LOGIN:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT,EXTRA:PLAINTEXT,TLS:SSL");
         settings.put("sasl.enabled.mechanisms", "PLAIN");
         settings.put(JAAS, PLAIN + "user_app=\"old\";");
         settings.put("authorizer.class.name", TunableAuthorizer.class.getName());
@@ -133,6 +141,47 @@ class DynamicSettingsTest {
             set(admin, NODE, "listeners", LISTENERS);
             await().until(() ->
                     LISTENERS.equals(describe(admin, NODE).get("listeners").value()));
+        }
+    }
+
+    @Test
+    void aTlsListenerWithStoresFromAProviderOpensAndFollowsItsProtocols() throws Exception {
+        TestCertificate certificate = new TestCertificates(directory).issue("broker");
+        Properties stores = new Properties();
+        stores.putAll(certificate.pkcs12Settings());
+        Path file = directory.resolve("stores");
+        try (OutputStream out = Files.newOutputStream(file)) {
+            stores.store(out, null);
+        }
+        for (String name : stores.stringPropertyNames()) {
+            set(admin, NODE, "listener.name.tls." + name, "${file:" + file + ":" + name + "}");
+            await().until(() -> describe(admin, NODE).get("listener.name.tls." + name) != null);
+        }
+        int port;
+        try (ServerSocket free = takePort()) {
+            port = free.getLocalPort();
+        }
+        SSLContext client = SSLContext.getInstance("TLS");
+        client.init(
+                null,
+                new TrustManager[] {
+                    ListenerStores.read(BrokerConfig.load(null, certificate.trustSettings()), "TLS")
+                            .trustManager()
+                },
+                null);
+
+        set(admin, NODE, "listeners", LISTENERS + ",TLS://127.0.0.1:" + port);
+        await().ignoreExceptions().until(() -> protocol(client, port).equals("TLSv1.3"));
+        set(admin, NODE, "listener.name.tls.ssl.enabled.protocols", "TLSv1.2");
+        await().ignoreExceptions().until(() -> protocol(client, port).equals("TLSv1.2"));
+        set(admin, NODE, "listeners", LISTENERS);
+        await().until(() -> !isOpen(port));
+    }
+
+    private static String protocol(SSLContext client, int port) throws IOException {
+        try (SSLSocket socket =
+                (SSLSocket) client.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port)) {
+            return socket.getSession().getProtocol();
         }
     }
 
@@ -209,7 +258,10 @@ class DynamicSettingsTest {
                             "consumer.session.timeout.ms",
                             "abc"))
                     .hasCauseInstanceOf(InvalidConfigurationException.class);
-            set(direct, new ConfigResource(ConfigResource.Type.BROKER, "7"), "num.replica.fetchers", "8");
+            assertThatThrownBy(() -> set(
+                            direct, new ConfigResource(ConfigResource.Type.BROKER, "7"), "num.replica.fetchers", "8"))
+                    .as("a change for another node reaches the controller")
+                    .hasMessageContaining("No node with id 7");
         } finally {
             controller.stop();
         }

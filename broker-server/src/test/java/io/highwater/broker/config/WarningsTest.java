@@ -34,6 +34,7 @@ class WarningsTest {
                 arguments(
                         "authorizer.class.name=a.B;policy.url=u",
                         "policy.url is no setting of the broker; only plugins"),
+                arguments("listener.name.x.connections.max.idle.ms=9", "cannot be set for one listener"),
                 arguments("unclean.leader.election.enable=true", "are lost"),
                 arguments("default.replication.factor=3", "when a single replica holds the record"),
                 arguments("min.insync.replicas=2", "acks=all waits for no more copies"),

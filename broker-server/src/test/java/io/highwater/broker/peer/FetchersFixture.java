@@ -58,6 +58,7 @@ abstract class FetchersFixture {
     final AtomicInteger checksBeforeRegistration = new AtomicInteger();
     volatile long bytesPerSecond = ReplicationThrottle.UNLIMITED;
     final AtomicBoolean failsOnce = new AtomicBoolean();
+    final LiveConfig config = new LiveConfig(config());
     TestNode node;
     ScriptedLeader leader;
     ReplicaFetchers fetchers;
@@ -84,7 +85,7 @@ abstract class FetchersFixture {
     }
 
     final void startFetchers() {
-        LiveConfig config = new LiveConfig(config());
+
         fetchers = new ReplicaFetchers(
                 vertx,
                 config,

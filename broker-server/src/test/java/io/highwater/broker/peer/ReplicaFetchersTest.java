@@ -98,6 +98,18 @@ class ReplicaFetchersTest extends FetchersFixture {
     }
 
     @Test
+    void existingFollowersAreSpreadOverANewNumberOfFetchers() throws IOException {
+        follow(LEADER, EPOCH);
+        leader.nextFetch();
+
+        config.applyDynamic(Map.of("num.replica.fetchers", "2"), Map.of());
+
+        assertThat(fetchers.sample())
+                .singleElement()
+                .satisfies(fetcher -> assertThat(fetcher.number()).isOne());
+    }
+
+    @Test
     void fetchesOnlyAfterTheRegistration() throws IOException {
         checksBeforeRegistration.set(3);
         follow(LEADER, EPOCH);

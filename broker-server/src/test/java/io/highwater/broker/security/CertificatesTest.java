@@ -226,7 +226,7 @@ class CertificatesTest {
         try (TlsEngines broken = TlsEngines.server(
                 config(broker.pem(), "ssl.engine.factory.class", BrokenEngineFactory.class.getName()),
                 new ListenerEndpoint("CLIENTS", SecurityProtocol.SSL, "", 0))) {
-            certificates.add("CLIENTS", broken);
+            certificates.add("INSIDE", broken);
 
             assertThat(certificates.check(then))
                     .failsWithin(Duration.ofSeconds(10))

@@ -1,6 +1,7 @@
 package io.highwater.broker.api.configs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.highwater.broker.api.FakeControlPlane;
@@ -156,6 +157,17 @@ class AlterConfigsHandlersTest {
         assertThat(controlPlane.forwarded).hasSize(1);
         assertThat(Errors.forCode(result.errorCode())).isEqualTo(Errors.POLICY_VIOLATION);
         assertThat(result.errorMessage()).isEqualTo("no");
+    }
+
+    @Test
+    void aStoredSettingThatIsSkippedDoesNotBlockOtherChanges() throws RefusedException {
+        config.applyDynamic(Map.of(), Map.of("max.connections.per.ip", "0"));
+        Map<String, String> then = Map.of("max.connections.per.ip", "0", "log.retention.ms", "5");
+
+        new BrokerChanges(config).check(then, Set.of("log.retention.ms"), true);
+
+        assertThatThrownBy(() -> new BrokerChanges(config).check(then, then.keySet(), true))
+                .hasMessageContaining("lets nobody in");
     }
 
     @Test
