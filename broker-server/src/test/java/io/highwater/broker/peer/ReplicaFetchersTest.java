@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.replicas.TestNode;
+import io.highwater.storage.log.FetchedRecords;
+import io.highwater.storage.log.WritePreparation;
 import io.netty.channel.ChannelOption;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetClient;
@@ -210,6 +212,9 @@ class ReplicaFetchersTest extends FetchersFixture {
 
     /** Fetches two topics in one session. Returns after the request for "orders", which has no response yet. */
     private Uuid followBoth() throws IOException {
+        // Otherwise a worker makes the first append, and the next fetch may leave without "orders".
+        WritePreparation files = partition.log().preparation();
+        files.run(() -> files.isReadyFor(FetchedRecords.of(records(0, "a", "b"), EPOCH), node.clock.wallMs()));
         Uuid others = node.create("others", 1).id();
         followWithAnotherTopic(others);
         leader.nextFetch();
