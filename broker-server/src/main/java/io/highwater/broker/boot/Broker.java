@@ -276,7 +276,7 @@ public final class Broker {
         StallMetrics stalls = new StallMetrics();
         metrics.addMeters(stalls);
         steps.done("the stall watch", StallWatch.watch(new StallLog(stalls))::run);
-        ControlPlane controlPlane = new KRaftControlPlane(
+        KRaftControlPlane controlPlane = new KRaftControlPlane(
                 settings, identity, stopRequest::byFault, testHooks.peerAddresses(), testHooks.authorizer());
         steps.done("the control plane", controlPlane::close);
         metrics.add(new ControlPlaneMetrics(controlPlane::measurements));
@@ -289,7 +289,7 @@ public final class Broker {
         NetworkSettings.follow(live, network);
         certificates.follow(live);
         controlPlane.reconfigurablePlugins().forEach(plugin -> PluginSettings.follow(live, plugin));
-        return new NodeParts(
+        NodeParts node = new NodeParts(
                 config,
                 live,
                 identity,
@@ -300,6 +300,8 @@ public final class Broker {
                 certificates,
                 () -> versions(identity, controlPlane),
                 testHooks);
+        PluginAssembly.start(node, controlPlane, steps);
+        return node;
     }
 
     private void startBroker(NodeParts node, StatusAssembly status, List<LogDirectory> directories, ReservedPorts held)

@@ -30,8 +30,7 @@ public record Fate(Kind kind, String reason) {
         TIERING("Highwater has no tiered storage"),
         TELEMETRY("Highwater collects no client telemetry"),
         UNSTABLE("only stable versions are offered"),
-        METRICS("Highwater records its metrics in its own way"),
-        QUOTAS("Highwater holds clients to the quotas that kafka-configs sets");
+        METRICS("Highwater records its metrics in its own way");
 
         private final String words;
 

@@ -84,6 +84,9 @@ public final class LintWatch implements SeriesSource {
 
     @Override
     public void writeTo(SeriesWriter out) {
+        if (out.isForMBeans()) {
+            return;
+        }
         List<LintFinding> found = ours();
         writeCounts(out.gauge(NAME, "What makes records less safe, see /api/lint"), found);
         writeCounts(

@@ -44,6 +44,9 @@ public final class ClusterMetrics implements SeriesSource {
 
     @Override
     public void writeTo(SeriesWriter out) {
+        if (out.isForMBeans()) {
+            return;
+        }
         ClusterImage now = image.get();
         // A replica follows the image a moment later. Until then the image holds, so that no series is written twice.
         Collection<ReplicaState> states = out.replicas().stream()

@@ -88,7 +88,13 @@ public final class Dialects {
         return labelNames.computeIfAbsent(name, this::namesOf);
     }
 
-    private List<String> namesOf(String name) {
+    /** Kafka's tags may have characters that Prometheus does not allow. */
+    static String labelName(String tag) {
+        return tag.replaceAll("^[0-9]|^$|\\W", "_");
+    }
+
+    private List<String> namesOf(String tag) {
+        String name = labelName(tag);
         String lower = name.toLowerCase(Locale.ROOT);
         return has(Dialect.C) && !lower.equals(name) ? List.of(name, lower) : List.of(name);
     }

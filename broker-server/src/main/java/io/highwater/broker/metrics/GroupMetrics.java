@@ -53,6 +53,9 @@ public final class GroupMetrics implements SeriesSource {
     public void writeTo(SeriesWriter out) {
         writeCounts(out);
         writeMeasurements(out);
+        if (out.isForMBeans()) {
+            return;
+        }
         List<GroupSample> groups = view.groups();
         writeTimeLag(out, groups);
         if (out.dialects().has(Dialect.KE)) {

@@ -86,6 +86,9 @@ final class Histogram {
         }
         out.part("_sum", sum() / unit, labels);
         out.part("_count", count(), labels);
+        if (out.isForMBeans()) {
+            writeSpread(out, unit, labels);
+        }
         if (out.dialects().has(Dialects.Dialect.C)) {
             out.sample(count(), labels);
         }
@@ -103,12 +106,35 @@ final class Histogram {
         out.part("_count", count, labels);
     }
 
+    /** Of all values since the start, as in Kafka, and as exact as the buckets. */
+    private void writeSpread(SeriesWriter out, double unit, String... labels) {
+        long count = count();
+        double mean = (double) sum() / Math.max(1, count);
+        double min = mean;
+        double max = mean;
+        double squares = 0;
+        for (int i = 0; i < BUCKETS; i++) {
+            if (counts.get(i) > 0) {
+                min = Math.min(min, middle(i));
+                max = Math.max(max, middle(i));
+                squares += counts.get(i) * Math.pow(middle(i) - mean, 2);
+            }
+        }
+        out.part("_min", min / unit, labels);
+        out.part("_max", max / unit, labels);
+        out.part("_stddev", count < 2 ? 0 : Math.sqrt(squares / (count - 1)) / unit, labels);
+    }
+
+    private static double middle(int bucket) {
+        return (lowerBound(bucket) + lowerBound(bucket + 1)) / 2.0;
+    }
+
     private double valueAt(long rank, long[] now) {
         long seen = 0;
         for (int i = 0; i < BUCKETS; i++) {
             seen += now[i] - windowStart[i];
             if (seen >= rank) {
-                return (lowerBound(i) + lowerBound(i + 1)) / 2.0;
+                return middle(i);
             }
         }
         return lowerBound(BUCKETS);

@@ -26,6 +26,9 @@ final class JvmMetrics implements SeriesSource {
 
     @Override
     public void writeTo(SeriesWriter out) {
+        if (out.isForMBeans()) {
+            return;
+        }
         writeMemory(out);
         writeBuffers(out);
         writeCollections(out);

@@ -126,12 +126,15 @@ public final class Metrics implements AutoCloseable {
      * for each other: a sink may wait for a slow reader.
      */
     public void scrape(SeriesWriter.Sink sink) {
-        SeriesWriter writer = new SeriesWriter(dialects, replicas.states(), sink);
-        for (SeriesSource source : sources) {
-            source.writeTo(writer);
-        }
+        PrometheusText writer = new PrometheusText(dialects, replicas.states(), sink);
+        writeTo(writer);
         writer.verbatim(meters().scrape());
         writer.end();
+    }
+
+    /** Writes all series but those of Micrometer. Not for event loops. */
+    public void writeTo(SeriesWriter writer) {
+        sources.forEach(source -> source.writeTo(writer));
     }
 
     /** As {@link #scrape(SeriesWriter.Sink)}, in one string. */

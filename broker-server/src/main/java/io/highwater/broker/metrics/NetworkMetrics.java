@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -184,6 +185,11 @@ public final class NetworkMetrics implements SeriesSource, MeterBinder {
 
     @Override
     public void writeTo(SeriesWriter out) {
+        if (out.isForMBeans()) {
+            // Agents ask for these by name, also before the first request.
+            IntStream.of(ApiKeys.PRODUCE.id, ApiKeys.FETCH.id, FETCH_CONSUMER, FETCH_FOLLOWER)
+                    .forEach(this::countsAt);
+        }
         out.meter(
                 RequestCounts.REQUESTS,
                 "Requests by API and version",
@@ -221,6 +227,9 @@ public final class NetworkMetrics implements SeriesSource, MeterBinder {
                 .sample(0L);
         out.gauge("kafka_network_requestchannel_responsequeuesize", "Always 0: answers do not wait for a thread")
                 .sample(0L);
+        if (out.isForMBeans()) {
+            out.sample(0L, "processor", "0");
+        }
         out.gauge(SOCKET_SERVER + "expiredconnectionskilledcount", "Connections closed after the end of their session")
                 .sample(logins.expired());
         long usedBytes = memoryUsedBytes.getAsLong();

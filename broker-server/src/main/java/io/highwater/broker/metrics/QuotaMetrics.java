@@ -2,12 +2,17 @@ package io.highwater.broker.metrics;
 
 import io.highwater.controlplane.quota.QuotaKind;
 import io.highwater.controlplane.quota.QuotaOwner;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /** What clients with a quota use of it on this broker. Clients without one have no series. */
 public final class QuotaMetrics implements SeriesSource {
@@ -72,13 +77,23 @@ public final class QuotaMetrics implements SeriesSource {
 
     private static String[] labels(Sample sample, String... more) {
         QuotaOwner owner = sample.quota.owner;
-        return Stream.concat(Stream.of("user", owner.user(), "client_id", owner.clientId()), Stream.of(more))
-                .toArray(String[]::new);
+        List<String> labels = new ArrayList<>(List.of("user", owner.user(), "client-id", owner.clientId()));
+        Set<String> taken = new HashSet<>(Set.of("user", "client_id", "quota"));
+        owner.otherTags().forEach((tag, value) -> {
+            String name = tag;
+            // Prometheus refuses a whole scrape if a series has a label twice.
+            while (!taken.add(Dialects.labelName(name).toLowerCase(Locale.ROOT))) {
+                name += "_";
+            }
+            Collections.addAll(labels, name, value);
+        });
+        Collections.addAll(labels, more);
+        return labels.toArray(String[]::new);
     }
 
     private synchronized List<Sample> sample(List<Quota> now) {
         long nowNanos = System.nanoTime();
-        rates.keySet().retainAll(now.stream().map(Key::of).toList());
+        rates.keySet().retainAll(now.stream().map(Key::of).collect(Collectors.toSet()));
         return now.stream()
                 .map(each -> {
                     Rates of = rates.computeIfAbsent(

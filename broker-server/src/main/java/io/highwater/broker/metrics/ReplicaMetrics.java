@@ -81,7 +81,7 @@ public final class ReplicaMetrics implements SeriesSource {
     }
 
     /** Looks at all replicas, once for each scrape. */
-    Collection<ReplicaState> states() {
+    public Collection<ReplicaState> states() {
         return states.get();
     }
 

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.highwater.broker.metrics.QuotaMetrics;
 import io.highwater.controlplane.quota.ClientQuotas;
+import io.highwater.controlplane.quota.QuotaCallback;
 import io.highwater.controlplane.quota.QuotaKind;
 import io.highwater.controlplane.quota.QuotaLimit;
 import io.highwater.controlplane.quota.QuotaOwner;
@@ -31,6 +32,8 @@ public final class ClientRates {
     /** Null while no client has a quota. */
     private volatile @Nullable Active active;
 
+    private volatile @Nullable QuotaCallback callback;
+
     /** No client has a quota yet. */
     public ClientRates(QuotaWindows windows) {
         this.windows = windows;
@@ -41,7 +44,11 @@ public final class ClientRates {
         /** The quota for a client, or null. */
         @Nullable
         Share share(QuotaKind kind, String user, String clientId) {
-            QuotaLimit limit = quotas.of(kind, user, clientId);
+            return share(kind, quotas.of(kind, user, clientId));
+        }
+
+        @Nullable
+        Share share(QuotaKind kind, @Nullable QuotaLimit limit) {
             return limit == null
                     ? null
                     : new Share(new Key(kind, limit.owner()), limit.perSecond(), windows.burstSeconds(), uses);
@@ -83,10 +90,23 @@ public final class ClientRates {
         }
     }
 
+    /** Lets a plugin decide about all quotas. Called before the first connection. */
+    public void decideBy(QuotaCallback plugin) {
+        callback = plugin;
+        follow(ClientQuotas.NONE);
+    }
+
+    /** For a new connection; null without a plugin. */
+    @Nullable
+    CallbackLimits newCallbackLimits() {
+        QuotaCallback plugin = callback;
+        return plugin == null ? null : new CallbackLimits(plugin);
+    }
+
     /** Uses these quotas from now on. */
     public synchronized void follow(ClientQuotas quotas) {
         Active before = active;
-        if (!quotas.limitClients()) {
+        if (callback == null && !quotas.limitClients()) {
             active = null;
         } else {
             active = new Active(

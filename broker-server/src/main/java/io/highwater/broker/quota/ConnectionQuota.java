@@ -42,6 +42,12 @@ public final class ConnectionQuota {
 
     private final Clock clock;
     private final ClientRates rates;
+    private final @Nullable CallbackLimits byCallback;
+
+    /** Bytes before the first answer of the callback, which count when it is there. */
+    private long uncountedProduceBytes;
+
+    private long uncountedFetchBytes;
 
     /** Those that the fields below are made of; null while no client has a quota. */
     private @Nullable Active active;
@@ -58,6 +64,11 @@ public final class ConnectionQuota {
     /** The last question to the authorizer about that. */
     private @Nullable CompletableFuture<Void> brokerCheck;
 
+    /** A consumer must not wait for the debt of producers that have the same owner, nor the reverse. */
+    private boolean produces;
+
+    private boolean fetches;
+
     private boolean held;
     private long heldUntilNanos;
     private boolean resumeScheduled;
@@ -66,6 +77,7 @@ public final class ConnectionQuota {
     public ConnectionQuota(ClientRates rates, Clock clock) {
         this.clock = clock;
         this.rates = rates;
+        this.byCallback = rates.newCallbackLimits();
     }
 
     /**
@@ -75,7 +87,9 @@ public final class ConnectionQuota {
         if (!held) {
             return true;
         }
-        long leftNanos = leftNanos(clock.nanos());
+        long nowNanos = clock.nanos();
+        followCallback(nowNanos);
+        long leftNanos = leftNanos(nowNanos);
         if (leftNanos == 0) {
             return true;
         }
@@ -118,14 +132,19 @@ public final class ConnectionQuota {
         }
         KafkaPrincipal principal = request.caller().principal();
         if (!isActive(now) || !requestClientId.equals(clientId) || !principal.equals(user)) {
-            findQuotas(now, principal, requestClientId);
+            findQuotas(now, request, requestClientId, nowNanos);
         }
         user = principal;
+        produces |= body instanceof ProduceRequestData;
+        fetches |= body instanceof FetchRequestData;
+        followCallback(nowNanos);
         if (!isOfBroker() && (request.api().clusterAction || isFollower(body))) {
             checkBroker(request);
         }
         if (isOfBroker()) {
             held = false;
+        } else if (awaitsCallback() && body instanceof ProduceRequestData) {
+            uncountedProduceBytes += sizeBytes;
         } else if (produce != null && body instanceof ProduceRequestData) {
             hold(produce.take(sizeBytes, nowNanos), nowNanos);
         } else if (fetch != null && body instanceof FetchRequestData wanted) {
@@ -134,13 +153,40 @@ public final class ConnectionQuota {
         }
     }
 
-    private void findQuotas(Active now, KafkaPrincipal principal, String requestClientId) {
+    private void findQuotas(Active now, ClientRequest request, String requestClientId, long nowNanos) {
         active = now;
         clientId = requestClientId;
-        String name = principal.getName();
+        if (byCallback != null) {
+            byCallback.onChange(request, nowNanos);
+            return;
+        }
+        String name = request.caller().principal().getName();
         produce = now.share(QuotaKind.PRODUCE, name, clientId);
         fetch = now.share(QuotaKind.FETCH, name, clientId);
         time = now.share(QuotaKind.REQUEST, name, clientId);
+    }
+
+    private boolean awaitsCallback() {
+        return byCallback != null && !byCallback.areKnown();
+    }
+
+    /** With new limits, the wait is what the client's debt takes at the new rate. */
+    private void followCallback(long nowNanos) {
+        if (byCallback == null || active == null || isOfBroker() || !byCallback.refresh(nowNanos)) {
+            return;
+        }
+        produce = active.share(QuotaKind.PRODUCE, byCallback.of(QuotaKind.PRODUCE));
+        fetch = active.share(QuotaKind.FETCH, byCallback.of(QuotaKind.FETCH));
+        time = active.share(QuotaKind.REQUEST, byCallback.of(QuotaKind.REQUEST));
+        held = false;
+        if (produce != null && produces) {
+            hold(produce.take((double) uncountedProduceBytes, nowNanos), nowNanos);
+        }
+        if (fetch != null && fetches) {
+            hold(fetch.take((double) uncountedFetchBytes, nowNanos), nowNanos);
+        }
+        uncountedProduceBytes = 0;
+        uncountedFetchBytes = 0;
     }
 
     /** A client that only pretends to be a broker has its quota. So has a broker, until a plugin has answered. */
@@ -184,10 +230,13 @@ public final class ConnectionQuota {
         if (active == null || isOfBroker()) {
             return -1;
         }
+        followCallback(nowNanos);
         if (answer == null) {
             return leftNanos(nowNanos);
         }
-        if (fetch != null && answer instanceof FetchResponseData fetched) {
+        if (awaitsCallback() && answer instanceof FetchResponseData fetched) {
+            uncountedFetchBytes += recordBytes(fetched);
+        } else if (fetch != null && answer instanceof FetchResponseData fetched) {
             hold(fetch.take((double) recordBytes(fetched), nowNanos), nowNanos);
         }
         hold(TimeUnit.MILLISECONDS.toNanos(ThrottleTime.byController(answer)), nowNanos);

@@ -98,7 +98,6 @@ class ContradictionsTest {
                         "listener.security.protocol.map=PLAINTEXT:CLEAR",
                         "allowed is PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL"),
                 arguments("early.start.listeners", "early.start.listeners=INSIDE", "which listeners has not"),
-                arguments("client.quota.callback.class", "client.quota.callback.class=a.B", "kafka-configs"),
                 arguments("queued.max.request.bytes", "queued.max.request.bytes=10", "less than one request"),
                 arguments("max.connections.per.ip", "max.connections.per.ip=0", "lets nobody in"),
                 arguments("max.connections.per.ip.overrides", "max.connections.per.ip.overrides=host", "HOST:COUNT"),

@@ -58,8 +58,8 @@ class JvmMetricsTest {
 
     private static double value(String series) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
-        SeriesWriter out =
-                new SeriesWriter(Dialects.usual(), List.of(), (bytes, length) -> text.write(bytes, 0, length));
+        PrometheusText out =
+                new PrometheusText(Dialects.usual(), List.of(), (bytes, length) -> text.write(bytes, 0, length));
         new JvmMetrics().writeTo(out);
         out.end();
         return text.toString(StandardCharsets.UTF_8)

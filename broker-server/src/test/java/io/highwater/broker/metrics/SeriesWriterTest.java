@@ -82,7 +82,8 @@ class SeriesWriterTest {
 
     private static String written(Dialects dialects, Consumer<SeriesWriter> series) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
-        SeriesWriter writer = new SeriesWriter(dialects, List.of(), (bytes, length) -> text.write(bytes, 0, length));
+        PrometheusText writer =
+                new PrometheusText(dialects, List.of(), (bytes, length) -> text.write(bytes, 0, length));
         series.accept(writer);
         writer.end();
         return text.toString(StandardCharsets.UTF_8);

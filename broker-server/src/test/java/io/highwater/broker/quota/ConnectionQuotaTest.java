@@ -200,7 +200,7 @@ class ConnectionQuotaTest {
                 .setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(2));
     }
 
-    private static long produce(ConnectionQuota connection, String user, int bytes, long nowNanos) {
+    static long produce(ConnectionQuota connection, String user, int bytes, long nowNanos) {
         ProduceRequestData request = new ProduceRequestData();
         connection.onRequest(request(user, ApiKeys.PRODUCE, true), request, "app", bytes, nowNanos);
         return connection.onAnswer(new ProduceResponseData(), nowNanos);

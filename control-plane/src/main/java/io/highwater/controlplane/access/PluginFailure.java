@@ -19,7 +19,9 @@ public final class PluginFailure {
     public static String reason(Throwable failure) {
         String missing = missingClass(failure);
         if (missing != null) {
-            return "the class " + missing + " is missing; add its jar to the environment variable CLASSPATH";
+            String folder = System.getProperty("highwater.plugins"); // set by the launcher
+            return "the class " + missing + " is missing; add its jar to " + (folder == null ? "" : folder + " or to ")
+                    + "the environment variable CLASSPATH";
         }
         Throwable shown = failure.getMessage() == null && failure.getCause() != null ? failure.getCause() : failure;
         String message = shown.getMessage();

@@ -15,6 +15,7 @@ import io.highwater.controlplane.MetadataProgress;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.PeerAddresses;
+import io.highwater.controlplane.PluginLoader;
 import io.highwater.controlplane.ProducerIdBlock;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
@@ -26,12 +27,14 @@ import io.highwater.controlplane.controller.Envelopes;
 import io.highwater.controlplane.format.NodeFormat;
 import io.highwater.controlplane.image.ImagePublisher;
 import io.highwater.controlplane.image.MetadataFeed;
+import io.highwater.controlplane.monitoring.KafkaRegistries;
 import io.highwater.controlplane.quorum.ControlExecutor;
 import io.highwater.controlplane.quorum.ControllerChannels;
 import io.highwater.controlplane.quorum.Faults;
 import io.highwater.controlplane.quorum.NodeClients;
 import io.highwater.controlplane.quorum.QuorumNode;
 import io.highwater.controlplane.quorum.StaticConfig;
+import io.highwater.controlplane.quota.QuotaCallback;
 import io.highwater.controlplane.security.NodeSecurity;
 import io.highwater.controlplane.session.BrokerRegistration;
 import io.highwater.controlplane.session.BrokerSession;
@@ -40,6 +43,7 @@ import io.highwater.controlplane.session.DirectoryAssignments;
 import io.highwater.controlplane.session.ForwardedRequests;
 import io.highwater.controlplane.session.IsrProposals;
 import io.highwater.controlplane.session.ProducerIdRequests;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -56,7 +60,9 @@ import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.image.publisher.MetadataPublisher;
 import org.apache.kafka.server.common.KRaftVersion;
+import org.apache.kafka.server.quota.ClientQuotaCallback;
 import org.jspecify.annotations.Nullable;
 
 /** The control plane, built on Kafka's library: creates its parts, and stops them in reverse order. */
@@ -68,6 +74,7 @@ public final class KRaftControlPlane implements ControlPlane {
     private final Faults faults;
     private final Metrics metrics = new Metrics();
     private final NodeSecurity security;
+    private final @Nullable QuotaCallback quotaCallback;
     private final MetricsRegistry controllerMetrics = new MetricsRegistry();
     private final ControlExecutor executor;
     private final ImagePublisher images;
@@ -109,12 +116,41 @@ public final class KRaftControlPlane implements ControlPlane {
         this.peerAddresses = peerAddresses;
         this.config = new StaticConfig(settings.properties());
         this.security = new NodeSecurity(settings, identity, config, metrics, authorizer);
+        this.quotaCallback = startQuotaCallback();
         this.faults = new Faults((sentence, cause) -> {
             tell(session -> session.onFatalFault(sentence));
             fatalFaults.onFatalFault(sentence, cause);
         });
         this.executor = new ControlExecutor(settings.nodeId());
         this.images = new ImagePublisher(this::onImage);
+    }
+
+    private @Nullable QuotaCallback startQuotaCallback() {
+        String name = config.given().getOrDefault(QuotaCallback.SETTING, "");
+        if (name.isBlank()) {
+            return null;
+        }
+        Map<String, Object> given = PluginLoader.withNodeId(config.given(), settings.nodeId());
+        try {
+            return PluginLoader.start(
+                    QuotaCallback.SETTING,
+                    name,
+                    ClientQuotaCallback.class,
+                    callback -> new QuotaCallback(callback, given, metrics, settings.isBroker()));
+        } catch (ControlPlaneException e) {
+            security.close();
+            throw e;
+        }
+    }
+
+    /** Null without {@code client.quota.callback.class}. */
+    public @Nullable QuotaCallback quotaCallback() {
+        return quotaCallback;
+    }
+
+    /** Where JMX and reporters look for the metrics of this node. */
+    public KafkaRegistries registries() {
+        return new KafkaRegistries(metrics, controllerMetrics, identity);
     }
 
     @Override
@@ -144,14 +180,7 @@ public final class KRaftControlPlane implements ControlPlane {
         QuorumNode quorum = new QuorumNode(settings, identity, config, clients, executor, metrics, faults, peers);
         faults.onFatal(quorum::abandon);
         MetadataFeed feed = new MetadataFeed(
-                settings,
-                config,
-                security.publishers(settings.nodeId(), faults),
-                images,
-                quorum,
-                this::onLeaderChange,
-                faults,
-                controllerMetrics);
+                settings, config, publishers(), images, quorum, this::onLeaderChange, faults, controllerMetrics);
         ControllerNode controller;
         try {
             controller = settings.isController()
@@ -164,6 +193,7 @@ public final class KRaftControlPlane implements ControlPlane {
                             executor,
                             security,
                             images::image,
+                            quotaCallback,
                             faults,
                             controllerMetrics)
                     : null;
@@ -208,6 +238,15 @@ public final class KRaftControlPlane implements ControlPlane {
                 new IsrProposals(settings.nodeId(), this::brokerEpoch, channels.ask(), executor),
                 new DirectoryAssignments(
                         settings.nodeId(), this::brokerEpoch, images::image, channels.ask(), executor));
+    }
+
+    /** Those that get each change before the broker. */
+    private List<MetadataPublisher> publishers() {
+        List<MetadataPublisher> all = new ArrayList<>(security.publishers(settings.nodeId(), faults));
+        if (quotaCallback != null) {
+            all.add(quotaCallback.publisher(identity.clusterId()));
+        }
+        return all;
     }
 
     private void onImage(long offset) {
@@ -443,6 +482,9 @@ public final class KRaftControlPlane implements ControlPlane {
         }
         executor.close();
         security.close();
+        if (quotaCallback != null) {
+            quotaCallback.close();
+        }
         metrics.close();
         controllerMetrics.shutdown();
     }

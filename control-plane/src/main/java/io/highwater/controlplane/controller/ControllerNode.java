@@ -13,6 +13,7 @@ import io.highwater.controlplane.quorum.ControlExecutor;
 import io.highwater.controlplane.quorum.Faults;
 import io.highwater.controlplane.quorum.QuorumNode;
 import io.highwater.controlplane.quorum.StaticConfig;
+import io.highwater.controlplane.quota.QuotaCallback;
 import io.highwater.controlplane.security.NodeSecurity;
 import java.util.HashMap;
 import java.util.List;
@@ -47,6 +48,7 @@ import org.apache.kafka.server.config.ServerTopicConfigSynonyms;
 import org.apache.kafka.server.policy.AlterConfigPolicy;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
 import org.apache.kafka.storage.internals.log.LogConfig;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,6 +73,7 @@ public final class ControllerNode {
             ControlExecutor executor,
             NodeSecurity security,
             Supplier<ClusterImage> image,
+            @Nullable QuotaCallback quotaCallback,
             Faults faults,
             MetricsRegistry metrics) {
         QuorumControllerMetrics measured = new QuorumControllerMetrics(
@@ -91,7 +94,7 @@ public final class ControllerNode {
         feed.install(controllers);
         requests = new ControllerApis(controller::isActive, new Envelopes());
         new QuorumRequests(quorum, executor).addTo(requests);
-        MutationQuotas quotas = new MutationQuotas(image, config.mutationQuotaBurstSeconds());
+        MutationQuotas quotas = new MutationQuotas(image, quotaCallback, config.mutationQuotaBurstSeconds());
         new TopicRequests(controller, config.deleteTopicEnabled(), quotas, new Reassignments(controller, image))
                 .addTo(requests);
         new ConfigRequests(controller).addTo(requests);

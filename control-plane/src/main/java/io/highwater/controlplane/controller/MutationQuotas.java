@@ -3,11 +3,15 @@ package io.highwater.controlplane.controller;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.quota.QuotaCallback;
 import io.highwater.controlplane.quota.QuotaKind;
 import io.highwater.controlplane.quota.QuotaLimit;
 import io.highwater.controlplane.quota.QuotaOwner;
 import io.highwater.controlplane.quota.RateBucket;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -24,13 +28,15 @@ final class MutationQuotas {
     private static final Duration MAX_IDLE = Duration.ofHours(1);
 
     private final Supplier<ClusterImage> image;
+    private final @Nullable QuotaCallback callback;
     private final double burstSeconds;
 
     /** Null until a client with a quota comes. Guarded by this. */
     private @Nullable Cache<QuotaOwner, RateBucket> buckets;
 
     /** @param burstSeconds for how many seconds a client can save its quota up */
-    MutationQuotas(Supplier<ClusterImage> image, double burstSeconds) {
+    MutationQuotas(Supplier<ClusterImage> image, @Nullable QuotaCallback callback, double burstSeconds) {
+        this.callback = callback;
         this.image = image;
         this.burstSeconds = burstSeconds;
     }
@@ -41,11 +47,19 @@ final class MutationQuotas {
      * @param strictSince in this version and later ones, what is above the quota is refused. Older clients do not know
      *     that error: everything is done for them, and then they must wait
      */
-    Use of(ControllerCall call, int strictSince) {
-        QuotaLimit limit = image.get()
-                .clientQuotas()
-                .of(QuotaKind.CONTROLLER_MUTATION, call.caller().principal().getName(), call.clientId());
-        return new Use(limit == null ? null : bucket(limit), call.version() >= strictSince);
+    CompletionStage<Use> of(ControllerCall call, int strictSince) {
+        boolean strict = call.version() >= strictSince;
+        QuotaKind kind = QuotaKind.CONTROLLER_MUTATION;
+        if (callback != null) {
+            return callback.questionFor(call, Set.of(kind)).ask().thenApply(limits -> use(limits.get(kind), strict));
+        }
+        String user = call.caller().principal().getName();
+        return CompletableFuture.completedFuture(
+                use(image.get().clientQuotas().of(kind, user, call.clientId()), strict));
+    }
+
+    private Use use(@Nullable QuotaLimit limit, boolean strict) {
+        return new Use(limit == null ? null : bucket(limit), strict);
     }
 
     private synchronized RateBucket bucket(QuotaLimit limit) {

@@ -57,15 +57,19 @@ final class TopicRequests {
                                 topic -> Access.toTopic(AclOperation.CREATE, topic.name()),
                                 CreateTopicsResponseData::topics)
                         .unlessOnCluster(AclOperation.CREATE),
-                this::create);
-        apis.add(ApiKeys.DELETE_TOPICS, AccessRule.handlerAsks(), this::delete);
+                call -> quotas.of(call, CREATE_TOPICS_WITH_QUOTA).thenCompose(quota -> create(call, quota)));
+        apis.add(
+                ApiKeys.DELETE_TOPICS,
+                AccessRule.handlerAsks(),
+                call -> quotas.of(call, DELETE_TOPICS_WITH_QUOTA).thenCompose(quota -> delete(call, quota)));
         apis.add(
                 ApiKeys.CREATE_PARTITIONS,
                 AccessRule.each(
                         CreatePartitionsRequestData::topics,
                         topic -> Access.toTopic(AclOperation.ALTER, topic.name()),
                         CreatePartitionsResponseData::results),
-                this::createPartitions);
+                call -> quotas.of(call, CREATE_PARTITIONS_WITH_QUOTA)
+                        .thenCompose(quota -> createPartitions(call, quota)));
         apis.add(ApiKeys.ELECT_LEADERS, AccessRule.cluster(AclOperation.ALTER), call -> {
             ElectLeadersRequestData request = call.body(ElectLeadersRequestData.class);
             return controller.electLeaders(call.context(request.timeoutMs()), request);
@@ -78,7 +82,7 @@ final class TopicRequests {
                         call.context(), call.body(ListPartitionReassignmentsRequestData.class)));
     }
 
-    private CompletionStage<CreateTopicsResponseData> create(ControllerCall call) {
+    private CompletionStage<CreateTopicsResponseData> create(ControllerCall call, MutationQuotas.Use quota) {
         CreateTopicsRequestData request =
                 call.body(CreateTopicsRequestData.class).duplicate();
         Set<String> names = new HashSet<>();
@@ -87,7 +91,6 @@ final class TopicRequests {
         names.removeAll(duplicates);
         boolean metadataTopic = names.remove(Topic.CLUSTER_METADATA_TOPIC_NAME);
         request.topics().removeIf(topic -> !names.contains(topic.name()));
-        MutationQuotas.Use quota = quotas.of(call, CREATE_TOPICS_WITH_QUOTA);
         return controller
                 .createTopics(
                         call.context(request.timeoutMs(), quota), request, withSettings(call, names), call.forwarded())
@@ -118,14 +121,13 @@ final class TopicRequests {
                         .setErrorMessage(why));
     }
 
-    private CompletionStage<DeleteTopicsResponseData> delete(ControllerCall call) {
+    private CompletionStage<DeleteTopicsResponseData> delete(ControllerCall call, MutationQuotas.Use quota) {
         if (!deletionEnabled) {
             throw call.header().apiVersion() < FIRST_VERSION_WITH_DELETION_DISABLED
                     ? new InvalidRequestException("Topic deletion is disabled.")
                     : new TopicDeletionDisabledException();
         }
         DeleteTopicsRequestData request = call.body(DeleteTopicsRequestData.class);
-        MutationQuotas.Use quota = quotas.of(call, DELETE_TOPICS_WITH_QUOTA);
         return new TopicDeletion(controller, call, call.context(request.timeoutMs(), quota))
                 .run(request)
                 .thenApply(results -> {
@@ -139,7 +141,8 @@ final class TopicRequests {
                 });
     }
 
-    private CompletionStage<CreatePartitionsResponseData> createPartitions(ControllerCall call) {
+    private CompletionStage<CreatePartitionsResponseData> createPartitions(
+            ControllerCall call, MutationQuotas.Use quota) {
         CreatePartitionsRequestData request = call.body(CreatePartitionsRequestData.class);
         Set<String> names = new HashSet<>();
         Set<String> duplicates = new HashSet<>();
@@ -151,7 +154,6 @@ final class TopicRequests {
                 topics.add(topic);
             }
         });
-        MutationQuotas.Use quota = quotas.of(call, CREATE_PARTITIONS_WITH_QUOTA);
         return controller
                 .createPartitions(call.context(request.timeoutMs(), quota), topics, request.validateOnly())
                 .thenApply(done -> {

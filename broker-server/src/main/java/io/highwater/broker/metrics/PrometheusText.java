@@ -1,0 +1,201 @@
+package io.highwater.broker.metrics;
+
+import io.highwater.broker.inspection.ReplicaState;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * Writes series in Prometheus' text format 0.0.4, family by family, into one buffer that is handed on whenever it is
+ * full: however many there are, writing them leaves hardly any garbage. Not thread-safe; one for each scrape. Hot, in
+ * that a broker may have half a million series.
+ */
+final class PrometheusText extends SeriesWriter {
+    private static final int BUFFER_BYTES = 64 * 1024;
+    private static final int DIGITS_OF_LONG = 20;
+    private static final double WHOLE_BELOW = 1e15;
+
+    private final Sink sink;
+    private final byte[] buffer = new byte[BUFFER_BYTES];
+    private final byte[] digits = new byte[DIGITS_OF_LONG];
+    private int used;
+    private String family = "";
+
+    /** @param replicas as this scrape has found them */
+    PrometheusText(Dialects dialects, Collection<ReplicaState> replicas, Sink sink) {
+        super(dialects, replicas);
+        this.sink = sink;
+    }
+
+    @Override
+    public SeriesWriter family(String name, String type, String help) {
+        family = name;
+        ascii("# HELP ").ascii(name).put(' ').text(help, false).put('\n');
+        ascii("# TYPE ").ascii(name).put(' ').ascii(type).put('\n');
+        return this;
+    }
+
+    @Override
+    public SeriesWriter part(String suffix, long value, String... labels) {
+        return labelled(suffix, labels).number(value);
+    }
+
+    @Override
+    public SeriesWriter part(String suffix, double value, String... labels) {
+        return labelled(suffix, labels).number(value);
+    }
+
+    @Override
+    public SeriesWriter partition(String topic, int partition, long value) {
+        return partitionLabels(topic, partition).ascii("\"} ").number(value);
+    }
+
+    @Override
+    public SeriesWriter partition(String topic, int partition, String label, int labelValue, long value) {
+        return partitionLabels(topic, partition, label, labelValue).number(value);
+    }
+
+    @Override
+    public SeriesWriter partition(String topic, int partition, String label, int labelValue, double value) {
+        return partitionLabels(topic, partition, label, labelValue).number(value);
+    }
+
+    /** What another writer has written. */
+    SeriesWriter verbatim(byte[] text) {
+        for (int from = 0; from < text.length; ) {
+            int length = Math.min(room(), text.length - from);
+            System.arraycopy(text, from, buffer, used, length);
+            used += length;
+            from += length;
+        }
+        return this;
+    }
+
+    /** Hands on what is left. */
+    void end() {
+        if (used > 0) {
+            sink.take(buffer, used);
+            used = 0;
+        }
+    }
+
+    private PrometheusText partitionLabels(String topic, int partition) {
+        return ascii(family)
+                .ascii("{topic=\"")
+                .text(topic, true)
+                .ascii("\",partition=\"")
+                .decimal(partition);
+    }
+
+    private PrometheusText partitionLabels(String topic, int partition, String label, int labelValue) {
+        return partitionLabels(topic, partition)
+                .ascii("\",")
+                .ascii(label)
+                .ascii("=\"")
+                .decimal(labelValue)
+                .ascii("\"} ");
+    }
+
+    private PrometheusText labelled(String suffix, String... labels) {
+        ascii(family).ascii(suffix);
+        for (int i = 0; i < labels.length; i += 2) {
+            put(i == 0 ? '{' : ',');
+            List<String> names = dialects().labelNames(labels[i]);
+            for (int j = 0; j < names.size(); j++) { // for each of very many series: no iterator
+                String name = names.get(j);
+                put(',', j > 0)
+                        .ascii(name)
+                        .ascii("=\"")
+                        .text(labels[i + 1], true)
+                        .put('"');
+            }
+        }
+        return put('}', labels.length > 0).put(' ');
+    }
+
+    private PrometheusText number(long value) {
+        return decimal(value).put('\n');
+    }
+
+    private PrometheusText number(double value) {
+        if (value == Math.rint(value) && Math.abs(value) < WHOLE_BELOW) {
+            return number((long) value);
+        }
+        return ascii(Double.isInfinite(value) ? (value > 0 ? "+Inf" : "-Inf") : Double.toString(value))
+                .put('\n');
+    }
+
+    private PrometheusText decimal(long value) {
+        if (value == Long.MIN_VALUE) {
+            return ascii(Long.toString(value));
+        }
+        put('-', value < 0);
+        long rest = Math.abs(value);
+        int at = digits.length;
+        do {
+            digits[--at] = (byte) ('0' + rest % 10);
+            rest /= 10;
+        } while (rest > 0);
+        int length = digits.length - at;
+        if (room() < length) {
+            end();
+        }
+        System.arraycopy(digits, at, buffer, used, length);
+        used += length;
+        return this;
+    }
+
+    private PrometheusText ascii(String value) {
+        for (int i = 0; i < value.length(); i++) {
+            put(value.charAt(i));
+        }
+        return this;
+    }
+
+    /** @param quoted whether it stands between quotes */
+    private PrometheusText text(String value, boolean quoted) {
+        for (int i = 0; i < value.length(); i++) {
+            char c = value.charAt(i);
+            if (c >= 0x80) {
+                for (byte each : value.substring(i).getBytes(StandardCharsets.UTF_8)) {
+                    escaped(each, quoted);
+                }
+                return this;
+            }
+            escaped((byte) c, quoted);
+        }
+        return this;
+    }
+
+    private void escaped(byte c, boolean quoted) {
+        if (c == '\\') {
+            ascii("\\\\");
+        } else if (c == '\n') {
+            ascii("\\n");
+        } else if (c == '"' && quoted) {
+            ascii("\\\"");
+        } else {
+            put((char) (c & 0xff));
+        }
+    }
+
+    private PrometheusText put(char c, boolean wanted) {
+        return wanted ? put(c) : this;
+    }
+
+    private PrometheusText put(char c) {
+        if (used == buffer.length) {
+            end();
+        }
+        buffer[used++] = (byte) c;
+        return this;
+    }
+
+    /** Bytes that fit into the buffer, at least one. */
+    private int room() {
+        if (used == buffer.length) {
+            end();
+        }
+        return buffer.length - used;
+    }
+}

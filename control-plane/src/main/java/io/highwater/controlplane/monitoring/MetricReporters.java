@@ -1,0 +1,134 @@
+package io.highwater.controlplane.monitoring;
+
+import io.highwater.controlplane.ControlPlaneException;
+import io.highwater.controlplane.NodeIdentity;
+import io.highwater.controlplane.PluginLoader;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.ClusterResource;
+import org.apache.kafka.common.ClusterResourceListener;
+import org.apache.kafka.common.Reconfigurable;
+import org.apache.kafka.common.metrics.KafkaMetricsContext;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.metrics.MetricsReporter;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.server.telemetry.ClientTelemetry;
+import org.apache.kafka.server.telemetry.ClientTelemetryExporterProvider;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The plugins of {@code metric.reporters} of one node. Any thread, but no event loop: plugins may wait. */
+public final class MetricReporters implements AutoCloseable {
+    private static final String SETTING = "metric.reporters";
+    private static final String CONTEXT_PREFIX = "metrics.context.";
+    private static final Logger LOG = LoggerFactory.getLogger(MetricReporters.class);
+
+    private final Metrics metrics;
+    private final NodeIdentity identity;
+    private final Map<String, MetricsReporter> byClass = new ConcurrentHashMap<>();
+
+    MetricReporters(Metrics metrics, NodeIdentity identity) {
+        this.metrics = metrics;
+        this.identity = identity;
+    }
+
+    /**
+     * Closes the reporters that are not named, and starts the new ones.
+     *
+     * @throws ControlPlaneException for the first one that cannot start, after all have been tried
+     */
+    public synchronized void use(List<String> classNames, Map<String, ?> settings) {
+        byClass.keySet().stream()
+                .filter(name -> !classNames.contains(name))
+                .toList()
+                .forEach(this::stop);
+        List<ControlPlaneException> failures = new ArrayList<>();
+        for (String name : classNames) {
+            try {
+                if (!byClass.containsKey(name)) {
+                    byClass.put(
+                            name,
+                            PluginLoader.start(
+                                    SETTING, name, MetricsReporter.class, reporter -> start(reporter, settings)));
+                }
+            } catch (ControlPlaneException e) {
+                failures.add(e);
+            }
+        }
+        if (!failures.isEmpty()) {
+            failures.stream().skip(1).forEach(failures.get(0)::addSuppressed);
+            throw failures.get(0);
+        }
+    }
+
+    /** Stands for the reporter of that class that runs at the time of a call; has no settings while there is none. */
+    public Reconfigurable settingsOf(String className) {
+        return new Reconfigurable() {
+            @Override
+            public Set<String> reconfigurableConfigs() {
+                return running().map(MetricsReporter::reconfigurableConfigs).orElse(Set.of());
+            }
+
+            @Override
+            public void configure(Map<String, ?> settings) {
+                running().ifPresent(reporter -> reporter.configure(settings));
+            }
+
+            @Override
+            public void validateReconfiguration(Map<String, ?> settings) {
+                running().ifPresent(reporter -> reporter.validateReconfiguration(settings));
+            }
+
+            @Override
+            public void reconfigure(Map<String, ?> settings) {
+                running().ifPresent(reporter -> reporter.reconfigure(settings));
+            }
+
+            private Optional<MetricsReporter> running() {
+                return Optional.ofNullable(byClass.get(className));
+            }
+        };
+    }
+
+    private MetricsReporter start(MetricsReporter reporter, Map<String, ?> settings) {
+        reporter.configure(PluginLoader.withNodeId(settings, identity.nodeId()));
+        reporter.contextChange(context(settings));
+        if (reporter instanceof ClusterResourceListener listener) {
+            listener.onUpdate(new ClusterResource(identity.clusterId()));
+        }
+        metrics.addReporter(reporter);
+        if (wantsTelemetry(reporter)) {
+            LOG.warn(
+                    "{} gets the metrics of this node, but no telemetry of clients",
+                    reporter.getClass().getName());
+        }
+        return reporter;
+    }
+
+    @SuppressWarnings("removal") // plugins for Kafka before 4.2 have only this interface
+    private static boolean wantsTelemetry(MetricsReporter reporter) {
+        return reporter instanceof ClientTelemetry || reporter instanceof ClientTelemetryExporterProvider;
+    }
+
+    private KafkaMetricsContext context(Map<String, ?> settings) {
+        Map<String, Object> labels = new HashMap<>();
+        labels.put("kafka.cluster.id", identity.clusterId());
+        labels.put("kafka.node.id", Integer.toString(identity.nodeId()));
+        labels.putAll(Utils.entriesWithPrefix(settings, CONTEXT_PREFIX));
+        return new KafkaMetricsContext(KafkaRegistries.NAMESPACE, labels);
+    }
+
+    private void stop(String name) {
+        Utils.closeQuietly(() -> metrics.removeReporter(byClass.remove(name)), "the metrics reporter " + name);
+    }
+
+    @Override
+    public void close() {
+        use(List.of(), Map.of());
+    }
+}
