@@ -114,10 +114,10 @@ public final class TakeoverRules {
         }
     }
 
-    /** Runs none of its code. Names without a package are built in, like the assignor {@code range}. */
+    /** Runs none of its code. Assignors without a package are built in, like {@code range}. */
     private void plugin(int broker, String setting, String type) {
         try {
-            if (type.contains(".")) {
+            if (type.contains(".") || !(type.isEmpty() || setting.endsWith(".assignors"))) {
                 var unused = Class.forName(type, false, Utils.getContextOrKafkaClassLoader());
             }
         } catch (ClassNotFoundException | LinkageError e) {

@@ -31,6 +31,7 @@ class TakeoverRulesTest {
     @Test
     void whatIsNotInUseIsNoObstacle() {
         features.put("share.version", (short) 1);
+        broker.add(new ConfigEntry("group.consumer.assignors", "range"));
         topics.put(
                 "old",
                 List.of(
@@ -67,13 +68,13 @@ class TakeoverRulesTest {
     void eachWrongSettingAndMissingPluginIsNamed() {
         broker.add(new ConfigEntry("log.segment.bytes", "1000"));
         broker.add(new ConfigEntry("remote.log.storage.system.enable", "true"));
-        broker.add(new ConfigEntry("authorizer.class.name", "com.example.Rules"));
+        broker.add(new ConfigEntry("authorizer.class.name", "OwnRules"));
         topics.put("small", List.of(new ConfigEntry("segment.bytes", "1000")));
 
         assertThat(rules().errors())
                 .hasSize(4)
                 .asString()
-                .contains("log.segment.bytes", "remote.log.storage", "com.example.Rules", "topic small");
+                .contains("log.segment.bytes", "remote.log.storage", "OwnRules", "topic small");
     }
 
     @Test
