@@ -22,8 +22,10 @@ final class KnownNames {
             "max.connection.creation.rate",
             "num.network.threads");
 
-    private static final Set<String> OF_PLUGINS = Set.of("super.users", "allow.everyone.if.no.acl.found");
-    private static final List<String> PREFIXES_OF_PLUGINS = List.of("config.providers.", "rsm.config.", "rlmm.config.");
+    private static final Set<String> OF_PLUGINS =
+            Set.of("super.users", "allow.everyone.if.no.acl.found", "metrics.jmx.include", "metrics.jmx.exclude");
+    private static final List<String> PREFIXES_OF_PLUGINS =
+            List.of("config.providers.", "rsm.config.", "rlmm.config.", "metrics.context.");
 
     private static final Set<String> GONE = Set.of(
             "auto.include.jmx.reporter",

@@ -34,7 +34,7 @@ public final class KafkaMonitoring implements AutoCloseable {
     /** Without the start of its name, which the test kit's jar changes. */
     private static final String JMX_REPORTER = ".kafka.common.metrics.JmxReporter";
 
-    /** An MBean takes about 2 KiB, so all together get an eighth of the heap. */
+    /** An MBean takes 1 to 2 KiB, so all together get at most an eighth of the heap. */
     private static final long HEAP_BYTES_PER_BEAN = 16 * 1024;
 
     private final LiveConfig live;
