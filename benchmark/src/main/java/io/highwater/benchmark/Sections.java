@@ -60,9 +60,9 @@ record Sections(double length, double size) {
                         cluster -> new TransactionLoad(cluster, true)),
                 new Scenario(
                         "many-producers",
-                        "100 producers, 1,000 partitions, 2,000 records/s",
+                        "100 producers, 1,000 partitions, 1,000 records/s",
                         timed(8, 8),
-                        cluster -> new FixedRateLoad(cluster, 2000, 1000, 100)));
+                        cluster -> new FixedRateLoad(cluster, 1000, 1000, 100)));
     }
 
     private List<Scenario> failovers() {
