@@ -17,7 +17,7 @@ class CompatibilityStatementTest {
         }
 
         assertThat(DOCUMENT)
-                .as("write it anew with: mvn test -pl broker-server -am -Dtest=CompatibilityStatementTest"
+                .as("write it anew with: ./mvnw test -pl broker-server -am -Dtest=CompatibilityStatementTest"
                         + " -Ddocs.write=true")
                 .hasContent(CompatibilityStatement.markdown());
     }
