@@ -1,5 +1,6 @@
 package io.highwater.broker.config;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -192,9 +193,12 @@ final class Contradictions {
     }
 
     private void log() {
-        // It would be the working directory.
+        // It is the working directory, where an earlier release may have stored logs.
         String dirs = config.isSet("log.dirs") ? "log.dirs" : "log.dir";
-        require(!config.getList(dirs).contains(""), dirs, dirs + " has an empty entry; remove the extra comma");
+        require(
+                !config.getList(dirs).contains("") || Files.exists(Path.of("meta.properties")),
+                dirs,
+                dirs + " has an empty entry; remove the extra comma");
         require(!config.logDirs().isEmpty(), "log.dirs", "log.dirs is empty; a node needs at least one directory");
         List<String> cordoned = config.getList(BrokerConfig.CORDONED_LOG_DIRS);
         require(

@@ -19,6 +19,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class LiveConfig {
     private static final Logger LOG = LoggerFactory.getLogger(LiveConfig.class);
+    private static final List<String> DELETING =
+            List.of("log.retention.ms", "log.retention.bytes", "log.cleanup.policy");
 
     private final List<Consumer<BrokerConfig>> followers = new CopyOnWriteArrayList<>();
     private final List<Check> checks = new CopyOnWriteArrayList<>();
@@ -176,7 +178,7 @@ public final class LiveConfig {
     }
 
     /** A provider that fails for a while must not take a value away: a shorter retention would delete records. */
-    private static Map<String, String> usable(
+    private Map<String, String> usable(
             Map<String, String> entries,
             Map<String, String> all,
             Map<String, String> oldTexts,
@@ -196,12 +198,28 @@ public final class LiveConfig {
                 }
             }
         });
+        if (DELETING.stream()
+                .anyMatch(name -> Variables.areIn(entries.getOrDefault(name, "")) && !usable.containsKey(name))) {
+            LOG.warn("the default retention is unlimited, because a variable in one of {} has no value", DELETING);
+            usable.putAll(Map.of("log.retention.ms", "-1", "log.retention.bytes", "-1"));
+        }
         return usable;
     }
-
-    private static String checkedValue(String name, String text, Map<String, String> all) {
-        String value = Variables.resolve(name, text, all);
-        DynamicSettings.check(name, value);
+    /** Only the file names providers, and no error shows a resolved value: a client must not read the node's files. */
+    private String checkedValue(String name, String text, Map<String, String> all) {
+        String value = Variables.resolve(name, text, atStart.fromFile());
+        if (Variables.areIn(text) && value.equals(text) && all.containsKey("config.providers")) {
+            throw new InvalidSettingException(
+                    name, name + " cannot be resolved by the config.providers in this node's file");
+        }
+        try {
+            DynamicSettings.check(name, value);
+        } catch (InvalidSettingException e) {
+            if (value.equals(text)) {
+                throw e;
+            }
+            throw new InvalidSettingException(name, name + " has a variable whose value is not valid for this setting");
+        }
         return value;
     }
 

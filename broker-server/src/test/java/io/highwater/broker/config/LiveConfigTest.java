@@ -1,11 +1,13 @@
 package io.highwater.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.provider.FileConfigProvider;
@@ -111,21 +113,16 @@ class LiveConfigTest {
 
     @Test
     void aVariableKeepsItsValueWhileItsProviderFails(@TempDir Path directory) throws IOException {
-        Path file = Files.writeString(directory.resolve("values"), "ms=-1");
-        Map<String, String> own = Map.of(
-                "config.providers",
-                "file",
-                "config.providers.file.class",
-                FileConfigProvider.class.getName(),
-                "log.retention.ms",
-                "${file:" + file + ":ms}");
+        Path file = Files.writeString(directory.resolve("values"), "ms=123");
+        LiveConfig live = withProvider();
+        Map<String, String> own = Map.of("log.retention.ms", "${file:" + file + ":ms}");
         assertThat(live.applyDynamic(Map.of(), own)).isEmpty();
 
         Files.delete(file);
         live.applyDynamic(Map.of("message.max.bytes", "20"), own);
 
         assertThat(live.current().topicConfig(Map.of()))
-                .containsEntry("retention.ms", "-1")
+                .containsEntry("retention.ms", "123")
                 .containsEntry("max.message.bytes", "20");
     }
 
@@ -144,5 +141,36 @@ class LiveConfigTest {
                 .contains("change the file and restart")
                 .doesNotContain("secret");
         assertThat(secured.current().ofThisBroker()).containsOnlyKeys("message.max.bytes");
+    }
+
+    @Test
+    void aProviderThatFailsAtTheStartDeletesNoRecords(@TempDir Path directory) {
+        LiveConfig started = withProvider();
+
+        started.applyDynamic(Map.of("log.retention.ms", "${file:" + directory.resolve("gone") + ":ms}"), Map.of());
+
+        assertThat(started.current().topicConfig(Map.of())).containsEntry("retention.ms", "-1");
+    }
+
+    @Test
+    void aClientBringsNoProviderAndSeesNoValueInAnError(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("values"), "key=hidden");
+        Map<String, String> request = new HashMap<>(provider());
+        request.put("message.max.bytes", "${file:" + file + ":key}");
+
+        assertThatThrownBy(() -> live.preview(request, true)).hasMessageContaining("in this node's file");
+        assertThatThrownBy(() -> withProvider().preview(request, true))
+                .hasMessageContaining("not valid")
+                .hasMessageNotContaining("hidden");
+    }
+
+    private static Map<String, String> provider() {
+        return Map.of("config.providers", "file", "config.providers.file.class", FileConfigProvider.class.getName());
+    }
+
+    private static LiveConfig withProvider() {
+        Map<String, String> settings = new HashMap<>(ContradictionsTest.combinedWith("config.providers=file"));
+        settings.putAll(provider());
+        return new LiveConfig(BrokerConfig.of(settings));
     }
 }

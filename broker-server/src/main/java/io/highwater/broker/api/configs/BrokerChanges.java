@@ -107,7 +107,7 @@ final class BrokerChanges {
         }
     }
 
-    /** They have no effect here, but Kafka does not start if a class is missing. */
+    /** Kafka does not start if a class is missing. */
     private static void requireReporters(List<String> classNames) throws RefusedException {
         for (String name : classNames) {
             if (!isReporter(name)) {
