@@ -96,8 +96,11 @@ apply_bitnami_conventions() {
             KAFKA_CLIENT_{USERS,PASSWORDS} KAFKA_{INTER_BROKER,CONTROLLER}_{USER,PASSWORD}
         return
     fi
-    default offsets.topic.replication.factor 1
-    for name in replication.factor min.isr; do default "transaction.state.log.$name" 1; done
+    # With three controllers or more, internal topics keep their three replicas.
+    if [[ ${settings[controller.quorum.voters]:-${settings[controller.quorum.bootstrap.servers]:-}} != *,*,* ]]; then
+        default offsets.topic.replication.factor 1
+        for name in replication.factor min.isr; do default "transaction.state.log.$name" 1; done
+    fi
     default_quorum
     secure_listeners
     # Voters and first users belong to the metadata, which only controllers format.
