@@ -55,10 +55,9 @@ class FullDiskTest {
     private static final Path FULL = Path.of("/dev/full");
 
     /**
-     * Each batch of this size wants room for more entries in its segment's index than the page that was reserved at
-     * first.
+     * Each batch of this size wants room for more entries in its segment's index than was reserved for a small one.
      */
-    private static final String LARGE = "x".repeat(20_000);
+    private static final String LARGE = "x".repeat(200_000);
 
     private static final Map<String, String> INDEXES_MUCH = Map.of("index.interval.bytes", "0");
 

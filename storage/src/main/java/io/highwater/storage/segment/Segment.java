@@ -23,6 +23,11 @@ public final class Segment {
     private static final Logger log = LoggerFactory.getLogger(Segment.class);
     private static final int UNREAD = -2;
 
+    /** A preparation lasts for so many appends of its size, or until the segment has doubled: each one delays a client. */
+    private static final int PREPARED_APPENDS = 1024;
+
+    private static final int MAX_PREPARED_BYTES = 32 << 20;
+
     private final long baseOffset;
     private final SegmentConfig shape;
     private final LogFile logFile;
@@ -128,8 +133,10 @@ public final class Segment {
     public void prepareFor(int sizeBytes, boolean aborts) throws IOException {
         handles.run(() -> {
             handles.openAll();
-            logFile.mapAhead(sizeBytes);
-            indexes.reserve(maxIndexEntries(sizeBytes));
+            long wanted = Math.min(Math.max((long) PREPARED_APPENDS * sizeBytes, sizeBytes()), MAX_PREPARED_BYTES);
+            int ahead = (int) Math.max(sizeBytes, Math.min(wanted, shape.maxBytes() - sizeBytes()));
+            logFile.mapAhead(ahead);
+            indexes.reserve(maxIndexEntries(ahead));
             if (aborts) {
                 indexes.txns().open();
             }

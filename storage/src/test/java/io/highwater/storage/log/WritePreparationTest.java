@@ -112,6 +112,18 @@ class WritePreparationTest {
         assertThat(log.preparation().isReadyFor(abort, NOW)).isTrue();
     }
 
+    @Test
+    void aBusyLogRarelyNeedsAWorker() throws IOException {
+        log.updateSettings(TestLogSettings.of(Map.of()));
+        log.roll(NOW);
+        String value = "x".repeat(8_000);
+        log.preparation().run(() -> tryToAppend(value));
+
+        for (int i = 0; i < 1_000; i++) {
+            assertThat(tryToAppend(value)).as("append %d", i).isTrue();
+        }
+    }
+
     private void createsNoFile(BackgroundTasks.Task underTheLock) {
         String[] before = directory.toFile().list();
         assertThatCode(underTheLock::run).doesNotThrowAnyException();
