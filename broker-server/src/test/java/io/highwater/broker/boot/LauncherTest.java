@@ -50,18 +50,44 @@ class LauncherTest {
 
     @ParameterizedTest
     @CsvSource({
-        "'', -Xmx1g -XX:+UseSerialGC, G1",
-        "-XX:+UseG1GC, -Xmx1g, Serial",
-        "-XX:+UseZGC, -Xmx1g, Serial",
-        "-Xmx8g, -XX:+UseG1GC, Serial",
-        "-XX:MaxRAMPercentage=75, -XX:MaxRAMPercentage=75, -Xmx",
-        "-Xms2g, -Xmx2g, -Xms8m",
-        "-XX:MinHeapFreeRatio=40, -XX:+UseSerialGC, MaxHeapFreeRatio"
+        "'', -Xmx1024m -XX:+UseG1GC, Serial",
+        "-XX:+UseSerialGC, -Xmx1024m, G1",
+        "-XX:+UseZGC, -Xmx1024m, G1",
+        "-Xmx64m, -XX:+UseSerialGC, G1",
+        "-XX:MaxRAMPercentage=75, -XX:+UseG1GC, -Xm",
+        "-Xms2g, -Xmx2g, -Xms48m",
+        "-Xmx64m -XX:MaxGCPauseMillis=50, -XX:+UseG1GC, RegionSize"
     })
     void theOptionsOfTheUserWin(String given, String present, String absent) throws Exception {
-        String options = bash("unset HIGHWATER_HEAP; JAVA_OPTS='" + given + "'; flags; echo \"${jvm[@]}\"");
+        String options = bash("unset HIGHWATER_HEAP; available_memory() { echo 3072; }; JAVA_OPTS='" + given
+                + "'; flags; echo \"${jvm[@]}\"");
 
         assertThat(options).contains(present).doesNotContain(absent);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"64, start, 32m", "128, start, 42m", "6144, start, 2048m", "65536, start, 8192m", "6144, cluster, 1024m"
+    })
+    void theHeapFollowsTheMemory(int mebibytes, String command, String heap) throws Exception {
+        assertThat(bash("available_memory() { echo " + mebibytes + "; }; default_heap " + command))
+                .isEqualTo(heap);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0::/, memory.max, 134217728, 128",
+        "0::/, memory.max, max, 4096",
+        "0::/system.slice/highwater.service, system.slice/memory.max, 268435456, 256",
+        "4:memory:/docker/1, memory/memory.limit_in_bytes, 134217728, 128",
+        "4:memory:/, memory/memory.limit_in_bytes, 9223372036854771712, 4096"
+    })
+    void controlGroupsLimitTheMemory(String group, String file, String limit, String mebibytes) throws Exception {
+        bash("mkdir -p proc/self sys/fs/cgroup/{memory,system.slice}");
+        Files.writeString(directory.resolve("proc/meminfo"), "MemTotal:  4194304 kB\n");
+        Files.writeString(directory.resolve("proc/self/cgroup"), "1:cpu:/\n" + group + "\n");
+        Files.writeString(directory.resolve("sys/fs/cgroup/" + file), limit + "\n");
+
+        assertThat(bash("available_memory .")).isEqualTo(mebibytes);
     }
 
     @Test

@@ -18,13 +18,13 @@ class EnvironmentTest {
 
     @ParameterizedTest
     @CsvSource({
-        "KAFKA_HEAP_OPTS=-Xmx6g -Xms6g, -Xmx6g, -Xmx1g",
+        "KAFKA_HEAP_OPTS=-Xmx6g -Xms6g, -Xmx6g, -Xms48m",
         "KAFKA_JVM_PERFORMANCE_OPTS=-XX:+UseG1GC, -XX:+UseG1GC, Serial",
         "KAFKA_OPTS=-Xshare:off, -Xshare:off, class archive",
         "EXTRA_ARGS=-name kafkaServer -javaagent:a.jar, -javaagent:a.jar, kafkaServer",
-        "JAVA_TOOL_OPTIONS=-XX:-ExitOnOutOfMemoryError, -Xmx1g, +ExitOnOutOfMemoryError",
+        "JAVA_TOOL_OPTIONS=-XX:-ExitOnOutOfMemoryError, -Xmx, +ExitOnOutOfMemoryError",
         "JMX_PORT=9999, jmxremote.rmi.port=9999, ignored",
-        "KAFKA_JMX_PORT=tcp://127.0.0.1:5556, -Xmx1g, jmxremote",
+        "KAFKA_JMX_PORT=tcp://127.0.0.1:5556, -Xmx, jmxremote",
         "KAFKA_LOG4J_ROOT_LOGLEVEL=WARN, -Dhighwater.log.level=WARN, ignored",
         "KAFKA_LOG4J_OPTS=-Dlog4j.configuration=x, KAFKA_LOG4J_OPTS is ignored, -Dlog4j"
     })
