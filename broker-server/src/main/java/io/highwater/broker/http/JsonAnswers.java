@@ -41,14 +41,15 @@ public final class JsonAnswers {
             } catch (RuntimeException e) {
                 answer = CompletableFuture.failedFuture(e);
             }
-            var unused = answer.whenCompleteAsync((value, failure) -> end(request, context, value, failure), thread);
+            var unused = answer.thenApplyAsync(
+                            value -> Buffer.buffer(Json.write(Objects.requireNonNull(value))), thread)
+                    .whenCompleteAsync((body, failure) -> end(request, context, body, failure), thread);
         });
     }
 
     private static void end(
-            HttpServerRequest request, Context context, @Nullable Object value, @Nullable Throwable failure) {
-        if (failure == null && value != null) {
-            Buffer body = Buffer.buffer(Json.write(value));
+            HttpServerRequest request, Context context, @Nullable Buffer body, @Nullable Throwable failure) {
+        if (body != null) {
             context.runOnContext(hopped -> Answers.end(request, OK, Answers.JSON, body));
             return;
         }
