@@ -20,6 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +59,7 @@ class LeaderlessTest {
     }
 
     @Test
+    @Tag("long") // reads the real clock; a slow machine cannot fail it
     void aFetchThatFindsNoLeaderIsNotAnsweredAtOnce() {
         FetchRequestData request = new FetchRequestData()
                 .setMaxBytes(1024)

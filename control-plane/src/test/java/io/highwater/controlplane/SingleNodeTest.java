@@ -29,6 +29,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -88,6 +89,7 @@ class SingleNodeTest {
 
     /** The cause of a refusal may last, and a leader proposes again as soon as it hears of it. */
     @Test
+    @Tag("long") // reads the real clock; a slow machine cannot fail it
     void aRefusedProposalIsAnsweredAfterAPause() {
         int refusals = 4;
         List<IsrChangeRequest.Member> itself = List.of(

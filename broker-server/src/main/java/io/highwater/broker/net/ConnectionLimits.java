@@ -1,6 +1,7 @@
 package io.highwater.broker.net;
 
 import io.highwater.broker.quota.AddressRates;
+import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.quota.RateBucket;
 import java.net.InetAddress;
 import java.util.Map;
@@ -52,10 +53,8 @@ public final class ConnectionLimits {
 
         /** Null for Kafka's default, which means any rate. */
         @Nullable
-        RateBucket bucket(int rate) {
-            return rate == Integer.MAX_VALUE
-                    ? null
-                    : RateBucket.ofEvents(Math.max(1, rate), burstSeconds, System.nanoTime());
+        RateBucket bucket(int rate, long nowNanos) {
+            return rate == Integer.MAX_VALUE ? null : RateBucket.ofEvents(Math.max(1, rate), burstSeconds, nowNanos);
         }
     }
 
@@ -73,7 +72,7 @@ public final class ConnectionLimits {
     /** Starts with these limits. */
     public ConnectionLimits(Limits limits) {
         this.files = OpenFileLimit.ofProcess();
-        this.queue = new ConnectionQueue(limits);
+        this.queue = new ConnectionQueue(limits, Clock.SYSTEM);
         this.limits = limits;
     }
 

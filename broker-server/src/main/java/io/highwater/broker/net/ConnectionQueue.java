@@ -2,6 +2,7 @@ package io.highwater.broker.net;
 
 import io.highwater.broker.net.ConnectionLimits.Limits;
 import io.highwater.broker.net.ConnectionLimits.OfListener;
+import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.quota.RateBucket;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConnectionQueue {
     private final List<ListenerQueue> listeners = new ArrayList<>();
+    private final Clock clock;
     private Limits limits;
     private Rate rate;
     private int open;
@@ -41,12 +43,12 @@ final class ConnectionQueue {
     }
 
     /** The rate of one listener, or of all. Guarded by the queue. */
-    private static final class Rate {
+    private final class Rate {
         private final @Nullable RateBucket bucket;
-        private long nextNanos = System.nanoTime();
+        private long nextNanos = clock.nanos();
 
-        Rate(@Nullable RateBucket bucket) {
-            this.bucket = bucket;
+        Rate(int perSecond) {
+            bucket = limits.bucket(perSecond, nextNanos);
         }
 
         void count(long nowNanos) {
@@ -60,9 +62,10 @@ final class ConnectionQueue {
         }
     }
 
-    ConnectionQueue(Limits limits) {
+    ConnectionQueue(Limits limits, Clock clock) {
+        this.clock = clock;
         this.limits = limits;
-        this.rate = new Rate(limits.bucket(limits.perSecond()));
+        this.rate = new Rate(limits.perSecond());
     }
 
     /** The connections of one listener: those that wait, and those that are admitted. Guarded by the queue. */
@@ -80,7 +83,7 @@ final class ConnectionQueue {
             this.listener = listener;
             this.onAccepting = onAccepting;
             this.own = limits.of(listener);
-            this.ownRate = new Rate(limits.bucket(own.perSecond()));
+            this.ownRate = new Rate(own.perSecond());
         }
 
         /** Whether the listener should accept connections. */
@@ -180,10 +183,10 @@ final class ConnectionQueue {
     void update(Limits newLimits) {
         synchronized (this) {
             limits = newLimits;
-            rate = new Rate(limits.bucket(limits.perSecond()));
+            rate = new Rate(limits.perSecond());
             for (ListenerQueue queue : listeners) {
                 queue.own = limits.of(queue.listener);
-                queue.ownRate = new Rate(limits.bucket(queue.own.perSecond()));
+                queue.ownRate = new Rate(queue.own.perSecond());
             }
         }
         admitWaiting();
@@ -192,7 +195,7 @@ final class ConnectionQueue {
     private void admitWaiting() {
         List<Runnable> tasks = new ArrayList<>(1);
         synchronized (this) {
-            long nowNanos = System.nanoTime();
+            long nowNanos = clock.nanos();
             listeners.forEach(queue -> queue.admit(nowNanos, tasks));
         }
         tasks.forEach(Runnable::run);

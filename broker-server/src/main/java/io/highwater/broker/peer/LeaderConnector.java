@@ -1,5 +1,6 @@
 package io.highwater.broker.peer;
 
+import io.highwater.broker.time.Clock;
 import io.netty.channel.EventLoop;
 import io.vertx.core.Context;
 import io.vertx.core.net.NetClient;
@@ -33,6 +34,7 @@ final class LeaderConnector {
     private final PeerConnector peers;
     private final ClusterMetadata metadata;
     private final PeerSettings settings;
+    private final Clock clock;
     private boolean connecting;
     private boolean closed;
     private boolean loggedUnreachable;
@@ -63,7 +65,8 @@ final class LeaderConnector {
             NetClient client,
             PeerConnector peers,
             ClusterMetadata metadata,
-            PeerSettings settings) {
+            PeerSettings settings,
+            Clock clock) {
         this.leaderId = leaderId;
         this.number = number;
         this.context = context;
@@ -72,6 +75,7 @@ final class LeaderConnector {
         this.peers = peers;
         this.metadata = metadata;
         this.settings = settings;
+        this.clock = clock;
     }
 
     int leaderId() {
@@ -186,7 +190,8 @@ final class LeaderConnector {
     private void retryLater(Outcome outcome) {
         long waitMs = Math.min(settings.backoffMs(), (long) FIRST_RETRY_MS << Math.min(failures, 16));
         failures++;
-        var unused = loop.schedule(
+        var unused = clock.schedule(
+                loop,
                 () -> {
                     connecting = false;
                     if (!closed) {

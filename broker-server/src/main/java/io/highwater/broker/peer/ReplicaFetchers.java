@@ -151,8 +151,8 @@ public final class ReplicaFetchers implements RoleListener, AutoCloseable {
         Context context = vertx.contextBuilder().withEventLoop(loop).build();
         LeaderConnector.ClusterMetadata metadata = new LeaderConnector.ClusterMetadata(
                 () -> image.get().finalizedFeature("metadata.version"), brokerEpoch);
-        LeaderConnector connector =
-                new LeaderConnector(id.leaderId(), id.number(), context, loop, client, peers, metadata, settings);
+        LeaderConnector connector = new LeaderConnector(
+                id.leaderId(), id.number(), context, loop, client, peers, metadata, settings, clock);
         return new ReplicaFetcher(connector, settings, throttle, clock);
     }
 

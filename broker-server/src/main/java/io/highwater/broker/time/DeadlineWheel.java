@@ -33,7 +33,8 @@ public final class DeadlineWheel implements Deadlines, AutoCloseable {
      */
     private final long[] notBefore = new long[SLOTS];
 
-    private final long startNanos = System.nanoTime();
+    private final Clock clock;
+    private final long startNanos;
     private final Thread thread;
 
     /** The last tick that has been handled. */
@@ -45,6 +46,12 @@ public final class DeadlineWheel implements Deadlines, AutoCloseable {
 
     /** Starts the thread. */
     public DeadlineWheel() {
+        this(Clock.SYSTEM);
+    }
+
+    DeadlineWheel(Clock clock) {
+        this.clock = clock;
+        startNanos = clock.nanos();
         Arrays.fill(notBefore, Long.MAX_VALUE);
         thread = new Thread(this::turn, "highwater-deadlines");
         thread.setDaemon(true);
@@ -130,8 +137,7 @@ public final class DeadlineWheel implements Deadlines, AutoCloseable {
                 if (wakeTick == Long.MAX_VALUE) {
                     earlier.await();
                 } else {
-                    earlier.awaitNanos(
-                            startNanos + TimeUnit.MILLISECONDS.toNanos(wakeTick * TICK_MS) - System.nanoTime());
+                    earlier.awaitNanos(startNanos + TimeUnit.MILLISECONDS.toNanos(wakeTick * TICK_MS) - clock.nanos());
                 }
             }
         } catch (InterruptedException e) {
@@ -215,6 +221,6 @@ public final class DeadlineWheel implements Deadlines, AutoCloseable {
     }
 
     private long elapsedMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        return TimeUnit.NANOSECONDS.toMillis(clock.nanos() - startNanos);
     }
 }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.net.ConnectionLimits.Limits;
 import io.highwater.broker.net.ConnectionLimits.OfListener;
+import io.highwater.broker.time.ManualClock;
 import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -16,6 +17,7 @@ class ConnectionQueueTest {
     private static final int ANY = Integer.MAX_VALUE;
 
     private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
+    private final ManualClock clock = new ManualClock();
 
     @AfterEach
     void stop() {
@@ -24,7 +26,7 @@ class ConnectionQueueTest {
 
     private final class TestConnection implements ConnectionQueue.QueuedConnection {
         private final long lastUsedNanos;
-        private volatile long admittedNanos;
+        private volatile boolean isAdmitted;
         private boolean isEvicted;
 
         TestConnection(long lastUsedNanos) {
@@ -33,11 +35,11 @@ class ConnectionQueueTest {
 
         @Override
         public void admit() {
-            admittedNanos = System.nanoTime();
+            isAdmitted = true;
         }
 
         boolean isAdmitted() {
-            return admittedNanos != 0;
+            return isAdmitted;
         }
 
         @Override
@@ -103,8 +105,8 @@ class ConnectionQueueTest {
         ConnectionQueue queue = queue(2, ANY, Map.of("BROKERS", new OfListener(ANY, ANY, true)));
         ConnectionQueue.ListenerQueue clients = queue.add("CLIENTS", () -> {});
         ConnectionQueue.ListenerQueue brokers = queue.add("BROKERS", () -> {});
-        TestConnection busy = new TestConnection(System.nanoTime());
-        TestConnection idle = new TestConnection(System.nanoTime() - TimeUnit.MINUTES.toNanos(1));
+        TestConnection busy = new TestConnection(clock.nanos());
+        TestConnection idle = new TestConnection(clock.nanos() - TimeUnit.MINUTES.toNanos(1));
         clients.accepted(idle);
         clients.accepted(busy);
 
@@ -117,17 +119,18 @@ class ConnectionQueueTest {
 
     @Test
     void connectionsAboveTheRateAreAdmittedLater() {
-        ConnectionQueue.ListenerQueue listener = queue(ANY, 10, Map.of()).add("CLIENTS", () -> {});
-        long sinceNanos = System.nanoTime();
-        TestConnection last = accept(listener);
-        for (int i = 0; i < 12; i++) {
-            last = accept(listener);
+        ConnectionQueue queue = queue(ANY, 10, Map.of());
+        ConnectionQueue.ListenerQueue listener = queue.add("CLIENTS", () -> {});
+        for (int i = 0; i < 13; i++) {
+            TestConnection unused = accept(listener);
         }
+        assertThat(queue.open()).isEqualTo(10);
 
-        await().until(last::isAdmitted);
+        clock.advance(250);
+        await().until(() -> queue.open() == 12);
 
-        // Ten at once, and one each tenth of a second.
-        assertThat(last.admittedNanos - sinceNanos).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(250));
+        clock.advance(100);
+        await().until(() -> queue.open() == 13);
     }
 
     @Test
@@ -143,13 +146,13 @@ class ConnectionQueueTest {
     }
 
     private TestConnection accept(ConnectionQueue.ListenerQueue listener) {
-        TestConnection connection = new TestConnection(System.nanoTime());
+        TestConnection connection = new TestConnection(clock.nanos());
         listener.accepted(connection);
         return connection;
     }
 
-    private static ConnectionQueue queue(int max, int perSecond, Map<String, OfListener> listeners) {
-        return new ConnectionQueue(limits(max, perSecond, listeners));
+    private ConnectionQueue queue(int max, int perSecond, Map<String, OfListener> listeners) {
+        return new ConnectionQueue(limits(max, perSecond, listeners), clock);
     }
 
     private static Limits limits(int max, int perSecond, Map<String, OfListener> listeners) {

@@ -3,7 +3,7 @@ package io.highwater.broker.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.time.Duration;
+import java.util.List;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -77,7 +77,6 @@ class FetchersAfterErrorsTest extends FetchersFixture {
     void waitsLongerAfterEachFailure() throws IOException {
         follow(LEADER, EPOCH);
         leader.nextFetch();
-        long before = System.nanoTime();
 
         for (int i = 0; i < 5; i++) {
             failsOnce.set(true);
@@ -86,8 +85,7 @@ class FetchersAfterErrorsTest extends FetchersFixture {
             leader.nextFetch();
         }
 
-        // 20, 40, 80, 160 and 320 ms.
-        assertThat(Duration.ofNanos(System.nanoTime() - before)).isGreaterThanOrEqualTo(Duration.ofMillis(620));
+        assertThat(List.of(20, 40, 80, 160, 320)).allMatch(delayMs -> clock.timersOf(delayMs) == 1);
         assertThat(leader.connections).isEqualTo(6);
         assertThat(partition.logEndOffset()).isZero();
     }

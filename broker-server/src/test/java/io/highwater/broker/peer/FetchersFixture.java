@@ -7,8 +7,8 @@ import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.quota.ReplicationThrottle;
 import io.highwater.broker.replicas.TestNode;
-import io.highwater.broker.time.Clock;
 import io.highwater.broker.time.ManualClock;
+import io.highwater.broker.time.SkippingClock;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PeerAddresses;
@@ -53,6 +53,7 @@ abstract class FetchersFixture {
     Path directory;
 
     final Vertx vertx = Vertx.vertx();
+    final SkippingClock clock = new SkippingClock();
     final ManualClock rateClock = new ManualClock();
     final Map<String, String> throttledReplicas = new ConcurrentHashMap<>();
     final AtomicInteger checksBeforeRegistration = new AtomicInteger();
@@ -94,7 +95,7 @@ abstract class FetchersFixture {
                 new ReplicationThrottle(
                         TestNode.ID, this::bytesPerSecond, throttledReplicas::get, 11, 1_000, rateClock),
                 new PeerConnector(vertx, config, this::cluster, PeerAddresses.NONE),
-                Clock.SYSTEM);
+                clock);
         node.listener = fetchers;
     }
 

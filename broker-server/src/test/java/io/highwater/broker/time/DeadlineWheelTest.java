@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -21,25 +20,23 @@ class DeadlineWheelTest {
     }
 
     @Test
-    void passesNeitherTooEarlyNorNever() throws Exception {
-        Random random = new Random(7);
-        CountDownLatch all = new CountDownLatch(200);
-        AtomicInteger early = new AtomicInteger();
-        for (int i = 0; i < 200; i++) {
-            int delayMs = random.nextInt(60);
-            long dueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMs);
-            wheel.set(
-                    deadline(() -> {
-                        if (System.nanoTime() < dueNanos) {
-                            early.incrementAndGet();
-                        }
-                        all.countDown();
-                    }),
-                    delayMs);
-        }
+    void aDeadlinePassesWithinATickAfterItsDelay() throws Exception {
+        ManualClock clock = new ManualClock();
+        long startMs = clock.monotonicMs();
+        List<CompletableFuture<Long>> passedAtMs = new ArrayList<>();
+        try (DeadlineWheel stepped = new DeadlineWheel(clock)) {
+            for (int delayMs = 0; delayMs < 60; delayMs++) {
+                CompletableFuture<Long> passed = new CompletableFuture<>();
+                passedAtMs.add(passed);
+                stepped.set(deadline(() -> passed.complete(clock.monotonicMs() - startMs)), delayMs);
+            }
 
-        assertThat(all.await(10, TimeUnit.SECONDS)).isTrue();
-        assertThat(early).hasValue(0);
+            clock.advance(DeadlineWheel.TICK_MS);
+            for (int delayMs = 0; delayMs < passedAtMs.size(); delayMs++) {
+                assertThat(passedAtMs.get(delayMs).get(10, TimeUnit.SECONDS)).isGreaterThanOrEqualTo(delayMs);
+                clock.advance(1);
+            }
+        }
     }
 
     @Test
