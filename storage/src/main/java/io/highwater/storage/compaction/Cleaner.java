@@ -181,7 +181,8 @@ public final class Cleaner {
                 .toList();
         long oldTombstonesGoBeforeMs = oldTombstonesGoBeforeMs();
         for (List<SegmentLease> group : SegmentGroups.of(covered, range.endOffset(), logSettings.segment())) {
-            if (!rewrite(group, transactions, retention, oldTombstonesGoBeforeMs)) {
+            if (compaction.isDeleted(group.get(0))
+                    || !rewrite(group, transactions, retention, oldTombstonesGoBeforeMs)) {
                 if (compaction.isDeleted(group.get(0))) {
                     return false;
                 }

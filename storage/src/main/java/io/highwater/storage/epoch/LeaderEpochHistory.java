@@ -67,7 +67,7 @@ public final class LeaderEpochHistory {
         for (LeaderEpoch next : read) {
             rising = with(rising, next);
         }
-        return new LeaderEpochHistory(file, rising, read.isEmpty() ? null : read, false);
+        return new LeaderEpochHistory(file, rising, read, false);
     }
 
     /**

@@ -54,6 +54,7 @@ final class FollowerAppend {
             return corrupt("the fetched records begin at offset " + first + ", the log ends at " + state.logEndOffset);
         }
         try {
+            state.recentBatches.restore();
             long start = state.logStartOffset;
             if (first < state.logEndOffset) {
                 truncation.startAt(first, nowMs);

@@ -32,8 +32,23 @@ final class LeftoverFiles {
 
     private LeftoverFiles() {}
 
-    static void cleanUp(Path directory) throws IOException {
+    /** Returns the names of the files that stay. */
+    static Set<String> cleanUp(Path directory) throws IOException {
         Set<String> names = names(directory);
+        if (names.stream().noneMatch(LeftoverFiles::isLeftover)) {
+            return names;
+        }
+        cleanUp(directory, names);
+        return names(directory);
+    }
+
+    private static boolean isLeftover(String name) {
+        return name.endsWith(SegmentFiles.DELETED)
+                || name.endsWith(SegmentFiles.CLEANED)
+                || name.endsWith(SegmentFiles.SWAP);
+    }
+
+    private static void cleanUp(Path directory, Set<String> names) throws IOException {
         long lowestCleaned = Long.MAX_VALUE;
         for (String name : names) {
             if (name.endsWith(SegmentFiles.CLEANED)) {

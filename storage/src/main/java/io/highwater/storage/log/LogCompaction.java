@@ -126,8 +126,12 @@ public final class LogCompaction implements AutoCloseable {
         return true;
     }
 
-    /** Deletes the files of replaced segments, and gives the new ones their names. */
+    /**
+     * Deletes the files of replaced segments, and gives the new ones their names. Ends the leases on those that retention
+     * has deleted.
+     */
     public void deleteReplaced() throws IOException {
+        leases.stream().takeWhile(this::isDeleted).forEach(SegmentLease::close);
         segmentsToDelete.deleteFiles();
         DurableFiles.syncDirectory(state.files.directory());
     }

@@ -42,8 +42,12 @@ final class LogFiles {
         return SegmentFactory.create(directory, baseOffset, shape(settings), nowMs);
     }
 
-    Segment open(long baseOffset, LogSettings settings, long nowMs) throws IOException {
-        return SegmentFactory.open(directory, baseOffset, shape(settings), nowMs);
+    Segment createClosed(long baseOffset, LogSettings settings, long nowMs) throws IOException {
+        return SegmentFactory.createClosed(directory, baseOffset, shape(settings), nowMs);
+    }
+
+    Segment open(long baseOffset, boolean hasTxnIndex, LogSettings settings, long nowMs) throws IOException {
+        return SegmentFactory.open(directory, baseOffset, hasTxnIndex, shape(settings), nowMs);
     }
 
     /**
@@ -53,7 +57,7 @@ final class LogFiles {
     void delete(List<Segment> segments, List<Path> renamedBefore, LogSettings settings) throws IOException {
         List<Path> files = new ArrayList<>(renamedBefore);
         for (Segment segment : segments) {
-            files.addAll(segment.renameToDeleted());
+            files.addAll(segment.renameToDeleted(false));
             segment.close();
         }
         if (files.isEmpty()) {

@@ -4,6 +4,7 @@ import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.producer.CompletedTransaction;
 import io.highwater.storage.producer.ProducerStates;
 import io.highwater.storage.segment.AbortedTxn;
+import io.highwater.storage.segment.IndexCheck;
 import io.highwater.storage.segment.OverflowedSegmentException;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentFiles;
@@ -17,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.slf4j.Logger;
@@ -49,14 +51,13 @@ final class LogLoader {
         this.producers = producers;
         this.nowMs = nowMs;
     }
-
-    LoadedLog load() throws IOException {
-        while (true) {
-            try {
-                return loadSegments();
-            } catch (OverflowedSegmentException e) {
-                split(e);
-            }
+    /** @param names of the directory's files, without leftovers */
+    LoadedLog load(Set<String> names) throws IOException {
+        try {
+            return loadSegments(names);
+        } catch (OverflowedSegmentException e) {
+            split(e);
+            return load(LeftoverFiles.cleanUp(options.directory()));
         }
     }
 
@@ -75,9 +76,8 @@ final class LogLoader {
         new SegmentSplit(options.directory()).split(segment.baseOffset());
     }
 
-    private LoadedLog loadSegments() throws IOException {
-        LeftoverFiles.cleanUp(options.directory());
-        openSegments();
+    private LoadedLog loadSegments(Set<String> names) throws IOException {
+        openSegments(names);
         if (!options.cleanShutdown()) {
             recover();
         }
@@ -97,7 +97,7 @@ final class LogLoader {
         long end = logEndOffset;
         withRepair(() -> LeaderEpochRepair.repair(options.topicPartition(), epochs, segments, logStartOffset, end));
         loadProducers(logStartOffset, logEndOffset);
-        segments.active().unseal();
+        segments.all().forEach(Segment::closeFiles);
         long recoveryPoint = options.cleanShutdown() ? logEndOffset : Math.min(options.recoveryPoint(), logEndOffset);
         return new LoadedLog(segments, logStartOffset, logEndOffset, Math.max(recoveryPoint, logStartOffset));
     }
@@ -107,8 +107,7 @@ final class LogLoader {
         segments.all().forEach(Segment::close);
     }
 
-    private void openSegments() throws IOException {
-        Set<String> names = LeftoverFiles.names(options.directory());
+    private void openSegments(Set<String> names) throws IOException {
         Set<Long> bases = new TreeSet<>();
         for (String name : names) {
             if (name.endsWith(SegmentFiles.LOG) && SegmentFiles.baseOffset(name) >= 0) {
@@ -117,7 +116,8 @@ final class LogLoader {
         }
         LeftoverFiles.deleteOrphanIndexes(options.directory(), names, bases);
         for (long base : bases) {
-            segments.add(files.open(base, options.settings(), nowMs));
+            boolean hasTxnIndex = names.contains(SegmentFiles.name(base, SegmentFiles.TXN_INDEX));
+            segments.add(files.open(base, hasTxnIndex, options.settings(), nowMs));
         }
         checkIndexes(names);
     }
@@ -128,11 +128,9 @@ final class LogLoader {
         int toRecover = options.cleanShutdown() ? 0 : unflushed().size();
         for (int i = 0; i < all.size() - toRecover; i++) {
             Segment segment = all.get(i);
-            String index = SegmentFiles.file(options.directory(), segment.baseOffset(), SegmentFiles.OFFSET_INDEX)
-                    .getFileName()
-                    .toString();
+            String index = SegmentFiles.name(segment.baseOffset(), SegmentFiles.OFFSET_INDEX);
             long nextBase = i + 1 < all.size() ? all.get(i + 1).baseOffset() : Long.MAX_VALUE;
-            String flaw = names.contains(index) ? segment.indexFlaw(nextBase) : index + " is missing";
+            String flaw = names.contains(index) ? IndexCheck.flawAtStart(segment, nextBase) : index + " is missing";
             if (flaw != null) {
                 log.warn("{}: the indexes of a segment are rebuilt: {}", options.topicPartition(), flaw);
                 rebuildIndexes(segment);
@@ -214,8 +212,11 @@ final class LogLoader {
 
     private void loadProducers(long logStartOffset, long logEndOffset) throws IOException {
         withRepair(() -> {
+            if (hasRecovered) {
+                producers.listSnapshots();
+            }
             producers.removeStraySnapshots(
-                    segments.all().stream().map(Segment::baseOffset).toList());
+                    segments.all().stream().map(Segment::baseOffset).collect(Collectors.toSet()));
             boolean clean = options.cleanShutdown() && !hasRecovered; // recovery drops snapshots
             if (clean && producers.newestSnapshotOffset() == null) {
                 ProducerStateRebuild.beginWithoutProducers(producers, segments, logEndOffset);
@@ -224,12 +225,6 @@ final class LogLoader {
                         producers, segments, logStartOffset, logEndOffset, options.isCompacted(), nowMs);
             }
         });
-        try {
-            withRepair(
-                    () -> ProducerStateRebuild.restoreRecentBatches(producers, segments, logStartOffset, logEndOffset));
-        } catch (DamagedSegmentException e) {
-            ProducerStateRebuild.onRestoreFailed(options.topicPartition(), e);
-        }
     }
 
     /** A step that reads segments and can be repeated. */
@@ -311,7 +306,7 @@ final class LogLoader {
         drop(segments.all());
         epochs.clear();
         producers.truncateFullyAndStartAt(offset);
-        segments.add(files.create(offset, options.settings(), nowMs));
+        segments.add(files.createClosed(offset, options.settings(), nowMs));
         return offset;
     }
 

@@ -20,6 +20,7 @@ final class LogState {
     final SegmentList segments;
     final LeaderEpochHistory epochs;
     final ProducerStates producers;
+    final RecentBatchSearch recentBatches;
 
     volatile LogSettings settings;
 
@@ -71,6 +72,7 @@ final class LogState {
         this.logEndOffset = loaded.logEndOffset();
         this.recoveryPoint = loaded.recoveryPoint();
         this.firstDirtyOffset = options.firstDirtyOffset() <= loaded.logEndOffset() ? options.firstDirtyOffset() : 0;
+        this.recentBatches = new RecentBatchSearch(this);
     }
 
     long recoveryPoint() {

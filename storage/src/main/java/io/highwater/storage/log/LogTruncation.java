@@ -71,7 +71,7 @@ final class LogTruncation {
             boolean compacted = state.settings.compaction().compact() || state.firstDirtyOffset > 0;
             ProducerStateRebuild.rebuild(
                     state.producers, state.segments, state.logStartOffset, offset, compacted, nowMs);
-            restoreRecentBatches(offset);
+            state.recentBatches.onProducersLoaded();
             checkpoint();
         } catch (DamagedSegmentException e) {
             state.recoverFrom(e.segment().baseOffset());
@@ -82,14 +82,6 @@ final class LogTruncation {
             throw e;
         }
         return true;
-    }
-
-    private void restoreRecentBatches(long offset) throws IOException {
-        try {
-            ProducerStateRebuild.restoreRecentBatches(state.producers, state.segments, state.logStartOffset, offset);
-        } catch (DamagedSegmentException e) {
-            ProducerStateRebuild.onRestoreFailed(state.topicPartition, e);
-        }
     }
 
     /** If the checkpoints cannot be written, for example on a full disk, the log refuses appends until they are. */
@@ -125,7 +117,7 @@ final class LogTruncation {
             state.segments.removeAll(sealed);
             state.files.delete(sealed, List.of(), state.settings);
             Segment old = state.segments.active();
-            List<Path> renamed = old.renameToDeleted();
+            List<Path> renamed = old.renameToDeleted(true);
             state.segments.replaceAll(state.files.create(offset, state.settings, nowMs));
             state.firstDirtyOffset = Math.min(state.firstDirtyOffset, offset);
             state.files.delete(List.of(), renamed, state.settings);
@@ -163,7 +155,7 @@ final class LogTruncation {
     /** See {@link PartitionLog#retain}. */
     int retain(long nowMs, long highWatermark) throws IOException {
         if (!segmentsToDelete.isEmpty()) {
-            deleteFilesSoon(); // the last attempt may have failed
+            deleteFilesSoon(); // the last attempt may have failed, or left some to their readers
         }
         LogSettings.Retention limits = state.settings.retention();
         int dropped = drop(policy(highWatermark).beforeStart(state.logStartOffset), "before the log start", nowMs);
@@ -204,6 +196,8 @@ final class LogTruncation {
     }
 
     private void deleteFilesSoon() {
-        state.files.tasks().soon("delete segments of " + state.topicPartition, segmentsToDelete::deleteFiles);
+        state.files
+                .tasks()
+                .soon("delete segments of " + state.topicPartition, segmentsToDelete::deleteFilesWithinLimit);
     }
 }

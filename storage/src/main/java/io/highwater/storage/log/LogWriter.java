@@ -22,6 +22,7 @@ final class LogWriter {
     private final LogState state;
     private final LogFlush flush;
     private final WritePreparation preparation;
+    private boolean hasUnstoredEpoch;
 
     LogWriter(LogState state, LogFlush flush, WritePreparation preparation) {
         this.state = state;
@@ -49,6 +50,11 @@ final class LogWriter {
                     Errors.RECORD_LIST_TOO_LARGE,
                     "the batch of " + size + " bytes is larger than a segment may be, "
                             + state.settings.segment().bytes());
+        }
+        try {
+            state.recentBatches.restore();
+        } catch (IOException e) {
+            return diskFailed(e);
         }
         long first = state.logEndOffset;
         batch.place(first, leaderEpoch);
@@ -104,7 +110,7 @@ final class LogWriter {
         try {
             old.seal();
         } catch (IOException e) {
-            giveUp(newSegment, old, e);
+            giveUp(newSegment, e);
             throw e;
         }
         old.endsAt(baseOffset);
@@ -121,17 +127,22 @@ final class LogWriter {
         return newSegment;
     }
 
-    private static void giveUp(Segment newSegment, Segment old, IOException cause) {
+    private static void giveUp(Segment newSegment, IOException cause) {
         try {
             newSegment.discard();
-            old.unseal();
+
         } catch (IOException e) {
             cause.addSuppressed(e);
         }
     }
+    /** A start drops an epoch without records, so it is stored with its first one: an election writes no file. */
+    void startEpoch(int leaderEpoch) {
+        hasUnstoredEpoch |= leaderEpoch >= 0 && state.epochs.assign(leaderEpoch, state.logEndOffset);
+    }
 
     void assignEpoch(int leaderEpoch, long offset) {
-        if (leaderEpoch >= 0 && state.epochs.assign(leaderEpoch, offset)) {
+        if (leaderEpoch >= 0 && (state.epochs.assign(leaderEpoch, offset) || hasUnstoredEpoch)) {
+            hasUnstoredEpoch = false;
             flush.flushEpochsSoon();
         }
     }

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -60,13 +61,17 @@ public final class PartitionLog implements AutoCloseable {
      * @throws IOException if the disk failed, or a segment cannot be read and must not be truncated
      */
     public static PartitionLog open(LogOpenOptions options, BackgroundTasks tasks, long nowMs) throws IOException {
-        Path directory = Files.createDirectories(options.directory());
+        Path directory = options.directory();
+        if (!Files.isDirectory(directory)) {
+            Files.createDirectories(directory);
+        }
+        Set<String> names = LeftoverFiles.cleanUp(directory);
         LogFiles files = new LogFiles(options.topicPartition(), directory, tasks, options.openSegments());
         LeaderEpochHistory epochs = LeaderEpochRepair.open(options.topicPartition(), directory);
-        ProducerStates producers = ProducerStates.open(directory, options.producerExpirationMs());
+        ProducerStates producers = ProducerStates.open(directory, names, options.producerExpirationMs());
         LogLoader loader = new LogLoader(options, files, epochs, producers, nowMs);
         try {
-            LoadedLog loaded = loader.load();
+            LoadedLog loaded = loader.load(names);
             epochs.flush();
             return new PartitionLog(new LogState(options, files, epochs, producers, loaded));
         } catch (IOException | RuntimeException e) {
@@ -141,15 +146,15 @@ public final class PartitionLog implements AutoCloseable {
         return state.segments.size();
     }
 
-    /** Base offset of the oldest segment, at or below the log start. */
+    /** Base offset of the oldest segment that a start would find, at or below the log start. */
     public long firstSegmentBaseOffset() {
-        return state.segments.first().baseOffset();
+        return Math.min(state.segments.first().baseOffset(), segmentsToDelete.firstBaseOffset());
     }
 
     /** Base offset of the segment that {@code offset} belongs to. */
     public long segmentBaseOffset(long offset) {
         Segment segment = state.segments.floor(offset);
-        return segment == null ? firstSegmentBaseOffset() : segment.baseOffset();
+        return (segment == null ? state.segments.first() : segment).baseOffset();
     }
 
     /** All below it has been compacted; 0 if nothing has. */
@@ -198,7 +203,7 @@ public final class PartitionLog implements AutoCloseable {
 
     /** Owner. Adds a leader epoch that begins at the log end, even if no record is ever written in it. */
     public void startEpoch(int leaderEpoch) {
-        writer.assignEpoch(leaderEpoch, state.logEndOffset);
+        writer.startEpoch(leaderEpoch);
     }
 
     /** Owner. Starts a new segment at the log end unless the active one is empty. */
@@ -430,6 +435,8 @@ public final class PartitionLog implements AutoCloseable {
                 segment.trimIndexes();
             }
             state.producers.takeSnapshot(true);
+            state.epochs.truncateFromEnd(state.logEndOffset); // or the next start would have to
+
             flush.upTo(state.logEndOffset);
             state.epochs.flush();
             if (state.segments.all().stream().anyMatch(Segment::hasZeros)) {

@@ -1,23 +1,16 @@
 package io.highwater.storage.log;
 
 import io.highwater.storage.producer.ProducerStates;
-import io.highwater.storage.producer.RecentBatches;
 import io.highwater.storage.segment.Segment;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Rebuilds the producers' state from the newest snapshot and the batches behind it. */
 final class ProducerStateRebuild {
     private static final Logger log = LoggerFactory.getLogger(ProducerStateRebuild.class);
-
-    /** How much of the log's end is searched for recent batches that a snapshot does not contain. */
-    static final int SEARCHED_BYTES = 4 << 20;
 
     private ProducerStateRebuild() {}
 
@@ -28,44 +21,6 @@ final class ProducerStateRebuild {
             tryToTakeSnapshot(producers, false);
         }
         endAt(producers, logEnd);
-    }
-
-    /**
-     * Restores the last five batches of each producer from the end of the log; a snapshot has only the last one. A
-     * client that lost its connection sends all its batches in flight again. The leader must know them as duplicates:
-     * if it refused one as a gap in the sequence, the client would start a new epoch and the records would be in the
-     * log twice. Reads only batch headers, and at most {@link #SEARCHED_BYTES}.
-     */
-    static void restoreRecentBatches(ProducerStates producers, SegmentList segments, long logStart, long logEnd)
-            throws IOException {
-        if (!producers.lacksRecentBatches()) {
-            return;
-        }
-        RecentBatches recentBatches = producers.searchRecentBatches();
-        Deque<Segment> tail = new ArrayDeque<>();
-        long bytes = 0;
-        for (Segment segment = segments.active(); segment != null && bytes < SEARCHED_BYTES; ) {
-            tail.push(segment);
-            bytes += segment.sizeBytes();
-            segment = segments.floor(segment.baseOffset() - 1);
-        }
-        int tooMuch = (int) Math.max(0, bytes - SEARCHED_BYTES); // always less than the first segment
-        for (Segment segment : tail) {
-            long start = tooMuch == 0 ? segment.baseOffset() : segment.indexedOffsetFrom(tooMuch);
-            if (start >= 0) {
-                SegmentBatches.forEach(segment, Math.max(start, logStart), logEnd, recentBatches::onBatch);
-            }
-            tooMuch = 0; // only the first segment is read in part
-        }
-        recentBatches.restore();
-    }
-
-    /** Called when {@link #restoreRecentBatches} cannot read a segment: the log works without it. */
-    static void onRestoreFailed(TopicPartition partition, DamagedSegmentException cause) {
-        log.warn(
-                "{}: {}; batches that producers send again may not be recognized as duplicates",
-                partition,
-                cause.getMessage());
     }
 
     /** Loads the newest snapshot, replays the batches up to {@code logEnd}, and takes snapshots for the next start. */

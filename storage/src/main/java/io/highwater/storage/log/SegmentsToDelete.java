@@ -16,8 +16,14 @@ import org.jspecify.annotations.Nullable;
  * offset is created, and before the log is closed.
  */
 final class SegmentsToDelete {
+    /** The files of a deleted segment stay open for its readers, and a compaction reads all segments of a log. */
+    static final int MAX_KEPT_OPEN = 16;
+
     private final LogState state;
     private final Deque<Removal> removals = new ConcurrentLinkedDeque<>();
+
+    /** Segments that had readers when they were deleted. Guarded by this. */
+    private final List<Segment> keptOpen = new ArrayList<>();
 
     /**
      * @param replacement the compacted segment, whose files still have the suffix {@code .cleaned}; null after
@@ -43,23 +49,46 @@ final class SegmentsToDelete {
         removals.add(new Removal(List.copyOf(segments), replacement));
     }
 
+    /** Base offset of the next one to be deleted; {@link Long#MAX_VALUE} if there is none. */
+    long firstBaseOffset() {
+        Removal next = removals.peek();
+        return next == null ? Long.MAX_VALUE : next.segments.get(0).baseOffset();
+    }
+
     /** Deletes the files, in the order in which the segments were removed. */
     synchronized void deleteFiles() throws IOException {
         for (Removal next = removals.poll(); next != null; next = removals.poll()) {
-            if (next.replacement == null) {
-                try {
-                    deleteFiles(next.segments.get(0), true);
-                } catch (IOException e) {
-                    removals.addFirst(next); // or the next start would find it, with a gap behind it
-                    throw e;
-                }
-            } else {
-                try {
-                    swap(next.segments, next.replacement);
-                } catch (IOException e) {
-                    state.fail(e); // the next start, or recovery, finds out from the files' names how far it came
-                    throw e;
-                }
+            delete(next);
+        }
+    }
+
+    /** The same, but stops when {@link #MAX_KEPT_OPEN} deleted segments have readers. Open files free no space anyway. */
+    synchronized void deleteFilesWithinLimit() throws IOException {
+        keptOpen.removeIf(segment -> !segment.hasReaders());
+        while (keptOpen.size() < MAX_KEPT_OPEN) {
+            Removal next = removals.poll();
+            if (next == null) {
+                return;
+            }
+            delete(next);
+            next.segments.stream().filter(Segment::hasReaders).forEach(keptOpen::add);
+        }
+    }
+
+    private void delete(Removal removal) throws IOException {
+        if (removal.replacement == null) {
+            try {
+                deleteFiles(removal.segments.get(0), true);
+            } catch (IOException e) {
+                removals.addFirst(removal); // or the next start would find it, with a gap behind it
+                throw e;
+            }
+        } else {
+            try {
+                swap(removal.segments, removal.replacement);
+            } catch (IOException e) {
+                state.fail(e); // the next start, or recovery, finds out from the files' names how far it came
+                throw e;
             }
         }
     }

@@ -123,7 +123,8 @@ public final class WritePreparation {
     private boolean fitsActive(PlannedWrite write) {
         Segment active = state.segments.active();
         try {
-            return active.isReadyFor(write.sizeBytes(), write.aborts())
+            return state.recentBatches.isPrepared()
+                    && active.isReadyFor(write.sizeBytes(), write.aborts())
                     && !RollPolicy.mustRoll(active, state.settings, write);
         } catch (IOException e) {
             return false; // the preparation meets it again, and reports it
@@ -131,6 +132,7 @@ public final class WritePreparation {
     }
 
     private void prepare(PlannedWrite write) throws IOException {
+        state.recentBatches.prepare();
         Segment target = state.segments.active();
         if (RollPolicy.mustRoll(target, state.settings, write)) {
             target = createNext(RollPolicy.nextBaseOffset(target, state.logEndOffset, write), write.nowMs());

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +64,19 @@ public final class ProducerStates {
      * @throws IOException if the directory cannot be listed
      */
     public static ProducerStates open(Path partitionDirectory, long expirationMs) throws IOException {
-        return new ProducerStates(new SnapshotFiles(partitionDirectory), expirationMs);
+        ProducerStates states = open(partitionDirectory, List.of(), expirationMs);
+        states.listSnapshots();
+        return states;
+    }
+
+    /** The same for a caller that has the names of the directory's files. */
+    public static ProducerStates open(Path partitionDirectory, Collection<String> names, long expirationMs) {
+        return new ProducerStates(new SnapshotFiles(partitionDirectory, names), expirationMs);
+    }
+
+    /** Finds the snapshots that were written or deleted without this object. */
+    public void listSnapshots() throws IOException {
+        snapshots.rescan();
     }
 
     // ---- before an append -------------------------------------------------------------------------------------------
@@ -192,9 +203,9 @@ public final class ProducerStates {
         return producers.values().stream().anyMatch(ProducerState::lacksRecentBatches);
     }
 
-    /** Collects the missing batches from the end of the log. */
-    public RecentBatches searchRecentBatches() {
-        return new RecentBatches(Collections.unmodifiableMap(producers));
+    /** Adds the missing batches, which were collected from the end of the log. */
+    public void restore(RecentBatches found) {
+        found.addTo(producers);
     }
 
     /** The state now contains all batches below this offset. */

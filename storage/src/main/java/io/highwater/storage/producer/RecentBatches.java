@@ -6,41 +6,31 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/**
- * Collects the recent batches of known producers from the end of a log, because a snapshot has only the last one. Under
- * the partition's lock; used once.
- */
+/** Collects the recent batches of producers from the end of a log, because a snapshot has only the last one. */
 public final class RecentBatches {
-    private final Map<Long, ProducerState> producers;
-    private final Map<Long, Deque<AppendedBatch>> found = new HashMap<>();
-
-    RecentBatches(Map<Long, ProducerState> producers) {
-        this.producers = producers;
-    }
+    private final Map<ProducerIdAndEpoch, Deque<AppendedBatch>> found = new HashMap<>();
 
     /** Called for the log's batches in order, up to the end offset of the producers' state. */
     public void onBatch(RecordBatch batch) {
         if (!batch.hasProducerId() || batch.isControlBatch()) {
             return;
         }
-        ProducerState state = producers.get(batch.producerId());
-        if (state == null || state.epoch != batch.producerEpoch()) {
-            return;
-        }
-        Deque<AppendedBatch> recent = found.computeIfAbsent(batch.producerId(), id -> new ArrayDeque<>());
+        Deque<AppendedBatch> recent = found.computeIfAbsent(
+                new ProducerIdAndEpoch(batch.producerId(), batch.producerEpoch()), producer -> new ArrayDeque<>());
         recent.add(AppendedBatch.of(ProducerBatch.of(batch)));
         if (recent.size() > ProducerState.MAX_BATCHES) {
             recent.remove();
         }
     }
 
-    /** Adds the batches that were found to the producers' state. */
-    public void restore() {
-        found.forEach((producerId, recent) -> {
-            ProducerState state = producers.get(producerId);
-            if (state != null) {
+    void addTo(Map<Long, ProducerState> producers) {
+        found.forEach((producer, recent) -> {
+            ProducerState state = producers.get(producer.id());
+            if (state != null && state.epoch == producer.epoch()) {
                 state.restore(recent);
             }
         });
     }
+
+    private record ProducerIdAndEpoch(long id, short epoch) {}
 }

@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,28 +22,30 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotFiles {
     private static final String SUFFIX = ".snapshot";
     private static final String DELETED_SUFFIX = ".deleted";
-    private static final Pattern NAME = Pattern.compile("(\\d{20})\\.snapshot");
+    private static final int DIGITS = 20;
+    private static final Pattern NAME = Pattern.compile("\\d{20}\\.snapshot");
 
     private final Path directory;
     private final TreeSet<Long> offsets = new TreeSet<>();
 
     /** The snapshots among {@link #offsets} that have no file yet. */
     private final Map<Long, PendingSnapshot> pending = new HashMap<>();
-
-    SnapshotFiles(Path directory) throws IOException {
+    /** @param names of the files in the directory */
+    SnapshotFiles(Path directory, Collection<String> names) {
         this.directory = directory;
-        rescan();
+        names.forEach(this::addIfSnapshot);
     }
 
     synchronized void rescan() throws IOException {
         offsets.clear();
         try (Stream<Path> files = Files.list(directory)) {
-            for (Path file : (Iterable<Path>) files::iterator) {
-                Matcher name = NAME.matcher(file.getFileName().toString());
-                if (name.matches()) {
-                    offsets.add(Long.parseLong(name.group(1)));
-                }
-            }
+            files.forEach(file -> addIfSnapshot(file.getFileName().toString()));
+        }
+    }
+
+    private void addIfSnapshot(String name) {
+        if (name.endsWith(SUFFIX) && NAME.matcher(name).matches()) {
+            offsets.add(Long.parseLong(name, 0, DIGITS, 10));
         }
     }
 
@@ -54,7 +55,8 @@ final class SnapshotFiles {
     }
 
     Path file(long offset) {
-        return directory.resolve(String.format("%020d", offset) + SUFFIX);
+        String digits = Long.toString(offset);
+        return directory.resolve("0".repeat(DIGITS - digits.length()) + digits + SUFFIX);
     }
 
     synchronized void added(long offset) {
@@ -110,7 +112,6 @@ final class SnapshotFiles {
      * offsets: that was taken at the last shutdown.
      */
     void deleteStrays(Collection<Long> segmentBaseOffsets) throws IOException {
-        rescan();
         long newestBase =
                 segmentBaseOffsets.stream().mapToLong(Long::longValue).max().orElse(-1);
         Long newestStray = null;

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +22,7 @@ final class AbortedTxnIndex implements Closeable {
     private static final short VERSION = 0;
 
     private final long baseOffset;
-    private volatile Path path;
+    private volatile Supplier<Path> path;
     private volatile boolean exists;
     private volatile int entries;
 
@@ -31,17 +32,17 @@ final class AbortedTxnIndex implements Closeable {
     private volatile @Nullable FileChannel channel;
 
     /** {@code exists} tells whether there is a file; the caller has listed the directory anyway. */
-    AbortedTxnIndex(Path path, long baseOffset, boolean exists) throws IOException {
+    AbortedTxnIndex(Supplier<Path> path, long baseOffset, boolean exists) throws IOException {
         this.path = path;
         this.baseOffset = baseOffset;
         this.exists = exists;
         if (exists) {
-            entries = (int) (Files.size(path) / ENTRY_SIZE);
+            entries = (int) (Files.size(path()) / ENTRY_SIZE);
         }
     }
 
     Path path() {
-        return path;
+        return path.get();
     }
 
     /** Whether there is a file; without one there is nothing to rename or delete. */
@@ -59,7 +60,7 @@ final class AbortedTxnIndex implements Closeable {
     }
 
     void movedTo(Path newPath) {
-        path = newPath;
+        path = () -> newPath;
     }
 
     int entries() {
@@ -70,7 +71,7 @@ final class AbortedTxnIndex implements Closeable {
     void append(AbortedTxn txn) throws IOException {
         int at = entries;
         if (at > 0 && entry(at - 1).lastOffset() >= txn.lastOffset()) {
-            throw new IllegalStateException(txn + " is not above the last one of " + path + ", " + entry(at - 1));
+            throw new IllegalStateException(txn + " is not above the last one of " + path() + ", " + entry(at - 1));
         }
         ByteBuffer buffer = ByteBuffer.allocate(ENTRY_SIZE);
         buffer.putShort(VERSION)
@@ -204,7 +205,7 @@ final class AbortedTxnIndex implements Closeable {
         long position = (long) slot * ENTRY_SIZE;
         while (buffer.hasRemaining()) {
             if (channel().read(buffer, position + buffer.position()) < 0) {
-                throw new IOException("entry " + slot + " is beyond the end of " + path);
+                throw new IOException("entry " + slot + " is beyond the end of " + path());
             }
         }
         return buffer.flip();
@@ -214,9 +215,9 @@ final class AbortedTxnIndex implements Closeable {
         FileChannel current = channel;
         if (current == null) {
             current = exists
-                    ? FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)
+                    ? FileChannel.open(path(), StandardOpenOption.READ, StandardOpenOption.WRITE)
                     : FileChannel.open(
-                            path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+                            path(), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
             channel = current;
             exists = true;
         }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +33,7 @@ final class IndexFile {
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(PAGE).asReadOnlyBuffer();
 
     private final int entrySize;
-    private volatile Path path;
+    private volatile Supplier<Path> path;
     private volatile @Nullable MappedRegion region;
     private volatile int entries;
 
@@ -47,17 +48,17 @@ final class IndexFile {
      */
     private final List<MappedRegion> retired = new ArrayList<>();
 
-    IndexFile(Path path, int entrySize) {
+    IndexFile(Supplier<Path> path, int entrySize) {
         this.path = path;
         this.entrySize = entrySize;
     }
 
     Path path() {
-        return path;
+        return path.get();
     }
 
     void movedTo(Path newPath) {
-        path = newPath;
+        path = () -> newPath;
     }
 
     /** Creates or resets the file: no entries, {@code maxBytes} long (rounded down to whole entries). */
@@ -74,7 +75,7 @@ final class IndexFile {
     /** Extends a trimmed file to its full length again, so that entries can be added. */
     synchronized void extend(int maxBytes) throws IOException {
         int size = Math.max(wholeEntries(maxBytes), entries() * entrySize);
-        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+        try (RandomAccessFile file = new RandomAccessFile(path().toFile(), "rw")) {
             file.setLength(size);
             if (bytes().capacity() != size) {
                 MappedRegion longer = MappedRegion.map(file.getChannel(), MapMode.READ_WRITE, size);
@@ -87,7 +88,7 @@ final class IndexFile {
     /** Cuts the file off behind the last entry. Readers never read there, so the mapping can stay. */
     synchronized void trim() throws IOException {
         bytes();
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
+        try (FileChannel channel = FileChannel.open(path(), StandardOpenOption.WRITE)) {
             channel.truncate((long) entries * entrySize);
         }
         reservedBytes = roundUpToPage(entries * entrySize);
@@ -152,7 +153,7 @@ final class IndexFile {
             current.force(Math.min(entries * entrySize, current.sizeBytes()));
         }
         if (current != null || wasMapped) {
-            try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
+            try (FileChannel channel = FileChannel.open(path(), StandardOpenOption.WRITE)) {
                 channel.force(true);
             } catch (NoSuchFileException e) {
                 return; // the segment has been deleted meanwhile
@@ -240,7 +241,7 @@ final class IndexFile {
     }
 
     private FileChannel open() throws IOException {
-        return FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        return FileChannel.open(path(), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
     }
 
     private int wholeEntries(int sizeBytes) {

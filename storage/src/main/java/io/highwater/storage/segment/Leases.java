@@ -32,9 +32,9 @@ final class Leases {
         return left == 0;
     }
 
-    /** Returns the owner's lease if it is the last one. */
+    /** Returns the owner's lease if it is the last one; true also if an earlier call has done so. */
     boolean tryEnd() {
-        return count.compareAndSet(1, 0);
+        return count.compareAndSet(1, 0) || count.get() == 0;
     }
 
     /** Returns the owner's lease; see {@link #release}. */
@@ -49,5 +49,10 @@ final class Leases {
     boolean hasNoReaders() {
         return count.get() == 1
                 && owned; // in this order: after the owner has returned its lease, the last one is a reader's
+    }
+
+    /** Whether a reader has a lease, with or without the owner. */
+    boolean hasReaders() {
+        return count.get() > 0 && !hasNoReaders();
     }
 }

@@ -14,6 +14,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +48,7 @@ final class LogFile implements Closeable {
     /** Whether {@link #path} still leads to this file. */
     private volatile boolean hasName = true;
 
-    private volatile Path path;
+    private volatile Supplier<Path> path;
     private volatile @Nullable MappedRegion region;
 
     /**
@@ -76,7 +77,7 @@ final class LogFile implements Closeable {
     /** When the file was last changed. Kept here, because a deleted file has no path to ask by. */
     private volatile long modifiedMs;
 
-    private LogFile(Path path, @Nullable FileChannel channel, int length, int largestSize, long modifiedMs) {
+    private LogFile(Supplier<Path> path, @Nullable FileChannel channel, int length, int largestSize, long modifiedMs) {
         this.modifiedMs = modifiedMs;
         this.path = path;
         this.channel = channel;
@@ -86,10 +87,11 @@ final class LogFile implements Closeable {
     }
 
     /** Creates the file empty, or only finds its size. {@code largestSize} is the size to which it is expected to grow. */
-    static LogFile open(Path path, int largestSize, boolean create) throws IOException {
+    static LogFile open(Supplier<Path> name, int largestSize, boolean create) throws IOException {
+        Path path = name.get();
         if (create) {
             return over(
-                    path,
+                    name,
                     FileChannel.open(
                             path, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE),
                     largestSize);
@@ -104,7 +106,7 @@ final class LogFile implements Closeable {
                     path + " is " + file.size() + " bytes long; a segment has at most " + Integer.MAX_VALUE);
         }
         return new LogFile(
-                path,
+                name,
                 null,
                 (int) file.size(),
                 largestSize,
@@ -112,7 +114,7 @@ final class LogFile implements Closeable {
     }
 
     /** Uses an open channel to an empty file, and closes it in the end. */
-    static LogFile over(Path path, FileChannel channel, int largestSize) {
+    static LogFile over(Supplier<Path> path, FileChannel channel, int largestSize) {
         return new LogFile(path, channel, 0, largestSize, System.currentTimeMillis());
     }
 
@@ -121,16 +123,16 @@ final class LogFile implements Closeable {
     }
 
     void setModifiedMs(long timeMs) throws IOException {
-        Files.setLastModifiedTime(path, FileTime.fromMillis(timeMs));
+        Files.setLastModifiedTime(path(), FileTime.fromMillis(timeMs));
         modifiedMs = timeMs;
     }
 
     Path path() {
-        return path;
+        return path.get();
     }
 
     void movedTo(Path newPath) {
-        path = newPath;
+        path = () -> newPath;
     }
     /** Opens the file if necessary. */
     FileChannel channel() throws IOException {
@@ -257,7 +259,7 @@ final class LogFile implements Closeable {
         buffer.limit(start + Math.min(buffer.remaining(), end - position));
         while (buffer.hasRemaining()) {
             if (channel().read(buffer, (long) position + buffer.position() - start) < 0) {
-                throw new IOException(path + " ends before byte " + end);
+                throw new IOException(path() + " ends before byte " + end);
             }
         }
     }
@@ -293,13 +295,14 @@ final class LogFile implements Closeable {
         FileChannel current = channel;
         if (current == null) {
             if (!hasName) {
-                throw new NoSuchFileException(path.toString(), null, "the segment is no longer part of an open log");
+                throw new NoSuchFileException(path().toString(), null, "the segment is no longer part of an open log");
             }
-            long found = Files.size(path);
+            long found = Files.size(path());
             if (found < length) {
-                throw new IOException("something else has cut " + path + " from " + length + " to " + found + " bytes");
+                throw new IOException(
+                        "something else has cut " + path() + " from " + length + " to " + found + " bytes");
             }
-            current = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
+            current = FileChannel.open(path(), StandardOpenOption.READ, StandardOpenOption.WRITE);
             channel = current;
         }
         return current;

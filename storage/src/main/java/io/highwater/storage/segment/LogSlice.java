@@ -78,7 +78,7 @@ public final class LogSlice {
      * @throws IOException if the file cannot be mapped
      */
     public ByteBuffer view() throws IOException {
-        return segment == null ? NOTHING.duplicate() : segment.view(position, sizeBytes);
+        return segment == null ? NOTHING.duplicate() : mapping().view(position, sizeBytes);
     }
 
     /**
@@ -101,7 +101,9 @@ public final class LogSlice {
      * @throws IOException if the file cannot be mapped
      */
     public boolean hot() throws IOException {
-        return segment == null || segment.isHot(position, sizeBytes);
+        return segment == null
+                || segment.hotTail().coversPosition(position)
+                || mapping().isLoaded(position, sizeBytes);
     }
 
     /**
@@ -111,7 +113,7 @@ public final class LogSlice {
      */
     public void load() throws IOException {
         if (segment != null) {
-            segment.load(position, sizeBytes);
+            mapping().load(position, sizeBytes);
         }
     }
 
@@ -129,6 +131,10 @@ public final class LogSlice {
         }
         segment.handles().unpin();
         segment.release();
+    }
+
+    private MappedRegion mapping() throws IOException {
+        return leased().logFile().mapped(position + sizeBytes);
     }
 
     private Segment leased() {

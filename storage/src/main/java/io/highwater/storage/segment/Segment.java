@@ -3,7 +3,6 @@ package io.highwater.storage.segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +22,6 @@ public final class Segment {
     private static final Logger log = LoggerFactory.getLogger(Segment.class);
     private static final int UNREAD = -2;
 
-    /** A preparation lasts for so many appends of its size, or until the segment has doubled: each one delays a client. */
-    private static final int PREPARED_APPENDS = 1024;
-
-    private static final int MAX_PREPARED_BYTES = 32 << 20;
-
     private final long baseOffset;
     private final SegmentConfig shape;
     private final LogFile logFile;
@@ -41,11 +35,9 @@ public final class Segment {
 
     // For the owner only.
     private final SegmentIndexer indexer;
+    private final AppendSpace space;
     private long createdMs;
     private long firstTimestampMs = UNREAD;
-
-    /** Whether appends have ended, and the indexes still have their full size. Guarded by {@link #indexes}. */
-    private boolean untrimmed;
 
     Segment(long baseOffset, SegmentConfig shape, LogFile logFile, SegmentIndexes indexes, long createdMs) {
         this.baseOffset = baseOffset;
@@ -54,6 +46,7 @@ public final class Segment {
         this.indexes = indexes;
         this.handles = new SegmentHandles(logFile, indexes, shape.cache());
         this.createdMs = createdMs;
+        this.space = new AppendSpace(shape, logFile, indexes);
         this.indexer = new SegmentIndexer(indexes, shape.indexIntervalBytes());
         this.positions =
                 new SegmentPositions(logFile, indexes.offsets(), SegmentTail.opened(baseOffset, logFile.end()));
@@ -92,7 +85,10 @@ public final class Segment {
 
     /** Whether one of the indexes has no room for another entry. */
     public boolean indexIsFull() throws IOException {
-        return handles.get(indexes::isFull);
+        return handles.get(() -> {
+            space.unseal();
+            return indexes.isFull();
+        });
     }
 
     /** Whether an offset can be expressed relative to the base offset. */
@@ -118,9 +114,7 @@ public final class Segment {
      * @param aborts whether {@link #addAborted} follows
      */
     public boolean isReadyFor(int sizeBytes, boolean aborts) {
-        return handles.isOpen()
-                && logFile.isMapped(sizeBytes() + (long) sizeBytes)
-                && indexes.isReadyFor(maxIndexEntries(sizeBytes), aborts);
+        return handles.isOpen() && space.isReadyFor(sizeBytes(), sizeBytes, aborts);
     }
 
     /** Keeps the files open until the result is run. */
@@ -133,13 +127,7 @@ public final class Segment {
     public void prepareFor(int sizeBytes, boolean aborts) throws IOException {
         handles.run(() -> {
             handles.openAll();
-            long wanted = Math.min(Math.max((long) PREPARED_APPENDS * sizeBytes, sizeBytes()), MAX_PREPARED_BYTES);
-            int ahead = (int) Math.max(sizeBytes, Math.min(wanted, shape.maxBytes() - sizeBytes()));
-            logFile.mapAhead(ahead);
-            indexes.reserve(maxIndexEntries(ahead));
-            if (aborts) {
-                indexes.txns().open();
-            }
+            space.prepareFor(sizeBytes(), sizeBytes, aborts);
         });
     }
 
@@ -153,8 +141,7 @@ public final class Segment {
         handles.run(() -> {
             SegmentTail before = timestamps.withLargest();
             int start = batches.position();
-            int size = batches.remaining();
-            indexes.reserve(maxIndexEntries(size));
+            space.reserve(batches.remaining());
             logFile.append(batches);
             batches.position(start);
             positions.publish(indexer.add(batches, before));
@@ -167,35 +154,17 @@ public final class Segment {
      */
     public void seal() throws IOException {
         indexLargestTimestamp();
-        logFile.expectAtMost(sizeBytes());
         if (leases.hasNoReaders()) {
             logFile.trim();
         }
-        synchronized (indexes) {
-            untrimmed = true;
-        }
+        space.seal();
     }
 
     /** Writes the entry with which the time index of a sealed segment ends. */
     public void indexLargestTimestamp() throws IOException {
-        handles.run(() -> {
-            SegmentTail t = timestamps.withLargest();
-            if (t.maxTimestampMs() > indexes.times().lastTimestamp()) {
-                indexes.times().file().reserve(1);
-                indexes.times().maybeAppend(t.maxTimestampMs(), t.maxTimestampOffset(), true);
-            }
-        });
-    }
-
-    /** Prepares the segment for appends, after {@link #seal}, or after it was opened. */
-    public void unseal() throws IOException {
-        handles.run(() -> {
-            synchronized (indexes) {
-                untrimmed = false;
-                indexes.extend(shape.indexBytes());
-            }
-            logFile.expectAtMost(shape.maxBytes());
-        });
+        if (!space.isSealed()) {
+            handles.run(() -> indexer.addLargestTimestamp(timestamps.withLargest()));
+        }
     }
 
     /** Base offset of the batch that contains {@code offset}; {@code offset} itself if none does. */
@@ -212,7 +181,7 @@ public final class Segment {
         return handles.get(() -> {
             int end = sizeBytes();
             int position = positions.cutFor(offset);
-            unseal();
+            space.unseal();
             indexer.truncateTo(offset);
             hotTail.truncated();
             positions.truncate(SegmentTail.opened(offset, position));
@@ -235,21 +204,12 @@ public final class Segment {
 
     /** Finds the end offset by reading the headers of the batches behind the last index entry. */
     public void findEnd() throws IOException {
-        handles.run(() -> endsAt(positions.findEndOffset(baseOffset)));
+        endsAt(isEmpty() ? baseOffset : handles.get(positions::findEndOffset));
     }
 
     /** Leader epoch of the last batch; -1 if there is no batch, or an old one without an epoch. */
     public int newestLeaderEpoch() throws IOException {
-        return handles.get(positions::newestLeaderEpoch);
-    }
-
-    /**
-     * Quickly checks the indexes of a segment that was just opened; returns what is wrong, or null.
-     *
-     * @param endOffset end of the segment (exclusive)
-     */
-    public @Nullable String indexFlaw(long endOffset) throws IOException {
-        return handles.find(() -> indexes.flaw(sizeBytes(), endOffset));
+        return isEmpty() ? -1 : handles.get(positions::newestLeaderEpoch);
     }
 
     /** Adds an aborted transaction whose marker is in this segment. */
@@ -274,13 +234,17 @@ public final class Segment {
         SegmentRename.delete(logFile, indexes);
     }
 
-    /** Renames the files, which will be deleted later; readers are not affected. */
-    public List<Path> renameToDeleted() throws IOException {
-        synchronized (indexes) {
-            untrimmed = false;
+    /**
+     * Renames the files, which will be deleted later; readers are not affected.
+     *
+     * @param isInLog whether new readers may come
+     */
+    public List<Path> renameToDeleted(boolean isInLog) throws IOException {
+        space.cancelTrim();
+        if (isInLog || !leases.tryEnd()) {
             handles.keepOpen();
-            return SegmentRename.addSuffix(SegmentFiles.DELETED, logFile, indexes);
         }
+        return SegmentRename.addSuffix(SegmentFiles.DELETED, logFile, indexes);
     }
 
     /** Replaces a suffix of the files' names by another one, or by none; readers are not disturbed. */
@@ -299,6 +263,11 @@ public final class Segment {
         return logFile.hasZeros();
     }
 
+    /** Closes the files until they are needed again, unless they are in use. */
+    public void closeFiles() {
+        handles.closeIfUnused();
+    }
+
     /** Returns the owner's lease: the files are closed after the last reader. */
     public void close() {
         if (leases.tryEnd()) {
@@ -308,7 +277,7 @@ public final class Segment {
         try {
             handles.keepOpen();
         } catch (IOException e) {
-            logFile.forgetName();
+            handles.forgetNames();
             log.warn("Cannot keep {} open for its readers: {}", path(), e.toString());
         }
         afterRelease(leases.releaseAsOwner());
@@ -319,16 +288,7 @@ public final class Segment {
      * disk.
      */
     public void trimIndexes() throws IOException {
-        synchronized (indexes) {
-            if (untrimmed) {
-                try {
-                    handles.run(indexes::trim);
-                    untrimmed = false;
-                } catch (NoSuchFileException e) {
-                    log.debug("{} has no index file; the next start rebuilds it", path());
-                }
-            }
-        }
+        space.trim(handles);
     }
 
     /** Largest timestamp of a record in ms or, if no record has one, the time of the last change of the file. */
@@ -370,6 +330,11 @@ public final class Segment {
         return handles.isOpen() && indexes.isOpenForReads();
     }
 
+    /** Whether somebody has a {@link SegmentLease} or a slice. */
+    public boolean hasReaders() {
+        return leases.hasReaders();
+    }
+
     /** Adds a lease to one that the caller holds. */
     void leaseAgain() {
         if (!leases.tryTake()) {
@@ -385,10 +350,6 @@ public final class Segment {
         return timestamps;
     }
 
-    ByteBuffer view(int position, int sizeBytes) throws IOException {
-        return logFile.mapped(position + sizeBytes).view(position, sizeBytes);
-    }
-
     SegmentHandles handles() {
         return handles;
     }
@@ -397,13 +358,12 @@ public final class Segment {
         return logFile.channel();
     }
 
-    boolean isHot(int position, int sizeBytes) throws IOException {
-        return hotTail.coversPosition(position)
-                || logFile.mapped(position + sizeBytes).isLoaded(position, sizeBytes);
+    HotTail hotTail() {
+        return hotTail;
     }
 
-    void load(int position, int sizeBytes) throws IOException {
-        logFile.mapped(position + sizeBytes).load(position, sizeBytes);
+    AppendSpace space() {
+        return space;
     }
 
     LogFile logFile() {
@@ -416,8 +376,9 @@ public final class Segment {
 
     /** For {@link SegmentRecovery}: resets the end and the indexes, which are then rebuilt from the batches. */
     void resetForRecovery() throws IOException {
-        indexer.reset(shape.indexBytes());
-        positions.publish(SegmentTail.opened(baseOffset, 0).withLargest(-1, baseOffset));
+        space.createIndexes();
+        indexer.reset();
+        positions.publish(SegmentTail.empty(baseOffset));
     }
 
     /** For {@link SegmentRecovery}: adds a valid batch of the file to the indexes. */
@@ -427,10 +388,6 @@ public final class Segment {
     }
 
     // ---- private ----
-
-    private int maxIndexEntries(int sizeBytes) {
-        return sizeBytes / Math.max(shape.indexIntervalBytes(), BatchHeader.LEGACY_SIZE) + 1;
-    }
 
     private void afterRelease(boolean wasLast) {
         try {

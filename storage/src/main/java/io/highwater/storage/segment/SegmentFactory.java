@@ -3,6 +3,7 @@ package io.highwater.storage.segment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Creates segments, and opens existing ones. */
 public final class SegmentFactory {
@@ -28,11 +29,11 @@ public final class SegmentFactory {
     private static Segment create(Path directory, long baseOffset, String suffix, SegmentConfig shape, long nowMs)
             throws IOException {
         LogFile logFile = LogFile.open(
-                SegmentFiles.file(directory, baseOffset, SegmentFiles.LOG + suffix), shape.maxBytes(), true);
+                SegmentFiles.lazily(directory, baseOffset, SegmentFiles.LOG, suffix), shape.maxBytes(), true);
         SegmentIndexes indexes = SegmentIndexes.at(directory, baseOffset, suffix, false);
         Segment segment = new Segment(baseOffset, shape, logFile, indexes, nowMs);
         try {
-            segment.handles().run(() -> indexes.create(shape.indexBytes()));
+            segment.handles().run(segment.space()::createIndexes);
             return segment;
         } catch (IOException e) {
             segment.discard();
@@ -42,12 +43,21 @@ public final class SegmentFactory {
 
     /**
      * Opens an existing segment and trusts its indexes, which are opened when they are needed. Its end offset is
-     * unknown until {@link Segment#findEnd} or {@link Segment#endsAt}; it accepts appends after {@link Segment#unseal}.
+     * unknown until {@link Segment#findEnd} or {@link Segment#endsAt}.
      */
-    public static Segment open(Path directory, long baseOffset, SegmentConfig shape, long nowMs) throws IOException {
-        LogFile logFile = LogFile.open(SegmentFiles.file(directory, baseOffset, SegmentFiles.LOG), 0, false);
-        boolean hasTxnIndex = Files.exists(SegmentFiles.file(directory, baseOffset, SegmentFiles.TXN_INDEX));
+    public static Segment open(Path directory, long baseOffset, boolean hasTxnIndex, SegmentConfig shape, long nowMs)
+            throws IOException {
+        LogFile logFile = LogFile.open(SegmentFiles.lazily(directory, baseOffset, SegmentFiles.LOG, ""), 0, false);
         return new Segment(
                 baseOffset, shape, logFile, SegmentIndexes.at(directory, baseOffset, "", hasTxnIndex), nowMs);
+    }
+
+    /** Creates the empty files of a segment that may not be written for long, and keeps none of them open. */
+    public static Segment createClosed(Path directory, long baseOffset, SegmentConfig shape, long nowMs)
+            throws IOException {
+        for (String kind : List.of(SegmentFiles.LOG, SegmentFiles.OFFSET_INDEX, SegmentFiles.TIME_INDEX)) {
+            Files.createFile(SegmentFiles.file(directory, baseOffset, kind));
+        }
+        return open(directory, baseOffset, false, shape, nowMs);
     }
 }

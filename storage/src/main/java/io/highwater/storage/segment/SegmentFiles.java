@@ -2,7 +2,7 @@ package io.highwater.storage.segment;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
+import java.util.function.Supplier;
 
 /**
  * Names of segment files: the base offset with 20 digits, the kind, and a suffix while they are being replaced or
@@ -38,7 +38,18 @@ public final class SegmentFiles {
 
     /** The path of the file of this kind for the segment at {@code baseOffset}. */
     public static Path file(Path directory, long baseOffset, String kind) {
-        return directory.resolve(String.format(Locale.ROOT, "%020d", baseOffset) + kind);
+        return directory.resolve(name(baseOffset, kind));
+    }
+
+    /** The name of that file. */
+    public static String name(long baseOffset, String kind) {
+        String digits = Long.toString(baseOffset);
+        return "0".repeat(DIGITS - digits.length()) + digits + kind;
+    }
+
+    /** Makes that path when it is needed: stored, the paths would be half of a closed segment's memory. */
+    static Supplier<Path> lazily(Path directory, long baseOffset, String kind, String suffix) {
+        return () -> file(directory, baseOffset, kind + suffix);
     }
 
     /** The base offset in a file's name, or -1 if the name does not start with one. */

@@ -23,6 +23,9 @@ final class SegmentHandles {
     private boolean idle;
     private boolean hasSecondChance;
 
+    /** Null once it is done. It runs under the lock of {@link #indexes}. */
+    private volatile @Nullable IndexCheck check;
+
     SegmentHandles(LogFile logFile, SegmentIndexes indexes, OpenSegments cache) {
         this.logFile = logFile;
         this.indexes = indexes;
@@ -46,6 +49,7 @@ final class SegmentHandles {
     <T> T get(Query<T> query) throws IOException {
         pin();
         try {
+            checkIndexes();
             return query.get();
         } finally {
             unpin();
@@ -56,9 +60,22 @@ final class SegmentHandles {
     <T> @Nullable T find(Search<T> search) throws IOException {
         pin();
         try {
+            checkIndexes();
             return search.find();
         } finally {
             unpin();
+        }
+    }
+
+    /** As {@link #get}, for a single look: files that were closed do not stay open. */
+    <T> T peek(Query<T> query) throws IOException {
+        boolean wasOpen = open;
+        try {
+            return get(query);
+        } finally {
+            if (!wasOpen) {
+                closeIfUnused();
+            }
         }
     }
 
@@ -66,10 +83,15 @@ final class SegmentHandles {
     void run(Action action) throws IOException {
         pin();
         try {
+            checkIndexes();
             action.run();
         } finally {
             unpin();
         }
+    }
+
+    void beforeFirstUse(IndexCheck indexCheck) {
+        check = indexCheck;
     }
 
     boolean isOpen() {
@@ -110,10 +132,17 @@ final class SegmentHandles {
     void keepOpen() throws IOException {
         pin();
         try {
+            checkIndexes();
             openAll();
         } catch (NoSuchFileException e) {
             log.debug("{} is missing; a reader will report it", e.getFile());
         }
+        forgetNames();
+    }
+
+    /** From now on the names of the files may be those of another segment. */
+    void forgetNames() {
+        check = null;
         logFile.forgetName();
     }
 
@@ -142,8 +171,21 @@ final class SegmentHandles {
 
     /** The last lease has been returned. */
     synchronized void end() {
-        logFile.forgetName();
+        forgetNames();
         close();
+    }
+
+    private void checkIndexes() throws IOException {
+        if (check == null) {
+            return;
+        }
+        synchronized (indexes) {
+            IndexCheck due = check;
+            if (due != null) {
+                due.run();
+                check = null;
+            }
+        }
     }
 
     private void close() {

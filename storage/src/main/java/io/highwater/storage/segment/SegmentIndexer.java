@@ -21,11 +21,18 @@ final class SegmentIndexer {
         bytesSinceEntry = 0;
     }
 
-    /** Begins with empty indexes of that size. */
-    void reset(int indexBytes) throws IOException {
-        indexes.create(indexBytes);
+    /** Begins again, after the two mapped indexes were created anew. */
+    void reset() throws IOException {
         indexes.txns().reset();
         bytesSinceEntry = 0;
+    }
+
+    /** Writes the entry with which the time index of a sealed segment ends. */
+    void addLargestTimestamp(SegmentTail tail) throws IOException {
+        if (tail.maxTimestampMs() > indexes.times().lastTimestamp()) {
+            indexes.times().file().reserve(1);
+            indexes.times().maybeAppend(tail.maxTimestampMs(), tail.maxTimestampOffset(), true);
+        }
     }
 
     /**

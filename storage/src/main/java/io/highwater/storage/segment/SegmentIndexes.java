@@ -15,10 +15,10 @@ record SegmentIndexes(OffsetIndex offsets, TimeIndex times, AbortedTxnIndex txns
     static SegmentIndexes at(Path directory, long baseOffset, String suffix, boolean hasTxnIndex) throws IOException {
         return new SegmentIndexes(
                 new OffsetIndex(
-                        SegmentFiles.file(directory, baseOffset, SegmentFiles.OFFSET_INDEX + suffix), baseOffset),
-                new TimeIndex(SegmentFiles.file(directory, baseOffset, SegmentFiles.TIME_INDEX + suffix), baseOffset),
+                        SegmentFiles.lazily(directory, baseOffset, SegmentFiles.OFFSET_INDEX, suffix), baseOffset),
+                new TimeIndex(SegmentFiles.lazily(directory, baseOffset, SegmentFiles.TIME_INDEX, suffix), baseOffset),
                 new AbortedTxnIndex(
-                        SegmentFiles.file(directory, baseOffset, SegmentFiles.TXN_INDEX + suffix),
+                        SegmentFiles.lazily(directory, baseOffset, SegmentFiles.TXN_INDEX, suffix),
                         baseOffset,
                         hasTxnIndex));
     }

@@ -102,22 +102,16 @@ final class SegmentPositions {
         return position == t.endPosition() ? offset : Math.min(offset, BatchHeader.baseOffset(bytes(t), position));
     }
 
-    /**
-     * For the owner: the offset behind the last batch, searched from the last index entry on; {@code baseOffset} if
-     * there is none.
-     */
-    long findEndOffset(long baseOffset) throws IOException {
+    /** For the owner: the offset behind the last batch, which must exist; searched from the last index entry on. */
+    long findEndOffset() throws IOException {
         SegmentTail t = tail;
-        if (t.endPosition() == 0) {
-            return baseOffset;
-        }
         return BatchHeader.lastOffset(bytes(t), lastBatch(t)) + 1;
     }
 
-    /** For the owner: the leader epoch of the last batch; -1 if there is none. */
+    /** For the owner: the leader epoch of the last batch, which must exist. */
     int newestLeaderEpoch() throws IOException {
         SegmentTail t = tail;
-        return t.endPosition() == 0 ? -1 : BatchHeader.leaderEpoch(bytes(t), lastBatch(t));
+        return BatchHeader.leaderEpoch(bytes(t), lastBatch(t));
     }
 
     private int lastBatch(SegmentTail t) throws IOException {

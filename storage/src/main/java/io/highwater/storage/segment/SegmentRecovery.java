@@ -27,7 +27,7 @@ public final class SegmentRecovery {
     private final int length;
 
     /** Bytes of the file from {@link #chunkStart} on. */
-    private ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES).limit(0);
+    private ByteBuffer chunk = ByteBuffer.allocate(0);
 
     private int chunkStart;
 
@@ -202,8 +202,7 @@ public final class SegmentRecovery {
             return;
         }
         // A new buffer, because visitors may still use batches that are views of the old one.
-        chunk = ByteBuffer.allocate(Math.max(CHUNK_BYTES, needed));
-        chunk.limit(Math.min(chunk.capacity(), length - position));
+        chunk = ByteBuffer.allocate(Math.min(Math.max(CHUNK_BYTES, needed), length - position));
         chunkStart = position;
         readFully(chunk, position);
         chunk.flip();

@@ -28,6 +28,11 @@ record SegmentTail(
         return new SegmentTail(endOffset, endPosition, -1, 0, UNKNOWN, -1);
     }
 
+    /** The tail of a segment without batches. */
+    static SegmentTail empty(long baseOffset) {
+        return opened(baseOffset, 0).withLargest(-1, baseOffset);
+    }
+
     SegmentTail withEndOffset(long newEndOffset) {
         return new SegmentTail(
                 newEndOffset, endPosition, lastBaseOffset, lastPosition, maxTimestampMs, maxTimestampOffset);

@@ -57,7 +57,7 @@ final class SegmentTimestamps {
     @SuppressWarnings("ReferenceEquality") // after a truncation, an equal tail may be of other records
     private Remembered remember(@Nullable Remembered before, SegmentTail t, SegmentHandles.Query<Long> read)
             throws IOException {
-        return before != null && before.tail == t ? before : new Remembered(t, handles.get(read));
+        return before != null && before.tail == t ? before : new Remembered(t, handles.peek(read));
     }
 
     /** The first record from {@code startOffset} on with this timestamp or a later one. */

@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,7 @@ abstract class SparseIndex {
     private final int offsetAt;
 
     /** @param offsetAt where in an entry the relative offset is */
-    SparseIndex(Path path, long baseOffset, int entrySize, int offsetAt) {
+    SparseIndex(Supplier<Path> path, long baseOffset, int entrySize, int offsetAt) {
         this.file = new IndexFile(path, entrySize);
         this.baseOffset = baseOffset;
         this.entrySize = entrySize;

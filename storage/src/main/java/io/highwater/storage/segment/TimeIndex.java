@@ -3,6 +3,7 @@ package io.highwater.storage.segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class TimeIndex extends SparseIndex {
     static final int ENTRY_SIZE = 12;
 
-    TimeIndex(Path path, long baseOffset) {
+    TimeIndex(Supplier<Path> path, long baseOffset) {
         super(path, baseOffset, ENTRY_SIZE, Long.BYTES);
     }
 

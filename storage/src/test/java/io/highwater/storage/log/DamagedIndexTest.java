@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Indexes that were damaged after a clean shutdown are rebuilt from the batches. */
@@ -110,6 +111,22 @@ class DamagedIndexTest {
                 .isTrue();
         log.close();
         assertThat(index).hasBinaryContent(whole);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Damage.class)
+    void indexesOfAClosedSegmentWithoutAbortsAreRebuiltAtItsFirstUse(Damage damage) throws IOException {
+        Files.delete(file(0, ".txnindex"));
+        for (Path index : List.of(file(0, ".index"), file(0, ".timeindex"))) {
+            byte[] whole = Files.readAllBytes(index);
+            Files.write(index, damage.to(whole));
+
+            try (PartitionLog log = fixture.openClean()) {
+                assertThat(index).hasBinaryContent(damage.to(whole));
+                assertThat(LogFixture.readAll(log, 20)).isEqualTo(written.subList(20, 93));
+                assertThat(index).hasBinaryContent(whole);
+            }
+        }
     }
 
     @Test

@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,6 +64,58 @@ class OpenSegmentsTest {
 
         assertThat(filesAndMappings()).isZero();
         assertThat(fixture.append(log, 0, "more").firstOffset()).isEqualTo(SEGMENTS);
+    }
+
+    @Test
+    void aCleanStartOpensNoClosedSegmentAndLeavesNothingOpen() throws IOException {
+        for (int sequence = 0; sequence < 5; sequence++) {
+            appendIdempotent(sequence);
+        }
+        log.close();
+        long evictions = fixture.openSegments.evictions();
+
+        log = fixture.openClean();
+        log.prepareRetention(NOW);
+
+        assertThat(fixture.openSegments.evictions()).isEqualTo(evictions);
+        assertThat(fixture.openSegments.count()).isZero();
+        assertThat(appendIdempotent(0).duplicate()).isTrue();
+    }
+
+    @Test
+    void aLogThatIsElectedButNotWrittenChangesNoFile() throws IOException {
+        log.close();
+        File[] files = Objects.requireNonNull(directory.toFile().listFiles());
+        assertThat(files).allMatch(file -> file.setLastModified(NOW));
+        fixture.soon.clear();
+
+        log = fixture.openClean();
+        log.startEpoch(1);
+        fixture.runTasks();
+        log.close();
+
+        assertThat(directory.toFile().listFiles()).allMatch(file -> file.lastModified() == NOW);
+    }
+
+    @Test
+    void retentionKeepsFewSegmentsOpenForACompaction() throws IOException {
+        fixture.runTasks();
+        try (LogCompaction compaction = Objects.requireNonNull(log.compaction())) {
+            log.raiseLogStartOffset(SEGMENTS - 1);
+            log.retain(NOW, SEGMENTS);
+            fixture.runTasks();
+            becomeIdle();
+            assertThat(fixture.openSegments.count()).isEqualTo(16);
+            assertThat(log.firstSegmentBaseOffset())
+                    .as("so that the log start is stored")
+                    .isEqualTo(16);
+
+            compaction.deleteReplaced();
+
+            assertThat(fixture.openSegments.count()).isZero();
+            assertThat(directory.toFile().list((parent, name) -> name.endsWith(".log")))
+                    .hasSize(1);
+        }
     }
 
     @Test
@@ -124,6 +178,14 @@ class OpenSegmentsTest {
 
         readers.forEach(CompletableFuture::join);
         assertThat(LogFixture.readAll(log, 0)).hasSize(2 * SEGMENTS);
+    }
+
+    private AppendResult appendIdempotent(int sequence) {
+        return fixture.append(
+                log,
+                0,
+                MemoryRecords.withIdempotentRecords(
+                        Compression.NONE, 7, (short) 0, sequence, LogFixture.simple(NOW, "v")));
     }
 
     private LogSlice read(long offset, boolean minOneBatch) throws IOException {

@@ -19,7 +19,7 @@ class AbortedTxnIndexTest {
     void aReadDuringATruncationDoesNotFail() throws Exception {
         AtomicBoolean ended = new AtomicBoolean();
         AtomicInteger count = new AtomicInteger();
-        try (AbortedTxnIndex index = new AbortedTxnIndex(directory.resolve("0.txnindex"), 0, false)) {
+        try (AbortedTxnIndex index = new AbortedTxnIndex(() -> directory.resolve("0.txnindex"), 0, false)) {
             CompletableFuture<Void> reads = CompletableFuture.runAsync(() -> {
                 while (!ended.get()) {
                     try {

@@ -58,7 +58,7 @@ class IndexTest {
         index.append(BASE + 9, 400);
         index.file().close();
 
-        OffsetIndex reopened = new OffsetIndex(index.file().path(), BASE);
+        OffsetIndex reopened = new OffsetIndex(() -> index.file().path(), BASE);
 
         assertThat(reopened.entries()).isEqualTo(2);
         assertThat(reopened.lastOffset()).isEqualTo(BASE + 9);
@@ -71,7 +71,7 @@ class IndexTest {
         index.append(BASE + 7, 300);
         index.file().trim();
         index.file().close();
-        OffsetIndex reopened = new OffsetIndex(index.file().path(), BASE);
+        OffsetIndex reopened = new OffsetIndex(() -> index.file().path(), BASE);
 
         reopened.file().extend(2048);
         reopened.file().reserve(1);
@@ -146,7 +146,7 @@ class IndexTest {
 
     @Test
     void abortedTransactionsAreListedIfTheyOverlapAndAsFarAsNeeded() throws IOException {
-        AbortedTxnIndex index = new AbortedTxnIndex(directory.resolve("a.txnindex"), 0, false);
+        AbortedTxnIndex index = new AbortedTxnIndex(() -> directory.resolve("a.txnindex"), 0, false);
         AbortedTxn first = new AbortedTxn(1, 0, 10, 11);
         AbortedTxn second = new AbortedTxn(2, 5, 20, 12);
         AbortedTxn third = new AbortedTxn(3, 25, 30, 31);
@@ -173,14 +173,14 @@ class IndexTest {
     }
 
     private OffsetIndex offsetIndex(String name, int maxBytes) throws IOException {
-        OffsetIndex index = new OffsetIndex(directory.resolve(name + ".index"), BASE);
+        OffsetIndex index = new OffsetIndex(() -> directory.resolve(name + ".index"), BASE);
         index.file().create(maxBytes);
         index.file().reserve(maxBytes / OffsetIndex.ENTRY_SIZE);
         return index;
     }
 
     private TimeIndex timeIndex(int maxBytes) throws IOException {
-        TimeIndex index = new TimeIndex(directory.resolve("t.timeindex"), BASE);
+        TimeIndex index = new TimeIndex(() -> directory.resolve("t.timeindex"), BASE);
         index.file().create(maxBytes);
         index.file().reserve(maxBytes / TimeIndex.ENTRY_SIZE);
         return index;

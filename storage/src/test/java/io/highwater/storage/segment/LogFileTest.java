@@ -21,7 +21,7 @@ class LogFileTest {
 
     @Test
     void theFileIsNeverLongerThanItsDataThoughItsMappingIs() throws IOException {
-        LogFile file = LogFile.open(path(), LARGEST, true);
+        LogFile file = LogFile.open(this::path, LARGEST, true);
         file.append(bytes("first"));
 
         MappedRegion region = file.mapped(5);
@@ -36,7 +36,7 @@ class LogFileTest {
 
     @Test
     void theMappingOfASealedFileIsNotLongerThanTheFile() throws IOException {
-        LogFile file = LogFile.open(path(), LARGEST, true);
+        LogFile file = LogFile.open(this::path, LARGEST, true);
         file.append(bytes("all of it"));
         file.expectAtMost(file.end());
 
@@ -49,7 +49,7 @@ class LogFileTest {
         FullDisk disk = new FullDisk(
                 FileChannel.open(path(), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
                 8);
-        LogFile file = LogFile.over(path(), disk, LARGEST);
+        LogFile file = LogFile.over(this::path, disk, LARGEST);
         file.append(bytes("first"));
 
         assertThatThrownBy(() -> file.append(bytes("second"))).hasMessage("No space left on device");
@@ -64,7 +64,7 @@ class LogFileTest {
 
     @Test
     void aTrimFromBeforeATruncationLeavesItsZeros() throws IOException {
-        LogFile file = LogFile.open(path(), LARGEST, true);
+        LogFile file = LogFile.open(this::path, LARGEST, true);
         file.append(bytes("0123456789".repeat(2000)));
         file.truncate(10_000, true);
         int whenNobodyRead = file.truncations();
@@ -80,7 +80,7 @@ class LogFileTest {
 
     @Test
     void truncatedBytesWithAReaderStayMappedUntilTheyAreTrimmed() throws IOException {
-        LogFile file = LogFile.open(path(), LARGEST, true);
+        LogFile file = LogFile.open(this::path, LARGEST, true);
         file.append(bytes("0123456789".repeat(2000)));
         MappedRegion region = file.mapped(20_000);
 
@@ -98,7 +98,7 @@ class LogFileTest {
 
     @Test
     void appendsOverTheZerosOfATruncationMoveItsMark() throws IOException {
-        LogFile file = LogFile.open(path(), LARGEST, true);
+        LogFile file = LogFile.open(this::path, LARGEST, true);
         file.append(bytes("0123456789".repeat(10)));
         file.truncate(10, true);
 

@@ -48,10 +48,10 @@ class SegmentTest {
         append(written, 1);
         written.finish(5_000);
         written.close();
-        Segment segment = SegmentFactory.open(directory, 0, shape, 0);
+        Segment segment = SegmentFactory.open(directory, 0, false, shape, 0);
         SegmentLease lease = Objects.requireNonNull(segment.lease());
 
-        for (Path file : segment.renameToDeleted()) {
+        for (Path file : segment.renameToDeleted(false)) {
             Files.delete(file);
         }
         segment.close();
