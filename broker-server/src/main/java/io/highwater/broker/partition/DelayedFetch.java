@@ -2,6 +2,7 @@ package io.highwater.broker.partition;
 
 import io.highwater.broker.time.Deadlines;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,10 @@ public final class DelayedFetch extends Deadlines.Deadline {
     private final Watched[] watched;
     private final AtomicBoolean done = new AtomicBoolean();
     private final AtomicBoolean shortened = new AtomicBoolean();
+
+    /** The sum of all partitions, so that news of one cost the same however many there are. */
+    private final AtomicLong availableBytes = new AtomicLong();
+
     private int count;
 
     /** Goes on with the fetch. */
@@ -70,9 +75,8 @@ public final class DelayedFetch extends Deadlines.Deadline {
         }
         // Records that were appended after the read, and before this fetch was added, have not woken it.
         for (int i = 0; i < count && !done.get(); i++) {
-            watched[i].measure();
+            watched[i].check();
         }
-        answerIfEnough();
         if (done.get()) {
             // The thread that has answered it may have removed it before it was added to all partitions.
             unlink();
@@ -84,26 +88,13 @@ public final class DelayedFetch extends Deadlines.Deadline {
         answer(!shortened.get());
     }
 
-    private void answerIfEnough() {
-        long sum = 0;
-        for (int i = 0; i < count; i++) {
-            sum += watched[i].availableBytes;
-        }
-        if (sum >= minBytes) {
+    private void answerIfEnough(Watched changed) {
+        if (availableBytes.get() >= minBytes) {
             answer(false);
-        } else if (!shortened.get() && hasNewWatermark() && shortened.compareAndSet(false, true)) {
+        } else if (changed.hasNewWatermark() && !shortened.getAndSet(true)) {
             deadlines.cancel(this);
             deadlines.set(this, WATERMARK_WAIT_MS);
         }
-    }
-
-    private boolean hasNewWatermark() {
-        for (int i = 0; i < count; i++) {
-            if (watched[i].hasNewWatermark()) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private void answer(boolean expired) {
@@ -127,7 +118,7 @@ public final class DelayedFetch extends Deadlines.Deadline {
         private final Isolation isolation;
         private final int maxBytes;
         private final long knownHighWatermark;
-        private volatile int availableBytes;
+        private volatile int countedBytes;
 
         @Nullable
         Watched previous;
@@ -152,7 +143,7 @@ public final class DelayedFetch extends Deadlines.Deadline {
         void check() {
             if (!done.get()) {
                 measure();
-                answerIfEnough();
+                answerIfEnough(this);
             }
         }
 
@@ -161,7 +152,13 @@ public final class DelayedFetch extends Deadlines.Deadline {
         }
 
         private void measure() {
-            availableBytes = partition.reads().availableBytes(fetchOffset, isolation, maxBytes, minBytes <= 1);
+            int bytes = partition.reads().availableBytes(fetchOffset, isolation, maxBytes, minBytes <= 1);
+            if (bytes != countedBytes) {
+                synchronized (this) {
+                    availableBytes.addAndGet(bytes - (long) countedBytes);
+                    countedBytes = bytes;
+                }
+            }
         }
     }
 }

@@ -1,11 +1,13 @@
 package io.highwater.broker.partition;
 
 import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.disk.SerialTasks;
 import io.highwater.storage.log.BackgroundTasks;
 import io.highwater.storage.log.PartitionLog;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DirectoryTasks implements BackgroundTasks {
     private final DiskWorkers disk;
+    private final SerialTasks queue;
     private final ReplicaDirectory directory;
 
     /** Held by the task that runs. */
@@ -33,6 +36,7 @@ public final class DirectoryTasks implements BackgroundTasks {
     /** For a log that is about to be opened. */
     public DirectoryTasks(DiskWorkers disk, ReplicaDirectory directory) {
         this.disk = disk;
+        this.queue = new SerialTasks(disk);
         this.directory = directory;
     }
 
@@ -46,12 +50,12 @@ public final class DirectoryTasks implements BackgroundTasks {
 
     @Override
     public void soon(String what, Task task) {
-        var unused = disk.run(() -> run(task));
+        var unused = queue.submit(Executors.callable(() -> run(task)));
     }
 
     @Override
     public void later(String what, long delayMs, Task task) {
-        disk.after(delayMs, what, () -> run(task));
+        disk.after(delayMs, what, () -> soon(what, task));
     }
 
     @Override
@@ -76,7 +80,7 @@ public final class DirectoryTasks implements BackgroundTasks {
      * @param ifEnded the result if the log has been closed before
      */
     <T> Future<T> submit(Callable<T> work, T ifEnded) {
-        return disk.submit(() -> {
+        return queue.submit(() -> {
             running.lock();
             try {
                 return ended ? ifEnded : work.call();

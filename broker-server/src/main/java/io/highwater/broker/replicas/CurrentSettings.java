@@ -1,30 +1,46 @@
 package io.highwater.broker.replicas;
 
+import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.partition.LagLimits;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.TopicDefinition;
 import io.highwater.storage.log.LogSettings;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The settings of logs and replicas, as the cluster and this broker have them now. Any thread.
- *
- * @param config of this broker
- * @param image the newest
- */
-record CurrentSettings(LiveConfig config, Supplier<ClusterImage> image) {
+/** The settings of logs and replicas, as the cluster and this broker have them now. Any thread. */
+final class CurrentSettings {
+    /** With more different settings of topics, {@link #parsed} begins anew. */
+    private static final int MAX_PARSED = 1_000;
+
+    private final LiveConfig config;
+    private final Supplier<ClusterImage> image;
+
+    /** By what topics set themselves. Parsing takes longer than opening a log, and logs can share the result. */
+    private final Map<Map<String, String>, Parsed> parsed = new ConcurrentHashMap<>();
+
+    private record Parsed(BrokerConfig defaults, LogSettings settings) {}
+
+    /** @param image the newest */
+    CurrentSettings(LiveConfig config, Supplier<ClusterImage> image) {
+        this.config = config;
+        this.image = image;
+    }
+
+    LiveConfig config() {
+        return config;
+    }
+
     /** @throws ConfigException if no log of this topic may be opened; says what to do */
     LogSettings of(String topic) {
         LogSettings settings;
         try {
-            settings = LogSettings.of(
-                    TopicDefinition.SETTINGS,
-                    config.current()
-                            .topicConfig(image.get().config(new ConfigResource(ConfigResource.Type.TOPIC, topic))));
+            settings = parse(image.get().config(new ConfigResource(ConfigResource.Type.TOPIC, topic)));
         } catch (ConfigException e) {
             throw new ConfigException(e.getMessage() + ". Change it with kafka-configs.sh --alter --topic " + topic
                     + " --add-config NAME=VALUE");
@@ -69,5 +85,18 @@ record CurrentSettings(LiveConfig config, Supplier<ClusterImage> image) {
 
     long producerExpirationMs() {
         return config.current().getInt("producer.id.expiration.ms");
+    }
+
+    private LogSettings parse(Map<String, String> ofTopic) {
+        BrokerConfig defaults = config.current();
+        Parsed known = parsed.get(ofTopic);
+        if (known == null || known.defaults != defaults) {
+            known = new Parsed(defaults, LogSettings.of(TopicDefinition.SETTINGS, defaults.topicConfig(ofTopic)));
+            if (parsed.size() >= MAX_PARSED) {
+                parsed.clear();
+            }
+            parsed.put(ofTopic, known);
+        }
+        return known.settings;
     }
 }
