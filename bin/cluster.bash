@@ -256,6 +256,9 @@ up() {
         count=$known
     else
         count=${count:-1}
+        local max_base=$((65533 - 10 * (count - 1)))
+        [[ -z $base || $base =~ ^[1-9][0-9]{0,4}$ && $base -le $max_base ]] ||
+            die "--base-port is 1 to $max_base for this number of nodes, not '$base'"
         mkdir -p "$dir"
         resolve_dir
         printf '%s\n' "nodes=$count" "base-port=${base:-9092}" "cluster-id=$(random_uuid)" \
