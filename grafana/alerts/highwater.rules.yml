@@ -48,8 +48,8 @@ groups:
         expr: max by (job) (increase(kafka_controller_controllerstats_uncleanleaderelections_total[5m])) > 0
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.job }}: a replica that missed committed records became leader"
-          description: "Acknowledged records are lost."
+          summary: "{{ $labels.job }}: a replica that may lack committed records became leader"
+          description: "Acknowledged records may be lost. This also fires when the last in-sync replica returns after a crash."
           runbook: "/api/events shows which partitions. Keep the data directories of the replicas that were in sync: their logs contain the records. Set unclean.leader.election.enable=false where this must not happen."
 
   - name: highwater-replication
@@ -152,7 +152,7 @@ groups:
         annotations:
           summary: "Group requests wait {{ $value | humanizeDuration }} on {{ $labels.instance }} (p99)"
           description: "Members whose heartbeats are late by more than the session timeout are removed from their group."
-          runbook: "Groups dashboard, coordinators: if replication takes long, see AckWaitSlow, for __consumer_offsets; otherwise look for too many commits (auto.commit.interval.ms, consumers that commit each record)?"
+          runbook: "Groups dashboard, coordinators: if replication takes long, see AckWaitSlow, for __consumer_offsets; otherwise look for too many commits (auto.commit.interval.ms, consumers that commit each record)."
 
   - name: highwater-disk
     rules:
@@ -163,7 +163,7 @@ groups:
         annotations:
           summary: "{{ $value }} log directories of {{ $labels.instance }} have failed"
           description: "Their replicas are offline until the broker is restarted with a working disk."
-          runbook: "The broker's log has the error; kafka_log_logmanager_logdirectoryoffline names the directory. If the disk is full, free space. If it is broken, replace it by an empty one: the broker copies its replicas from other brokers. Then restart the broker."
+          runbook: "The broker's log has the error; kafka_log_logmanager_logdirectoryoffline names the directory. Stop the broker, replace a broken disk by an empty one, run `highwater format` with the cluster's id, and start it: it copies its replicas from other brokers."
       - alert: OfflineReplicas
         expr: kafka_server_replicamanager_offlinereplicacount > 0
         for: 30s
@@ -178,7 +178,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.directory }} of {{ $labels.instance }} has {{ $value | humanizePercentage }} left"
-          description: "A full disk takes the log directory offline."
+          description: "Writes to a full disk are refused until it has space again."
           runbook: "Largest topics: Topics dashboard. Reduce their retention.ms or retention.bytes (takes effect within log.retention.check.interval.ms), move replicas, or grow the disk."
       - alert: DiskWillFill
         expr: predict_linear(highwater_log_directory_free_bytes[6h], 86400) < 0 and highwater_log_directory_free_ratio < 0.5
@@ -229,7 +229,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refuses connections"
-          description: "max.connections.per.ip or the quota of an address is reached."
+          description: "max.connections.per.ip, the quota of an address or the limit of open files is reached."
           runbook: "Clients by software on the Broker dashboard. Usual causes: a client that opens a connection for each record, or limits that are too low."
       - alert: LateTransactions
         expr: sum by (job, instance) (kafka_server_replicamanager_partitionswithlatetransactionscount) > 0
