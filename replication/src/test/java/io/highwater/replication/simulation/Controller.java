@@ -155,6 +155,14 @@ final class Controller extends SimulatedNode {
         }
     }
 
+    /** A damaged leader leaves the in-sync replicas, so that another one leads. */
+    void handOver(int id) {
+        if (partition.leader() == id && !without(id).isEmpty() && !isReassigning()) {
+            change(without(id), Set.of(), false);
+            publish();
+        }
+    }
+
     /** Elects the preferred leader, which is the first replica, if it may lead. */
     void preferFirst() {
         PartitionRegistration before = partition;

@@ -67,7 +67,12 @@ final class Invariants {
     static final Invariant FLUSHED_BEFORE_COMMITTED =
             new Invariant("a leader that flushes each batch commits it afterwards", Invariants::unflushedCommit);
 
+    static final Invariant ONE_GOOD_COPY_IS_ENOUGH = new Invariant(
+            "while one replica has a committed record, no repair gives it up or changes it",
+            cluster -> cluster.wrongRepair);
+
     static final List<Invariant> ALL = List.of(
+            ONE_GOOD_COPY_IS_ENOUGH,
             HIGH_WATERMARK_IS_INSIDE_THE_LOG,
             A_LEADER_NEVER_UNCOMMITS,
             LOGS_ARE_EQUAL_BELOW_THE_HIGH_WATERMARK,

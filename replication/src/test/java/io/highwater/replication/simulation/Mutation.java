@@ -31,6 +31,11 @@ enum Mutation {
             "                        comparedInEpoch == leaderEpoch ? -1 : log.latestEpoch(),",
             "|| asked.lastFetchedEpoch() != log.latestEpoch()",
             ""),
+    REPAIRS_WITH_RECORDS_OF_ANOTHER_EPOCH("RepairRules", "batch.leaderEpoch() != batch.ownEpoch()", "false"),
+    COPIES_THE_HOLE_OF_ANOTHER_REPLICA(
+            "RepairRules", "WITHOUT_GAPS -> batch.firstOffset() == next", "WITHOUT_GAPS -> true"),
+    GIVES_UP_WHAT_AN_ABSENT_REPLICA_HAS("RepairRules", "shortfalls.contains(Shortfall.SILENT)", "false"),
+
     /** Takes the end of any flush for the end of all. */
     COMMITS_BEFORE_ITS_FLUSH("LeaderReplica", "offset >= flushEndOffset", "true"),
     /** Commits without waiting for replicas that are about to join. */
@@ -134,7 +139,8 @@ enum Mutation {
     @SuppressWarnings("unchecked")
     long caughtBy(int seeds) {
         LongFunction<String> trial = classes().create(SeedRun.class, LongFunction.class);
-        for (long seed = 0; seed < seeds; seed++) {
+        long first = source.equals("RepairRules") ? Simulation.DAMAGING_SEEDS : 0;
+        for (long seed = first; seed < first + seeds; seed++) {
             if (!trial.apply(seed).isEmpty()) {
                 return seed;
             }

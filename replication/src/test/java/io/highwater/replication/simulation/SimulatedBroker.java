@@ -67,6 +67,9 @@ final class SimulatedBroker extends SimulatedNode {
         disk.cleanBrokerEpoch = -1;
         cluster.say("%d starts: log %d..%d, high watermark %d", id, start(log()), end(log()), highWatermark);
         register(lastCleanEpoch);
+        if (cluster.hasDamagedDisks) {
+            Repairing.scrub(this, true);
+        }
         if (cluster.settings.autonomous()) {
             later(cluster.settings.maxLagMs() / 2, this::tick);
             later(1_000 + cluster.random.nextInt(4_000), this::flush);
@@ -294,7 +297,8 @@ final class SimulatedBroker extends SimulatedNode {
         if (image == null || offset < start(log()) || offset > end(log())) {
             return Fetched.refused(Refusal.OFFSET_OUT_OF_RANGE);
         }
-        return Fetched.records(log().read(offset, highWatermark, 20), highWatermark, start(log()));
+        return Fetched.records(
+                log().read(offset, log().readableUpTo(offset, highWatermark), 20), highWatermark, start(log()));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.highwater.replication.simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Brokers, a controller and a network, with one partition that has a replica on every broker. All of it uses one
@@ -19,6 +20,12 @@ final class SimulatedCluster {
     final List<SimulatedBroker> brokers = new ArrayList<>();
     final List<Producer> producers = new ArrayList<>();
     final List<Consumer> consumers = new ArrayList<>();
+
+    boolean hasDamagedDisks;
+
+    /** What a repair has done wrong. */
+    @Nullable
+    String wrongRepair;
 
     SimulatedCluster(Settings settings, long seed, Transcript transcript) {
         this.settings = settings;

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
 
 /** One replica's log on a simulated disk. A power failure may remove records that are not flushed. */
 final class SimulatedLog implements ReplicaLog {
@@ -14,6 +16,9 @@ final class SimulatedLog implements ReplicaLog {
 
     /** Start offset of each leader epoch; both ascend strictly. */
     private final TreeMap<Integer, Long> epochs = new TreeMap<>();
+
+    /** Offsets of whole batches that cannot be read. Their entries stay, for the invariants. */
+    private final TreeSet<Long> damaged = new TreeSet<>();
 
     /** First offset on disk. Records from here to {@link #logStartOffset} are deleted, but still on disk. */
     private long firstOffset;
@@ -78,7 +83,43 @@ final class SimulatedLog implements ReplicaLog {
         for (long next = offset; next < logEndOffset() && (endOffset == offset || next < offset + maxEntries); next++) {
             endOffset = get(next).endsBatch() ? next + 1 : endOffset;
         }
-        return read(offset, endOffset, Integer.MAX_VALUE);
+        return read(offset, readableUpTo(offset, endOffset), Integer.MAX_VALUE);
+    }
+
+    /** From this offset to the end of its batch, damaged or not. */
+    List<Entry> batchAt(long offset) {
+        long last = offset;
+        while (!get(last).endsBatch()) {
+            last++;
+        }
+        return read(offset, last + 1, Integer.MAX_VALUE);
+    }
+
+    void damage(long offset) {
+        LongStream.range(batchEndUpTo(offset), offset + batchAt(offset).size()).forEach(damaged::add);
+    }
+
+    void mend(long offset) {
+        damaged.subSet(offset, offset + batchAt(offset).size()).clear();
+    }
+
+    boolean isDamaged(long offset) {
+        return damaged.contains(offset);
+    }
+
+    /** -1 if none is. */
+    long firstDamaged() {
+        return damaged.isEmpty() ? -1 : damaged.first();
+    }
+
+    long endOfDamage(long offset) {
+        return isDamaged(offset) ? endOfDamage(offset + 1) : offset;
+    }
+
+    /** Reads stop before damage. */
+    long readableUpTo(long offset, long endOffset) {
+        Long next = damaged.ceiling(offset);
+        return next == null ? endOffset : Math.min(next, endOffset);
     }
 
     /**
@@ -124,6 +165,7 @@ final class SimulatedLog implements ReplicaLog {
         }
         entries.subList((int) (offset - firstOffset), entries.size()).clear();
         epochs.values().removeIf(start -> start >= offset);
+        damaged.tailSet(offset).clear();
         flushedTo = Math.min(flushedTo, offset);
         compareAgainFrom(offset);
     }
@@ -138,6 +180,7 @@ final class SimulatedLog implements ReplicaLog {
 
     void restartAt(long offset) {
         entries.clear();
+        damaged.clear();
         epochs.clear();
         firstOffset = offset;
         logStartOffset = offset;
@@ -147,6 +190,7 @@ final class SimulatedLog implements ReplicaLog {
 
     void raiseStart(long offset) {
         entries.subList(0, (int) (logStartOffset - firstOffset)).clear();
+        damaged.headSet(offset).clear();
         firstOffset = logStartOffset;
         logStartOffset = offset;
         flushedTo = Math.max(flushedTo, offset);

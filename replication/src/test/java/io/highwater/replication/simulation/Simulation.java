@@ -11,6 +11,9 @@ final class Simulation {
     /** Producers whose names begin with this are idempotent. */
     static final String IDEMPOTENT = "i";
 
+    /** Seeds from this one on also damage disks. */
+    static final long DAMAGING_SEEDS = 1_000_000;
+
     private static final long FAULTS_MS = 60_000;
     private static final long RECOVERY_MS = 40_000;
 
@@ -40,6 +43,10 @@ final class Simulation {
     /** Runs to the end. */
     void run() {
         cluster.say("%s", cluster.settings);
+        if (seed >= DAMAGING_SEEDS) {
+            cluster.hasDamagedDisks = true;
+            BitRot.start(cluster, FAULTS_MS);
+        }
         cluster.controller.start();
         cluster.brokers.forEach(SimulatedBroker::start);
         cluster.producers.forEach(Producer::start);
@@ -87,6 +94,9 @@ final class Simulation {
         SimulatedBroker leader = cluster.broker(state.leader());
         for (int id : state.replicas()) {
             SimulatedBroker broker = cluster.broker(id);
+            if (broker.log().firstDamaged() >= 0) {
+                return id + " is damaged at " + broker.log().firstDamaged();
+            }
             if (broker.log().logEndOffset() != leader.log().logEndOffset()
                     || broker.highWatermark() != leader.log().logEndOffset()) {
                 return broker.id + " has high watermark " + broker.highWatermark() + " and " + broker.log()

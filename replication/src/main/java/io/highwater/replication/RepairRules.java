@@ -1,0 +1,128 @@
+package io.highwater.replication;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+
+/** Decides how a replica with damaged records gets them back. None of the rules gives up a good record. */
+public final class RepairRules {
+    private RepairRules() {}
+
+    /** Which batches can stand between this replica's own. */
+    public enum Fit {
+        /** The log was never compacted, so each offset has a batch. */
+        WITHOUT_GAPS,
+
+        /**
+         * The log is compacted, but not yet here. Where the other replica has removed a tombstone or marker, older
+         * records of this one would come back to life.
+         */
+        UNCOMPACTED,
+
+        /** This replica may have removed the tombstones and markers that belong to the other's records. */
+        NONE,
+
+        /** The loss was accepted, and any record is better than none. */
+        ANY
+    }
+
+    /** Why a replica has not helped. */
+    public enum Shortfall {
+        /** It is down, or cannot be reached. */
+        SILENT,
+
+        /** It is damaged there too, or has no committed record there. */
+        LACKS,
+
+        /** It may have the records, but they cannot be taken alone. */
+        UNFIT
+    }
+
+    /** What follows if records are still missing after all other replicas were asked. */
+    public enum Step {
+        /** A good copy may come back. */
+        WAIT,
+
+        /** The whole log has to be replaced by that of another replica. */
+        COPY_ANEW,
+
+        /** No replica has them. Only an operator may give them up. */
+        REPORT_LOSS
+    }
+
+    /**
+     * Whether a damaged leader lets another in-sync replica lead. It does so once, because all may be damaged; but
+     * nothing is committed behind damage that followers have yet to fetch.
+     */
+    public static boolean handsOver(boolean isFirstAttempt, long damageEndOffset, long highWatermark) {
+        return isFirstAttempt || damageEndOffset > highWatermark;
+    }
+
+    /**
+     * Which batches a damaged range may get.
+     *
+     * @param isCompacted whether the topic is compacted
+     * @param hasCompactedRange whether this replica's log has been compacted beyond the start of the range
+     */
+    public static Fit fit(boolean isCompacted, boolean hasCompactedRange, boolean isLossAccepted) {
+        if (!isCompacted && !hasCompactedRange) {
+            return Fit.WITHOUT_GAPS;
+        }
+        if (isLossAccepted) {
+            return Fit.ANY;
+        }
+        return hasCompactedRange ? Fit.NONE : Fit.UNCOMPACTED;
+    }
+
+    /**
+     * How many of the first batches belong into the range from {@code firstOffset} to {@code endOffset} (exclusive).
+     * Leader epoch and offset identify a record, so it does not matter whether the other replica is in sync.
+     */
+    public static int usable(List<OfferedBatch> offered, long firstOffset, long endOffset, Fit fit) {
+        long next = firstOffset;
+        for (int i = 0; i < offered.size(); i++) {
+            OfferedBatch batch = offered.get(i);
+            // One of two batches that overlap has a wrong offset, and nothing tells which.
+            boolean overlaps = i + 1 < offered.size() && offered.get(i + 1).firstOffset() < batch.endOffset();
+            if (overlaps
+                    || batch.endOffset() > endOffset
+                    || batch.leaderEpoch() != batch.ownEpoch()
+                    || !fits(batch, next, fit)) {
+                return i;
+            }
+            next = batch.endOffset();
+        }
+        return offered.size();
+    }
+
+    private static boolean fits(OfferedBatch batch, long next, Fit fit) {
+        return switch (fit) {
+            case WITHOUT_GAPS -> batch.firstOffset() == next;
+            case UNCOMPACTED -> batch.firstOffset() == next && batch.hasAllRecords();
+            case NONE -> false;
+            case ANY -> batch.firstOffset() >= next;
+        };
+    }
+
+    /**
+     * Decides the step.
+     *
+     * @param shortfalls of all other replicas
+     * @param hasWholePeer whether the log of an in-sync replica was read from start to end without damage
+     */
+    public static Step next(Collection<Shortfall> shortfalls, boolean hasWholePeer) {
+        if (hasWholePeer) {
+            return Step.COPY_ANEW;
+        }
+        return shortfalls.contains(Shortfall.SILENT) ? Step.WAIT : Step.REPORT_LOSS;
+    }
+
+    /**
+     * Whether a replica may leave the in-sync replicas now, to be copied anew. They go one at a time, the lowest id first.
+     *
+     * @param damaged the other in-sync replicas that know of damage in their logs
+     */
+    public static boolean isNextToCopy(int localId, Collection<Integer> damaged) {
+        return damaged.isEmpty() || localId < Collections.min(damaged);
+    }
+}
