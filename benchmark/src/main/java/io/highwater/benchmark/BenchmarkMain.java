@@ -32,7 +32,7 @@ public final class BenchmarkMain {
 
     public static void main(String[] words) {
         try {
-            BenchmarkOptions options = BenchmarkOptions.parse(System.getenv(), words);
+            BenchmarkOptions options = parseOrExit(words);
             if (options.list()) {
                 options.sections()
                         .forEach(section -> section.scenarios()
@@ -40,12 +40,19 @@ public final class BenchmarkMain {
                 return;
             }
             System.exit(new BenchmarkMain(Path.of(System.getProperty("benchmark.home", ".")), options).run() ? 0 : 1);
-        } catch (IllegalArgumentException e) {
-            System.err.println("benchmark: " + e.getMessage() + " (see --help)");
-            System.exit(2);
         } catch (Exception e) {
             System.err.println("benchmark: " + causes(e));
             System.exit(1);
+        }
+    }
+
+    private static BenchmarkOptions parseOrExit(String[] words) {
+        try {
+            return BenchmarkOptions.parse(System.getenv(), words);
+        } catch (IllegalArgumentException e) {
+            System.err.println("benchmark: " + e.getMessage() + " (see --help)");
+            System.exit(2);
+            throw e;
         }
     }
 
@@ -62,14 +69,15 @@ public final class BenchmarkMain {
 
         Path logs = Files.createTempDirectory(target, "logs-");
         System.setProperty("benchmark.logs", logs.toString()); // for logback.xml
-        Workspace workspace = new Workspace(place, logs);
-        Runtime.getRuntime().addShutdownHook(new Thread(workspace::close));
-        progress.print("data in " + place + " on " + workspace.fileSystem() + ", logs in " + logs);
-        SectionRunner runner = new SectionRunner(workspace, baseline, highwater, options.port(), progress);
+        progress.print("logs in " + logs);
         List<String> failed = new ArrayList<>();
         for (Section section : options.sections()) {
+            Path data = section.needsDisk() && options.data() == null ? target : place;
+            Workspace workspace = new Workspace(data, logs);
+            Runtime.getRuntime().addShutdownHook(new Thread(workspace::close));
+            progress.print(section.name() + ": data in " + data + " on " + workspace.fileSystem());
             try {
-                measureAndReport(runner, section);
+                measureAndReport(new SectionRunner(workspace, baseline, highwater, options.port(), progress), section);
             } catch (Exception e) {
                 if (workspace.isClosed()) {
                     return false; // by Ctrl-C

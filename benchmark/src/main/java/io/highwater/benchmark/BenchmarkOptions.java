@@ -26,8 +26,22 @@ record BenchmarkOptions(
         boolean list,
         @Nullable String whyPrintOnly) {
     /** The brokers inherit these, and then do not have their default settings. */
-    private static final List<String> TUNING =
-            List.of("JAVA_OPTS", "HIGHWATER_HEAP", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
+    private static final List<String> TUNING = List.of(
+            "JAVA_OPTS",
+            "HIGHWATER_HEAP",
+            "JAVA_TOOL_OPTIONS",
+            "JDK_JAVA_OPTIONS",
+            "_JAVA_OPTIONS",
+            "KAFKA_OPTS",
+            "KAFKA_HEAP_OPTS",
+            "KAFKA_JVM_PERFORMANCE_OPTS",
+            "KAFKA_GC_LOG_OPTS",
+            "KAFKA_JMX_OPTS",
+            "KAFKA_JMX_PORT",
+            "JMX_PORT",
+            "KAFKA_LOG4J_ROOT_LOGLEVEL",
+            "KAFKA_LOG4J_LOGGERS",
+            "EXTRA_ARGS");
 
     /** Throws {@link IllegalArgumentException} with a message for the user. */
     static BenchmarkOptions parse(Map<String, String> environment, String... words) {
@@ -110,6 +124,9 @@ record BenchmarkOptions(
         }
         if (names.stream().anyMatch(name -> name.contains("/"))) {
             return "single scenarios are chosen";
+        }
+        if (factor(given, "length") < 1) {
+            return "--length is below 1";
         }
         return TUNING.stream()
                 .filter(name -> !environment.getOrDefault(name, "").isBlank())

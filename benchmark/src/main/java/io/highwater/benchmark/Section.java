@@ -18,6 +18,11 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
         T open(MeasuredCluster cluster) throws Exception;
     }
 
+    /** Whether its data must not be in a memory file system. */
+    boolean needsDisk() {
+        return name.equals(Sections.COLD_DISK);
+    }
+
     Section with(List<Scenario> chosen) {
         return new Section(name, nodes, tls, freshNodes, chosen);
     }

@@ -2,6 +2,7 @@ package io.highwater.benchmark;
 
 import io.highwater.benchmark.Section.OnCluster;
 import io.highwater.benchmark.Section.Scenario;
+import io.highwater.benchmark.load.ColdReadLoad;
 import io.highwater.benchmark.load.ConsumeLoad;
 import io.highwater.benchmark.load.FailoverLoad;
 import io.highwater.benchmark.load.FailoverLoad.Outage;
@@ -26,6 +27,8 @@ import java.util.List;
  * @param size the factor for what grows
  */
 record Sections(double length, double size) {
+    static final String COLD_DISK = "cold-disk";
+
     private static final int GROWTH_TURNS = 10;
 
     List<Section> all() {
@@ -33,6 +36,12 @@ record Sections(double length, double size) {
                 new Section("one-node", 1, false, false, oneNode()),
                 new Section("tls", 1, true, false, List.of(produce(28, 12), consume())),
                 new Section("replicas", 3, false, false, List.of(produce(50, 15), latency(1000, 15))),
+                new Section(
+                        COLD_DISK,
+                        1,
+                        false,
+                        false,
+                        List.of(new Scenario("consume", "consume", timed(20, 25), ColdReadLoad::new))),
                 new Section(
                         "start",
                         1,

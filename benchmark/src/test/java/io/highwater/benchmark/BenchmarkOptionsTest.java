@@ -37,6 +37,9 @@ class BenchmarkOptionsTest {
     void onlyWholeSectionsBesideKafkaWithDefaultSettingsAreWritten() {
         assertThat(parse("tls").whyPrintOnly()).isNull();
         assertThat(parse("tls/produce").whyPrintOnly()).contains("single scenarios");
+        assertThat(parse("--length", "0.5").whyPrintOnly()).contains("--length");
+        assertThat(BenchmarkOptions.parse(Map.of("KAFKA_HEAP_OPTS", "-Xmx3g")).whyPrintOnly())
+                .contains("KAFKA_HEAP_OPTS");
         assertThat(parse("--against", "..").whyPrintOnly()).contains("--against");
         assertThat(BenchmarkOptions.parse(Map.of("HIGHWATER_HEAP", "3g")).whyPrintOnly())
                 .contains("HIGHWATER_HEAP");

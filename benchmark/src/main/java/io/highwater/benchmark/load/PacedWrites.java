@@ -44,6 +44,11 @@ final class PacedWrites implements AutoCloseable {
         return micros;
     }
 
+    /** The first record has the number 0. */
+    long microsSinceDue(long number) {
+        return (elapsedNanos() - number * intervalNanos) / 1000;
+    }
+
     @Override
     public void close() {
         task.cancel(true);

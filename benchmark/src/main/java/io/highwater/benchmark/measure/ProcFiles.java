@@ -26,6 +26,11 @@ public final class ProcFiles {
         return bytes(pid + "/status", "RssAnon");
     }
 
+    /** What a process has read from block devices so far. */
+    public static long diskReadBytes(long pid) throws IOException {
+        return Long.parseLong(field(pid + "/io", "read_bytes").orElse("0"));
+    }
+
     /** All CPU time of a process so far, with that of its children that have ended. */
     public static double cpuSeconds(long pid) throws IOException {
         String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /** One broker process. If it ends by itself, the thread that started it is interrupted, and need not wait for timeouts. */
@@ -79,6 +80,16 @@ public final class MeasuredNode {
 
     public void signal(String name) throws Exception {
         workspace.run(List.of("bash", "-c", "kill -" + name + " " + pid()), log);
+    }
+
+    /** Writes the segments of a partition to the disk, and removes them, and nothing else, from the page cache. */
+    public void evict(TopicPartition partition) throws Exception {
+        try (var segments = Files.newDirectoryStream(data.resolve(partition.toString()), "*.log")) {
+            for (Path segment : segments) {
+                workspace.run(List.of("sync", segment.toString()), log);
+                workspace.run(List.of("dd", "if=" + segment, "iflag=nocache", "count=0", "status=none"), log);
+            }
+        }
     }
 
     public Socket connect() throws IOException {

@@ -15,7 +15,7 @@ public final class PerformancePage {
 
     private static final List<Headline> HEADLINES = List.of(
             new Headline("start", "first record", "time, s", "Start", "until the first acknowledged record"),
-            new Headline("one-node", "produce", "memory, MiB", "Memory", "while producing at full speed"),
+            new Headline("one-node", "produce", "memory, MiB", "Memory", "at full speed, with default heaps"),
             new Headline("one-node", "produce", "CPU, s/GB", "Produce", "CPU of the broker"),
             new Headline("one-node", "1,000 records/s", "p99, ms", "Latency", "p99 at 1,000 records/s"),
             new Headline("failover", "leader killed", "wait, s", "Failover", "longest write when a leader is killed"),
