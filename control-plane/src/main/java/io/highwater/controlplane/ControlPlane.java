@@ -7,6 +7,7 @@ import io.highwater.controlplane.access.SecurityMetadata;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.Reconfigurable;
@@ -64,6 +65,9 @@ public interface ControlPlane extends AutoCloseable {
      * active.
      */
     boolean isActiveController();
+
+    /** Empty if this node has never followed another controller. */
+    Optional<LeaderContact> lastLeaderContact();
 
     /**
      * Answers a request that came in on the CONTROLLER listener, for every API that {@code ControllerListener} of Kafka

@@ -114,6 +114,9 @@ public final class EarlyFencing implements AutoCloseable, FencingEffect.Performe
             detector.onOwnPause(nowMs - lastCheckMs, nowMs);
         }
         lastCheckMs = nowMs;
+        controlPlane
+                .lastLeaderContact()
+                .ifPresent(last -> detector.onLeaderContact(last.nodeId(), nowMs - last.ageMs()));
         perform(detector.onCheck(controlPlane.isActiveController(), unfenced(), nowMs));
         scheduleCheck();
     }

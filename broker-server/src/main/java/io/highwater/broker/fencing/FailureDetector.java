@@ -63,6 +63,10 @@ final class FailureDetector {
     private boolean active;
     private int runningAttempts;
     private long lastAttemptNumber;
+    private int lastLeaderId = -1;
+
+    /** Since when this node has waited for {@link #lastLeaderId}, while it was neither paused nor active itself. */
+    private long leaderSilentFromMs = Long.MIN_VALUE;
 
     FailureDetector(FencingSettings settings) {
         this.settings = settings;
@@ -73,6 +77,7 @@ final class FailureDetector {
 
         WatchedBroker broker = watched(brokerId, brokerEpoch, nowMs);
         broker.connectionId = connectionId;
+        broker.earlierSilenceMs = 0;
         if (active) {
             broker.gaps.add(nowMs - broker.lastHeartbeatMs, nowMs);
         }
@@ -135,6 +140,7 @@ final class FailureDetector {
         if (isActive != active) {
             active = isActive;
             brokers.values().forEach(broker -> onControllerChange(broker, nowMs));
+            leaderSilentFromMs = nowMs;
         }
         for (WatchedBroker broker : brokers.values()) {
             if (broker.suspicion != null && !broker.unfenced && broker.suspicion.cause != SuspicionCause.REPLACED) {
@@ -145,7 +151,8 @@ final class FailureDetector {
                 effects.add(new EndSession(broker.id, broker.epoch));
             }
             if (active && isFrozen(broker, nowMs)) {
-                effects.add(fence(broker, SuspicionCause.FROZEN, broker.lastHeartbeatMs, nowMs));
+                effects.add(
+                        fence(broker, SuspicionCause.FROZEN, broker.lastHeartbeatMs - broker.earlierSilenceMs, nowMs));
                 continue;
             }
             if (active) {
@@ -158,8 +165,15 @@ final class FailureDetector {
         return effects;
     }
 
+    /** The last response of another active controller came at this time. */
+    void onLeaderContact(int nodeId, long atMs) {
+        lastLeaderId = nodeId;
+        leaderSilentFromMs = Math.max(leaderSilentFromMs, atMs);
+    }
+
     /** This process was paused for {@code pauseMs}, so missing heartbeats from that time do not count. */
     void onOwnPause(long pauseMs, long nowMs) {
+        leaderSilentFromMs = nowMs;
         for (WatchedBroker broker : brokers.values()) {
             broker.lastHeartbeatMs = Math.min(nowMs, broker.lastHeartbeatMs + pauseMs);
             broker.silenceCountsFromMs = Math.min(nowMs, broker.silenceCountsFromMs + pauseMs);
@@ -248,6 +262,7 @@ final class FailureDetector {
     private void onControllerChange(WatchedBroker broker, long nowMs) {
         broker.suspicion = null;
         broker.connectionEndedMs = WatchedBroker.NONE;
+        broker.earlierSilenceMs = broker.id == lastLeaderId ? nowMs - leaderSilentFromMs : 0;
         broker.becameActiveMs = active ? nowMs : WatchedBroker.NONE;
         broker.sessionEndPending = false;
         broker.replacementRequestedMs = WatchedBroker.NONE;
@@ -322,11 +337,15 @@ final class FailureDetector {
         return broker.connectionId == null ? Math.min(timeoutMs, broker.overdueAtMs()) : timeoutMs;
     }
 
-    private static boolean isFrozen(WatchedBroker broker, long nowMs) {
+    private boolean isFrozen(WatchedBroker broker, long nowMs) {
+        long silenceMs = nowMs - broker.lastHeartbeatMs;
+        if (silenceMs > settings.silenceMs()) { // a former controller has had time to find this one
+            silenceMs += broker.earlierSilenceMs;
+        }
         return broker.unfenced
                 && broker.fencedMs == WatchedBroker.NONE
                 && broker.mistakes < MAX_MISTAKES
-                && nowMs - broker.lastHeartbeatMs > broker.gaps.maxSilenceMs();
+                && silenceMs > broker.gaps.maxSilenceMs();
     }
 
     private Fence fence(WatchedBroker broker, SuspicionCause cause, long sinceMs, long nowMs) {

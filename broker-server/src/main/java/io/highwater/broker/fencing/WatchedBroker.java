@@ -27,6 +27,9 @@ final class WatchedBroker {
     /** The time of the last heartbeat, or when this controller became active. */
     long lastHeartbeatMs;
 
+    /** How long it had been silent as the active controller when this one took over; 0 after a heartbeat. */
+    long earlierSilenceMs;
+
     final HeartbeatGaps gaps;
 
     /** When {@link #connectionId} closed; {@link #NONE} after the check that follows. */

@@ -6,6 +6,7 @@ import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.ImageListener;
 import io.highwater.controlplane.InSyncReplicasAnswer;
 import io.highwater.controlplane.IsrChangeRequest;
+import io.highwater.controlplane.LeaderContact;
 import io.highwater.controlplane.MetadataProgress;
 import io.highwater.controlplane.ProducerIdBlock;
 import io.highwater.controlplane.access.Authorizer;
@@ -15,6 +16,7 @@ import io.highwater.controlplane.access.SecurityMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -106,6 +108,11 @@ public final class FakeControlPlane implements ControlPlane {
     @Override
     public OptionalInt controllerId() {
         return OptionalInt.empty();
+    }
+
+    @Override
+    public Optional<LeaderContact> lastLeaderContact() {
+        return Optional.empty();
     }
 
     @Override

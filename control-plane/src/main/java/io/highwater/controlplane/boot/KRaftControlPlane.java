@@ -10,6 +10,7 @@ import io.highwater.controlplane.FatalFaults;
 import io.highwater.controlplane.ImageListener;
 import io.highwater.controlplane.InSyncReplicasAnswer;
 import io.highwater.controlplane.IsrChangeRequest;
+import io.highwater.controlplane.LeaderContact;
 import io.highwater.controlplane.Measurement;
 import io.highwater.controlplane.MetadataProgress;
 import io.highwater.controlplane.NodeIdentity;
@@ -48,6 +49,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -320,6 +322,12 @@ public final class KRaftControlPlane implements ControlPlane {
     public OptionalInt controllerId() {
         Running parts = parts();
         return parts == null ? OptionalInt.empty() : parts.quorum.leader().leaderId();
+    }
+
+    @Override
+    public Optional<LeaderContact> lastLeaderContact() {
+        Running parts = parts();
+        return parts == null ? Optional.empty() : parts.quorum.lastLeaderContact();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.highwater.controlplane.quorum;
 
 import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.controlplane.ControlPlaneException.Reason;
+import io.highwater.controlplane.LeaderContact;
 import io.highwater.controlplane.LogDirectoryIdentity;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.NodeSettings;
@@ -243,6 +244,10 @@ public final class QuorumNode {
 
     public LeaderAndEpoch leader() {
         return client.leaderAndEpoch();
+    }
+
+    public Optional<LeaderContact> lastLeaderContact() {
+        return channel.lastLeaderContact();
     }
 
     /** The active controller and its address, if both are known. */

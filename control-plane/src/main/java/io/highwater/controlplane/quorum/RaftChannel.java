@@ -1,5 +1,6 @@
 package io.highwater.controlplane.quorum;
 
+import io.highwater.controlplane.LeaderContact;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -54,6 +55,8 @@ public final class RaftChannel implements NetworkChannel {
     /** The last leader in a response that contained its address. */
     private volatile @Nullable Node namedLeader;
 
+    private volatile @Nullable LeaderContact lastLeaderContact;
+
     /** The leader epochs of this node, according to its quorum state. */
     @FunctionalInterface
     interface OwnEpochs {
@@ -90,6 +93,10 @@ public final class RaftChannel implements NetworkChannel {
         return listenerName;
     }
 
+    Optional<LeaderContact> lastLeaderContact() {
+        return Optional.ofNullable(lastLeaderContact);
+    }
+
     /** The address of a leader, if a Fetch response contained it. */
     Optional<Node> namedLeader(int id) {
         return Optional.ofNullable(namedLeader).filter(node -> node.id() == id);
@@ -118,6 +125,7 @@ public final class RaftChannel implements NetworkChannel {
                     if (response != null && response.data() instanceof FetchResponseData fetched) {
                         remember(leaderIn(fetched), fetched.nodeEndpoints());
                         if (isFromLeader(fetched)) {
+                            lastLeaderContact = new LeaderContact(peer.id(), System.nanoTime());
                             earlyElection.onFetched(peer);
                         }
                     } else if (failure != null) {

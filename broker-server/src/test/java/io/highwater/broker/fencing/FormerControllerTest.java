@@ -1,0 +1,60 @@
+package io.highwater.broker.fencing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.highwater.broker.fencing.FencingEffect.Fence;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Node 1 takes over from the controller on node 2, which last responded at time 0. */
+class FormerControllerTest {
+    private static final Map<Integer, Long> UNFENCED = Map.of(2, 20L, 3, 30L);
+
+    private final FailureDetector detector = new FailureDetector(new FencingSettings(1, "BROKER", 200, 700, 9_000));
+
+    @ParameterizedTest
+    @CsvSource({"100, 3001", "2100, 3151", "60000, 61051"})
+    void itsSilenceCountsFromItsLastResponseButItHasTimeForAHeartbeat(long takeoverMs, long fencedMs) {
+        assertThat(fencedAt(takeoverMs)).isEmpty();
+        assertThat(fencedAt(fencedMs - 1)).isEmpty();
+        assertThat(fencedAt(fencedMs)).containsExactly(2);
+    }
+
+    @Test
+    void aHeartbeatEndsItsSilence() {
+        fencedAt(2_100);
+
+        detector.onHeartbeat(2, 20, "connection", 2_200);
+
+        assertThat(fencedAt(5_100)).isEmpty();
+    }
+
+    @Test
+    void aPauseOfThisNodeDoesNotCount() {
+        detector.onOwnPause(2_000, 2_100);
+
+        assertThat(fencedAt(2_100)).isEmpty();
+        assertThat(fencedAt(5_100)).isEmpty();
+    }
+
+    @Test
+    void anEarlierTermOfThisNodeDoesNotCount() {
+        fencedAt(2_100);
+
+        detector.onCheck(false, UNFENCED, 60_000);
+
+        assertThat(fencedAt(60_100)).isEmpty();
+        assertThat(fencedAt(63_000)).isEmpty();
+    }
+
+    private List<Integer> fencedAt(long nowMs) {
+        detector.onLeaderContact(2, 0);
+        return detector.onCheck(true, UNFENCED, nowMs).stream()
+                .filter(Fence.class::isInstance)
+                .map(effect -> ((Fence) effect).brokerId())
+                .toList();
+    }
+}
