@@ -56,7 +56,7 @@ public abstract class Coordinator<E> implements AutoCloseable {
 
     private volatile @Nullable E engine;
     private boolean starting;
-    private boolean closed;
+    private volatile boolean closed;
 
     /** The latest metadata, until the engine exists. For the metadata thread only. */
     private MetadataImage unseenImage = MetadataImage.EMPTY;
@@ -289,7 +289,10 @@ public abstract class Coordinator<E> implements AutoCloseable {
         try {
             update(running, delta, image);
         } catch (RuntimeException e) {
-            LOG.error("{} could not handle the metadata at offset {}", name, image.offset(), e);
+            // A stopped engine refuses the updates that were still queued.
+            if (!closed) {
+                LOG.error("{} could not handle the metadata at offset {}", name, image.offset(), e);
+            }
         }
     }
 
