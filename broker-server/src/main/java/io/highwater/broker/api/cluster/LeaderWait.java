@@ -87,6 +87,15 @@ final class LeaderWait {
                 timeoutMs);
     }
 
+    /** Completes when any broker is unfenced or the time has passed, never fails. */
+    Future<Void> untilAnyBroker(long timeoutMs) {
+        return until(this::hasBroker, timeoutMs);
+    }
+
+    boolean hasBroker() {
+        return image.get().brokers().stream().anyMatch(broker -> !broker.fenced());
+    }
+
     private Future<Void> until(BooleanSupplier isServing, long timeoutMs) {
         Promise<Void> done = Promise.promise();
         long waitMs = Math.min(timeoutMs, longestWaitMs);

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * the controller is asked to create it, and the client gets UNKNOWN_TOPIC_OR_PARTITION, so that it asks again. A leader
  * on this broker is only named when it accepts records. Otherwise an idempotent producer could be stuck: its first
  * batch is refused, and its second one is not. So the response for a new topic waits until its leaders here are ready,
- * at most {@link #LONGEST_WAIT_MS}. A response for all or very many topics never waits.
+ * at most {@link #LONGEST_WAIT_MS}. A response for all or very many topics does not. Each waits as long for a first unfenced broker, because librdkafka is slow to ask again after a response without any.
  *
  * <p>A client that may not describe a topic does not learn whether it exists.
  *
@@ -82,6 +83,18 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
                     .getErrorResponse(0, new InvalidRequestException(wrong.get()))
                     .data());
         }
+        return leaderWait.hasBroker()
+                ? whenServing(request, body)
+                : after(leaderWait.untilAnyBroker(LONGEST_WAIT_MS), request, () -> whenServing(request, body))
+                        .compose(response -> response);
+    }
+
+    private static <T> Future<T> after(Future<Void> wait, ApiRequest request, Supplier<T> next) {
+        return Future.fromCompletionStage(
+                wait.toCompletionStage().thenApplyAsync(nothing -> next.get(), request.authorizerThreads()));
+    }
+
+    private Future<@Nullable ApiMessage> whenServing(ApiRequest request, MetadataRequestData body) {
         boolean all = wantsAll(request.version(), body);
         int topics = all
                 ? services.controlPlane().image().topicNames().size()
@@ -92,10 +105,7 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
         List<String> opening = all ? List.of() : opening(request, body.topics());
         return opening.isEmpty()
                 ? Future.succeededFuture(answer(request, body))
-                : Future.fromCompletionStage(leaderWait
-                                .untilServing(opening, LONGEST_WAIT_MS)
-                                .toCompletionStage()
-                                .thenApplyAsync(nothing -> answer(request, body), request.authorizerThreads()))
+                : after(leaderWait.untilServing(opening, LONGEST_WAIT_MS), request, () -> answer(request, body))
                         .map(response -> response);
     }
 

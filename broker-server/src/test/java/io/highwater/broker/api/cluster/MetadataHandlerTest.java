@@ -14,6 +14,7 @@ import io.highwater.controlplane.access.AuthorizedOperations;
 import io.highwater.coordination.group.GroupCoordination;
 import io.vertx.core.Future;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -62,6 +63,23 @@ class MetadataHandlerTest {
         assertThat(answer.topics())
                 .extracting(MetadataResponseTopic::name)
                 .containsExactlyInAnyOrder("orders", "headless", "elsewhere");
+    }
+
+    @Test
+    void anEarlyClientWaitsForTheFirstUnfencedBroker() {
+        ClusterImage unfenced = controlPlane.image;
+        controlPlane.image = ClusterImage.builder()
+                .broker(TestCluster.broker(1, true, "PLAINTEXT"))
+                .build();
+        List<Runnable> later = new ArrayList<>();
+        MetadataRequestData body = new MetadataRequestData();
+        var response = handler(Map.of(), partition -> true, later::add)
+                .handle(Requests.request(ApiKeys.METADATA, 13, body), body);
+
+        controlPlane.image = unfenced;
+        later.forEach(Runnable::run);
+
+        assertThat(((MetadataResponseData) response.result()).brokers()).hasSize(2);
     }
 
     @Test
