@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param properties the static configuration under Kafka's names; quorum addresses, timeouts and defaults of topics are
  *     read from it
  * @param brokerDefinition types and defaults of the settings of brokers, for the controller; must not be changed
+ * @param groupSettingCheck gets the name and new value of a setting of a group, and throws to refuse them
  */
 public record NodeSettings(
         int nodeId,
@@ -41,7 +43,8 @@ public record NodeSettings(
         SecurityProtocol controllerProtocol,
         @Nullable String rack,
         Map<String, String> properties,
-        ConfigDef brokerDefinition) {
+        ConfigDef brokerDefinition,
+        BiConsumer<String, String> groupSettingCheck) {
 
     public NodeSettings {
         roles = Set.copyOf(roles);
@@ -106,6 +109,7 @@ public record NodeSettings(
         private final Set<Role> roles;
         private final List<Path> logDirectories = new ArrayList<>();
         private @Nullable Path metadataLogDirectory;
+        private BiConsumer<String, String> groupSettingCheck = (name, value) -> {};
         private final List<Endpoint> brokerEndpoints = new ArrayList<>();
         private final List<Endpoint> controllerEndpoints = new ArrayList<>();
         private List<String> controllerListenerNames = List.of("CONTROLLER");
@@ -161,6 +165,12 @@ public record NodeSettings(
             return this;
         }
 
+        /** Sets the check of groups' settings; without it the controller takes any. */
+        public Builder groupSettingCheck(BiConsumer<String, String> check) {
+            groupSettingCheck = check;
+            return this;
+        }
+
         /** Sets the rack. */
         public Builder rack(@Nullable String name) {
             rack = name;
@@ -190,7 +200,8 @@ public record NodeSettings(
                     controllerProtocol,
                     rack,
                     properties,
-                    brokerDefinition);
+                    brokerDefinition,
+                    groupSettingCheck);
         }
     }
 }

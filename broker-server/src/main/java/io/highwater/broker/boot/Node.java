@@ -1,7 +1,9 @@
 package io.highwater.broker.boot;
 
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.config.ListenerEndpoint;
+import io.highwater.broker.config.Setting;
 import io.highwater.broker.config.SettingTable;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.Role;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /** Converts the configuration of this node to {@link NodeSettings} for the control plane. */
@@ -43,6 +46,7 @@ public final class Node {
                         .getOrDefault(config.controllerListenerNames().get(0), SecurityProtocol.PLAINTEXT))
                 .rack(config.rack())
                 .brokerDefinition(SettingTable.BROKER.definition())
+                .groupSettingCheck(Node::checkGroupSetting)
                 .properties(properties(config, ports));
         if (config.isBroker()) {
             config.advertisedBrokerListeners().forEach(each -> node.brokerEndpoint(endpoint(each, ports)));
@@ -52,6 +56,19 @@ public final class Node {
             config.advertisedControllerListeners().forEach(each -> node.controllerEndpoint(endpoint(each, ports)));
         }
         return node.build();
+    }
+
+    /** Not against the limits of the brokers, which a controller does not know. */
+    private static void checkGroupSetting(String name, String value) {
+        Setting setting = SettingTable.GROUP.find(name);
+        if (setting == null) {
+            throw new ConfigException("Unknown group config name: " + name);
+        }
+        try {
+            setting.parse(value);
+        } catch (InvalidSettingException e) {
+            throw new ConfigException(e.getMessage());
+        }
     }
 
     private static Role[] roles(BrokerConfig config) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
@@ -20,8 +21,10 @@ final class ConfigValidation implements ConfigurationValidator {
     private final Map<String, String> topicDefaults;
 
     private final boolean remoteStorageEnabled;
+    private final BiConsumer<String, String> groupSettingCheck;
 
-    ConfigValidation(StaticConfig config) {
+    ConfigValidation(StaticConfig config, BiConsumer<String, String> groupSettingCheck) {
+        this.groupSettingCheck = groupSettingCheck;
         this.topicDefaults = topicDefaults(config.given());
         this.remoteStorageEnabled = config.remoteStorageEnabled();
     }
@@ -56,10 +59,19 @@ final class ConfigValidation implements ConfigurationValidator {
         switch (resource.type()) {
             case TOPIC ->
                 LogConfig.validate(existing, withoutNulls(wished, "topic"), topicDefaults, remoteStorageEnabled);
-            case GROUP -> withoutNulls(wished, "group");
+            case GROUP -> validateGroup(withoutNulls(wished, "group"), existing);
             case CLIENT_METRICS -> withoutNulls(wished, "client metrics");
             case BROKER, BROKER_LOGGER, UNKNOWN -> {}
         }
+    }
+
+    /** Brokers of older Kafkas leave this to the controller. A stored mistake does not prevent other changes. */
+    private void validateGroup(Map<String, String> wished, Map<String, String> existing) {
+        wished.forEach((name, value) -> {
+            if (!value.equals(existing.get(name))) {
+                groupSettingCheck.accept(name, value);
+            }
+        });
     }
 
     private static void validateTopicName(String name) {

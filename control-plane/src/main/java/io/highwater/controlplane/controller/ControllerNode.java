@@ -132,7 +132,7 @@ public final class ControllerNode {
                     .setUncleanLeaderElectionCheckIntervalMs(config.uncleanElectionIntervalMs())
                     .setCreateTopicPolicy(createTopicPolicy)
                     .setAlterConfigPolicy(alterConfigPolicy)
-                    .setConfigurationValidator(new ConfigValidation(config))
+                    .setConfigurationValidator(new ConfigValidation(config, settings.groupSettingCheck()))
                     .setSupportedConfigChecker(feed.supportedSettings())
                     .setControllerPerformanceSamplePeriodMs(config.performanceSamplePeriodMs())
                     .setControllerPerformanceAlwaysLogThresholdMs(config.slowEventMs())
