@@ -2,6 +2,7 @@ package io.highwater.broker.boot;
 
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.config.ListenerChanges;
 import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.controlplane.access.PluginThreads;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -23,6 +25,9 @@ import org.slf4j.LoggerFactory;
 final class BrokerListeners {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerListeners.class);
 
+    private static final long FIRST_RETRY_MS = 250;
+    private static final long MAX_RETRY_MS = 10_000;
+
     private final NodeParts node;
     private final RequestRouter router;
     private final Waits waits;
@@ -33,6 +38,9 @@ final class BrokerListeners {
     private final Map<String, OpenListener> open = new ConcurrentHashMap<>();
 
     private boolean closed;
+
+    /** Whether HTTP may have other users than those of the open listeners. */
+    private boolean mustReport;
 
     /** @param onChanged gets all listeners of the node, each with its settings, if they are not those of the file */
     BrokerListeners(
@@ -46,17 +54,15 @@ final class BrokerListeners {
         this.onChanged = onChanged;
     }
 
-    /** Opens all listeners. Only those of the file can stop the start: a stored setting is changed at a running node. */
+    /** Opens all listeners. Only the file can stop the start: a stored setting is changed at a running node. */
     synchronized void start(ReservedPorts held) throws IOException {
         node.live().beforeChange((then, named) -> check(then));
-        node.live().onChange(changed -> thread.execute(() -> follow(false)));
-        BrokerConfig now = node.live().current();
+        node.live().onChange(changed -> thread.execute(this::follow));
         for (ListenerEndpoint endpoint : node.config().brokerListeners()) {
             waits.starting(
                     () -> "the users and ACLs of listener " + endpoint.name(),
                     node.controlPlane().securityMetadata().loadedFor(endpoint.name()));
-            OpenListener listener =
-                    now.listeners().contains(endpoint) ? ofFile(endpoint, held.port(endpoint.name()), now) : null;
+            OpenListener listener = ofFile(endpoint, held.port(endpoint.name()));
             held.release(endpoint.name());
             if (listener != null) {
                 // Before the start, because a start that takes too long may still open the port.
@@ -64,21 +70,51 @@ final class BrokerListeners {
                 waits.opening(listener.toString(), listener.start(node.certificates()));
             }
         }
-        follow(node.config().brokerListeners().stream()
-                .anyMatch(each -> ListenerChanges.needsReopening(each, node.config(), now)));
+        mustReport |= node.config().brokerListeners().stream()
+                .anyMatch(each -> !open.containsKey(each.name())
+                        || ListenerChanges.needsReopening(
+                                each, node.config(), node.live().current()));
+        follow();
+    }
+    /**
+     * Null if the listener stays closed. If it is advertised, the start waits for its stored settings: the broker must not lead partitions that clients cannot reach.
+     */
+    private @Nullable OpenListener ofFile(ListenerEndpoint endpoint, int port) throws IOException {
+        long retryMs = FIRST_RETRY_MS;
+        while (node.live().current().listeners().contains(endpoint)) {
+            Set<String> stored = node.live().state().own().keySet();
+            try {
+                return secured(endpoint, port);
+            } catch (StartRefusedException | InvalidSettingException e) {
+                if (stored.stream().noneMatch(name -> ListenerChanges.secures(name, endpoint))) {
+                    throw e;
+                }
+                if (node.config().advertisedBrokerListeners().stream()
+                        .noneMatch(each -> each.name().equals(endpoint.name()))) {
+                    return null;
+                }
+                mustReport = true;
+                report();
+                LOG.error(
+                        "the start waits for the stored settings of listener {}: {}. Restore what they need, or change them with kafka-configs --bootstrap-controller",
+                        endpoint.name(),
+                        e.getMessage());
+            }
+            pause(endpoint, retryMs);
+            retryMs = Math.min(2 * retryMs, MAX_RETRY_MS);
+            node.live().resolveAgain();
+        }
+        return null;
     }
 
-    private OpenListener ofFile(ListenerEndpoint endpoint, int port, BrokerConfig now) {
-        try {
-            return OpenListener.of(endpoint, port, now, router, node);
-        } catch (StartRefusedException e) {
-            if (now.ofThisBroker().isEmpty()) {
-                throw e;
-            }
-            OpenListener listener = OpenListener.of(endpoint, port, node.config(), router, node);
-            LOG.warn("{} has the settings of the file, not its dynamic ones: {}", listener, e.getMessage());
-            return listener;
-        }
+    private void pause(ListenerEndpoint endpoint, long ms) throws IOException {
+        waits.starting(
+                () -> "the stored settings of listener " + endpoint.name() + " to load",
+                node.vertx().timer(ms).toCompletionStage());
+    }
+
+    private OpenListener secured(ListenerEndpoint endpoint, int port) {
+        return OpenListener.of(endpoint, port, node.live().forListener(endpoint), router, node);
     }
 
     /** Tries the security and the port of each listener that a change would open. */
@@ -87,14 +123,16 @@ final class BrokerListeners {
         for (ListenerEndpoint endpoint : then.brokerListeners()) {
             if (!now.listeners().contains(endpoint) || ListenerChanges.needsReopening(endpoint, now, then)) {
                 OpenListener.secure(endpoint, then, router, node).close();
-                if (open.values().stream().noneMatch(each -> each.listener().port() == endpoint.port())) {
+                if (!now.listeners().contains(endpoint)
+                        && open.values().stream()
+                                .noneMatch(each -> each.listener().port() == endpoint.port())) {
                     ReservedPorts.of(List.of(endpoint)).close();
                 }
             }
         }
     }
 
-    private synchronized void follow(boolean hasChanged) {
+    private synchronized void follow() {
         if (closed) {
             return;
         }
@@ -109,20 +147,21 @@ final class BrokerListeners {
         for (ListenerEndpoint endpoint : now.brokerListeners()) {
             OpenListener old = open.get(endpoint.name());
             if (old == null || ListenerChanges.needsReopening(endpoint, old.config(), now)) {
-                replace(old, endpoint, now);
+                replace(old, endpoint);
             }
         }
-        if (hasChanged || !open.equals(before)) {
+        if (mustReport || !open.equals(before)) {
+            mustReport = false;
             report();
         }
     }
 
     /** The old one stays if the new one cannot be secured. */
-    private void replace(@Nullable OpenListener old, ListenerEndpoint endpoint, BrokerConfig now) {
+    private void replace(@Nullable OpenListener old, ListenerEndpoint endpoint) {
         OpenListener next = null;
         try {
-            next = OpenListener.of(
-                    endpoint, old == null ? endpoint.port() : old.listener().port(), now, router, node);
+            next = secured(
+                    endpoint, old == null ? endpoint.port() : old.listener().port());
             if (old != null) {
                 close(old, false);
             }

@@ -25,6 +25,14 @@ public final class ListenerChanges {
                 || !changedSecurity(listener.name(), before, after).isEmpty();
     }
 
+    /** Whether a setting, with or without a prefix, is part of the security of this listener. */
+    public static boolean secures(String setting, ListenerEndpoint listener) {
+        String prefix = new ListenerName(listener.name()).configPrefix();
+        return setting.startsWith(prefix)
+                ? isSecurity(setting.substring(prefix.length()), listener.protocol())
+                : SettingTable.BROKER.find(setting) != null && isSecurity(setting, listener.protocol());
+    }
+
     /** @throws InvalidSettingException for a change that only the file can make */
     static void refuse(BrokerConfig file, BrokerConfig then) {
         for (ListenerEndpoint listener : file.listeners()) {
@@ -63,7 +71,8 @@ public final class ListenerChanges {
         Set<String> names = new TreeSet<>(old.keySet());
         names.addAll(now.keySet());
         names.removeIf(name -> Objects.equals(old.get(name), now.get(name))
-                || !secures(name, protocol)
+                || !isSecurity(name, protocol)
+                || SslConfigs.RECONFIGURABLE_CONFIGS.contains(name)
                 || (name.equals("sasl.mechanism.inter.broker.protocol")
                         && !listener.equals(before.interBrokerListenerName()))
                 || Objects.equals(value(name, old), value(name, now)));
@@ -93,11 +102,10 @@ public final class ListenerChanges {
     }
 
     /** The name may begin with a SASL mechanism. */
-    private static boolean secures(String name, @Nullable SecurityProtocol protocol) {
+    private static boolean isSecurity(String name, @Nullable SecurityProtocol protocol) {
         if (name.startsWith("ssl.")) {
             return (protocol == SecurityProtocol.SSL || protocol == SecurityProtocol.SASL_SSL)
-                    && SettingTable.BROKER.find(name) != null
-                    && !SslConfigs.RECONFIGURABLE_CONFIGS.contains(name);
+                    && SettingTable.BROKER.find(name) != null;
         }
         if (name.contains("sasl.") || name.endsWith("connections.max.reauth.ms")) {
             return protocol == SecurityProtocol.SASL_PLAINTEXT || protocol == SecurityProtocol.SASL_SSL;

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -25,13 +26,30 @@ public final class LiveConfig {
     private final List<Consumer<BrokerConfig>> followers = new CopyOnWriteArrayList<>();
     private final List<Check> checks = new CopyOnWriteArrayList<>();
     private final BrokerConfig atStart;
-    private volatile BrokerConfig current;
+    private volatile State state;
 
-    /** The dynamic settings as the metadata have them: with variables, and with those that are skipped. */
-    private volatile Stored stored = new Stored(Map.of(), Map.of(), Set.of(), Set.of());
+    /** Why stored settings have no value for their variables, by name. Guarded by this object. */
+    private final Map<String, String> unresolved = new TreeMap<>();
 
-    private record Stored(
-            Map<String, String> forAll, Map<String, String> own, Set<String> skippedForAll, Set<String> skippedOwn) {}
+    /**
+     * The configuration at one moment, and the dynamic settings as the metadata have them: with variables, and with those that are skipped.
+     */
+    public record State(BrokerConfig config, Map<String, String> forAll, Map<String, String> own) {
+        /** The dynamic settings of this broker, or for all, as clients see them: with variables, not their values. */
+        public Map<String, String> shown(boolean ofThisBroker) {
+            Map<String, String> shown = new HashMap<>(ofThisBroker ? own : forAll);
+            shown.values().removeIf(text -> !Variables.areIn(text));
+            (ofThisBroker ? config.ofThisBroker() : config.clusterDefaults()).forEach(shown::putIfAbsent);
+            return shown;
+        }
+
+        /** A message for a client, without what providers gave for stored settings, or for these entries. */
+        public String hideResolved(String message, Map<String, String> entries, Map<String, String> values) {
+            String shown = Variables.hide(message, entries, values);
+            shown = Variables.hide(shown, own, config.ofThisBroker());
+            return Variables.hide(shown, forAll, config.clusterDefaults());
+        }
+    }
 
     /** Can refuse a change before the controller stores it. */
     @FunctionalInterface
@@ -48,12 +66,12 @@ public final class LiveConfig {
     /** Starts with the settings from the file. */
     public LiveConfig(BrokerConfig atStart) {
         this.atStart = atStart;
-        this.current = atStart;
+        this.state = new State(atStart, Map.of(), Map.of());
     }
 
     /** What holds now. */
     public BrokerConfig current() {
-        return current;
+        return state.config();
     }
 
     /**
@@ -76,21 +94,57 @@ public final class LiveConfig {
 
     /** The stored settings that are not in use: of this broker, or for all. */
     public Set<String> skipped(boolean ofThisBroker) {
-        return ofThisBroker ? stored.skippedOwn() : stored.skippedForAll();
+        State now = state;
+        return ofThisBroker
+                ? missing(now.own(), now.config().ofThisBroker())
+                : missing(now.forAll(), now.config().clusterDefaults());
+    }
+
+    /** What holds now, and what it was made of. */
+    public State state() {
+        return state;
     }
 
     /**
-     * The configuration with other dynamic settings of this broker, or for all. Waits for config providers.
+     * The current configuration, to secure a listener with.
+     *
+     * @throws InvalidSettingException if one of its stored settings has no value: the file's may admit removed users
+     */
+    public synchronized BrokerConfig forListener(ListenerEndpoint listener) {
+        unresolved.forEach((name, reason) -> {
+            if (ListenerChanges.secures(name, listener)) {
+                throw new InvalidSettingException(name, reason);
+            }
+        });
+        return state.config();
+    }
+
+    /** Asks the providers again for the stored settings. */
+    public synchronized void resolveAgain() {
+        applyDynamic(state.forAll(), state.own());
+    }
+
+    /**
+     * The values of other dynamic settings of this broker, or for all. Waits for config providers.
      *
      * @throws InvalidSettingException if one of them could not be used
      */
-    public BrokerConfig preview(Map<String, String> entries, boolean ofThisBroker) {
-        BrokerConfig now = current;
-        Map<String, String> all =
-                ofThisBroker ? withFile(now.clusterDefaults(), entries) : withFile(entries, now.ofThisBroker());
-        Map<String, String> values = new HashMap<>();
-        entries.forEach((name, text) -> values.put(name, checkedValue(name, text, all)));
-        return ofThisBroker ? with(now.clusterDefaults(), values) : with(values, now.ofThisBroker());
+    public Map<String, String> resolve(Map<String, String> entries, boolean ofThisBroker) {
+        BinaryOperator<String> resolver = resolver(entries, ofThisBroker ? state.forAll() : state.own());
+        Map<String, String> values = new HashMap<>(entries);
+        values.replaceAll(resolver);
+        return values;
+    }
+
+    /**
+     * The configuration with the values from {@link #resolve}.
+     *
+     * @throws InvalidSettingException if they contradict other settings
+     */
+    public BrokerConfig preview(Map<String, String> values, boolean ofThisBroker) {
+        return ofThisBroker
+                ? with(current().clusterDefaults(), values)
+                : with(values, current().ofThisBroker());
     }
 
     /**
@@ -102,10 +156,14 @@ public final class LiveConfig {
     public synchronized List<String> applyDynamic(
             Map<String, String> clusterDefaults, Map<String, String> ofThisBroker) {
         List<String> leftOut = new ArrayList<>();
-        BrokerConfig before = current;
-        Map<String, String> all = withFile(clusterDefaults, ofThisBroker);
-        Map<String, String> forAll = usable(clusterDefaults, all, stored.forAll(), before.clusterDefaults(), leftOut);
-        Map<String, String> own = usable(ofThisBroker, all, stored.own(), before.ofThisBroker(), leftOut);
+        BrokerConfig before = current();
+        Set<String> unresolvedBefore = Set.copyOf(unresolved.keySet());
+        unresolved.clear();
+        BinaryOperator<String> resolver = resolver(clusterDefaults, ofThisBroker);
+        Map<String, String> forAll =
+                usable(clusterDefaults, resolver, state.forAll(), before.clusterDefaults(), leftOut);
+        Map<String, String> own = usable(ofThisBroker, resolver, state.own(), before.ofThisBroker(), leftOut);
+        BrokerConfig current = before;
         if (!forAll.equals(before.clusterDefaults()) || !own.equals(before.ofThisBroker())) {
             try {
                 current = with(forAll, own);
@@ -113,13 +171,10 @@ public final class LiveConfig {
                 current = withoutContradictions(forAll, own, leftOut);
             }
         }
-        stored = new Stored(
-                Map.copyOf(clusterDefaults),
-                Map.copyOf(ofThisBroker),
-                missing(clusterDefaults, current.clusterDefaults()),
-                missing(ofThisBroker, current.ofThisBroker()));
+        state = new State(current, Map.copyOf(clusterDefaults), Map.copyOf(ofThisBroker));
         if (!current.clusterDefaults().equals(before.clusterDefaults())
-                || !current.ofThisBroker().equals(before.ofThisBroker())) {
+                || !current.ofThisBroker().equals(before.ofThisBroker())
+                || !unresolved.keySet().equals(unresolvedBefore)) {
             List<String> warnings = Warnings.ofNames(current);
             warnings.removeAll(before.warnings());
             warnings.forEach(LOG::warn);
@@ -131,7 +186,7 @@ public final class LiveConfig {
     /** If one listener fails, the others must be called nevertheless. */
     private void tell(Consumer<BrokerConfig> follower) {
         try {
-            follower.accept(current);
+            follower.accept(current());
         } catch (RuntimeException | LinkageError e) {
             LOG.error("a part of the broker could not handle a change of the configuration", e);
         }
@@ -180,21 +235,25 @@ public final class LiveConfig {
     /** A provider that fails for a while must not take a value away: a shorter retention would delete records. */
     private Map<String, String> usable(
             Map<String, String> entries,
-            Map<String, String> all,
+            BinaryOperator<String> resolver,
             Map<String, String> oldTexts,
             Map<String, String> oldValues,
             List<String> leftOut) {
         Map<String, String> usable = new HashMap<>();
         entries.forEach((name, text) -> {
             try {
-                usable.put(name, checkedValue(name, text, all));
+                usable.put(name, resolver.apply(name, text));
             } catch (InvalidSettingException e) {
                 String old = oldValues.get(name);
-                if (old != null && text.equals(oldTexts.get(name))) {
+                boolean mayKeep = text.equals(oldTexts.get(name)) || !DELETING.contains(name);
+                if (old != null && Variables.areIn(text) && mayKeep) {
                     usable.put(name, old);
                     LOG.warn("a dynamic setting keeps its value: {}", e.getMessage());
                 } else {
                     leftOut.add(e.getMessage());
+                    if (Variables.areIn(text)) {
+                        unresolved.put(name, String.valueOf(e.getMessage()));
+                    }
                 }
             }
         });
@@ -205,10 +264,17 @@ public final class LiveConfig {
         }
         return usable;
     }
-    /** Only the file names providers, and no error shows a resolved value: a client must not read the node's files. */
-    private String checkedValue(String name, String text, Map<String, String> all) {
-        String value = Variables.resolve(name, text, atStart.fromFile());
-        if (Variables.areIn(text) && value.equals(text) && all.containsKey("config.providers")) {
+    /** Makes values of the names and texts of one change. */
+    private BinaryOperator<String> resolver(Map<String, String> entries, Map<String, String> others) {
+        Variables variables = new Variables(atStart.fromFile(), Variables.MAX_WAIT_MS);
+        boolean hasProviders =
+                Stream.of(atStart.fromFile(), entries, others).anyMatch(each -> each.containsKey("config.providers"));
+        return (name, text) -> checked(name, text, variables.resolve(name, text), hasProviders);
+    }
+
+    /** No error shows a resolved value: a client must not read the node's files. */
+    private static String checked(String name, String text, String value, boolean hasProviders) {
+        if (hasProviders && Variables.remain(text, value)) {
             throw new InvalidSettingException(
                     name, name + " cannot be resolved by the config.providers in this node's file");
         }
@@ -227,13 +293,6 @@ public final class LiveConfig {
         BrokerConfig then = atStart.withDynamic(forAll, own);
         ListenerChanges.refuse(atStart, then);
         return then;
-    }
-
-    private Map<String, String> withFile(Map<String, String> forAll, Map<String, String> own) {
-        Map<String, String> all = new HashMap<>(atStart.fromFile());
-        all.putAll(forAll);
-        all.putAll(own);
-        return all;
     }
 
     private static Set<String> missing(Map<String, String> given, Map<String, String> used) {

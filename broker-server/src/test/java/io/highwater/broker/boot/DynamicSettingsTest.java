@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.net.LogLines;
 import io.highwater.broker.security.ListenerStores;
 import io.highwater.broker.security.TestCertificate;
 import io.highwater.broker.security.TestCertificates;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.BindException;
@@ -16,6 +19,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
@@ -33,6 +38,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigResource;
@@ -41,6 +47,16 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.EnvelopeRequest;
+import org.apache.kafka.common.requests.EnvelopeResponse;
+import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -50,6 +66,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Settings that an admin client changes reach the parts of a running node. */
 class DynamicSettingsTest {
     private static final ConfigResource NODE = new ConfigResource(ConfigResource.Type.BROKER, "1");
+    private static final ConfigResource GROUP = new ConfigResource(ConfigResource.Type.GROUP, "g");
     private static final String LISTENERS = "PLAINTEXT://127.0.0.1:0,LOGIN://127.0.0.1:0,CONTROLLER://127.0.0.1:0";
     private static final String JAAS = "listener.name.login.plain.sasl.jaas.config";
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";
@@ -199,10 +216,55 @@ class DynamicSettingsTest {
 
         set(admin, NODE, JAAS, PLAIN + "user_app=\"${file:" + secrets + ":app}\";");
 
-        await().until(() -> httpStatus("old") == 401);
-        assertThat(httpStatus("new")).isEqualTo(200);
+        await().until(() -> httpStatus("new") == 200);
+        assertThat(httpStatus("old")).isEqualTo(401);
         logIn("new");
         assertThatThrownBy(() -> logIn("old")).hasCauseInstanceOf(SaslAuthenticationException.class);
+    }
+
+    @Test
+    void aListenerStaysClosedUntilItsStoredPasswordsLoad() throws Exception {
+        Path secrets = Files.writeString(directory.resolve("late"), "app=late");
+        set(admin, NODE, JAAS, PLAIN + "user_app=\"${file:" + secrets + ":app}\";");
+        stop();
+        Files.delete(secrets);
+        FutureTask<Boolean> started = new FutureTask<>(() -> {
+            start();
+            return true;
+        });
+
+        try (LogLines log = new LogLines(BrokerListeners.class.getName())) {
+            new Thread(started).start();
+            await().until(() -> started.isDone() || log.lines().toString().contains(JAAS + " cannot be resolved"));
+            assertThat(started).isNotDone();
+        } finally {
+            Files.writeString(secrets, "app=late");
+            started.get();
+        }
+
+        logIn("late");
+        assertThatThrownBy(() -> logIn("old")).hasCauseInstanceOf(SaslAuthenticationException.class);
+    }
+
+    @Test
+    void neitherADescriptionNorAnErrorShowsWhatAProviderGave() throws Exception {
+        String variable = "${file:" + Files.writeString(directory.resolve("private"), "key=sesame,open42") + ":key}";
+        String name = "listener.name.unused.ssl.provider";
+
+        set(admin, NODE, name, variable);
+
+        await().until(() -> describe(admin, NODE).get(name) != null);
+        assertThat(admin.describeConfigs(List.of(NODE), new DescribeConfigsOptions().includeSynonyms(true))
+                        .all()
+                        .get()
+                        .toString())
+                .contains(variable)
+                .doesNotContain("sesame");
+        for (String refused : List.of("listeners", "metric.reporters", "max.connections.per.ip.overrides")) {
+            assertThatThrownBy(() -> set(admin, NODE, refused, variable))
+                    .hasMessageContaining(refused)
+                    .hasMessageNotContaining("sesame");
+        }
     }
 
     @Test
@@ -214,6 +276,47 @@ class DynamicSettingsTest {
         set(admin, all, "tunable.level", "123");
 
         await().until(() -> TunableAuthorizer.level.equals("123"));
+    }
+
+    /** Brokers of older Kafkas forward the settings of groups unchecked. */
+    @Test
+    void theControllerChecksForwardedSettingsOfAGroup() throws IOException {
+        AbstractRequest change = new IncrementalAlterConfigsRequest.Builder(
+                        List.of(GROUP),
+                        Map.of(
+                                GROUP,
+                                List.of(new AlterConfigOp(
+                                        new ConfigEntry("consumer.session.timeout.ms", "abc"),
+                                        AlterConfigOp.OpType.SET))),
+                        false)
+                .build();
+        RequestHeader inner = new RequestHeader(change.apiKey(), change.version(), "test", 1);
+        AbstractRequest envelope = new EnvelopeRequest.Builder(
+                        change.serializeWithHeader(inner),
+                        new DefaultKafkaPrincipalBuilder(null, null).serialize(KafkaPrincipal.ANONYMOUS),
+                        InetAddress.getLoopbackAddress().getAddress())
+                .build();
+
+        EnvelopeResponse response = (EnvelopeResponse) askController(envelope);
+
+        assertThat(AbstractResponse.parseResponse(response.responseData(), inner)
+                        .errorCounts())
+                .containsOnlyKeys(Errors.INVALID_CONFIG);
+    }
+
+    private static AbstractResponse askController(AbstractRequest request) throws IOException {
+        RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "test", 2);
+        byte[] bytes = Utils.toArray(request.serializeWithHeader(header));
+        try (Socket socket = new Socket(
+                InetAddress.getLoopbackAddress(),
+                Objects.requireNonNull(broker.ports().get("CONTROLLER")))) {
+            socket.setSoTimeout(60_000);
+            DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+            out.writeInt(bytes.length);
+            out.write(bytes);
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(in.readInt())), header);
+        }
     }
 
     @Test
@@ -252,11 +355,7 @@ class DynamicSettingsTest {
             set(direct, loggers, "root", describe(direct, loggers).get("root").value());
             assertThatThrownBy(() -> describe(direct, new ConfigResource(ConfigResource.Type.TOPIC, "none")))
                     .hasCauseInstanceOf(UnknownTopicOrPartitionException.class);
-            assertThatThrownBy(() -> set(
-                            direct,
-                            new ConfigResource(ConfigResource.Type.GROUP, "g"),
-                            "consumer.session.timeout.ms",
-                            "abc"))
+            assertThatThrownBy(() -> set(direct, GROUP, "consumer.session.timeout.ms", "abc"))
                     .hasCauseInstanceOf(InvalidConfigurationException.class);
             assertThatThrownBy(() -> set(
                             direct, new ConfigResource(ConfigResource.Type.BROKER, "7"), "num.replica.fetchers", "8"))
@@ -312,6 +411,10 @@ class DynamicSettingsTest {
                     "Authorization",
                     "Basic "
                             + Base64.getEncoder().encodeToString(("app:" + password).getBytes(StandardCharsets.UTF_8)));
+            if (http.getResponseCode() == 200) {
+                // To its end, so that the scrape does not outlive the node.
+                http.getInputStream().transferTo(OutputStream.nullOutputStream());
+            }
             return http.getResponseCode();
         } finally {
             http.disconnect();

@@ -10,6 +10,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.common.config.ConfigData;
 import org.apache.kafka.common.config.provider.FileConfigProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -127,6 +130,18 @@ class LiveConfigTest {
     }
 
     @Test
+    void aVariableWithoutAValueBringsBackNeitherTheFileNorItsOwnText(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("values"), "folder=new");
+        String name = "listener.name.tls.ssl.truststore.location";
+        LiveConfig live = withProvider();
+        live.applyDynamic(Map.of(), Map.of(name, "stored"));
+
+        live.applyDynamic(Map.of(), Map.of(name, "${file:" + file + ":folder}/${file:" + file + ":missing}"));
+
+        assertThat(live.current().raw()).containsEntry(name, "stored");
+    }
+
+    @Test
     void aStoredLoginOfTheListenerForBrokersIsSkippedWithoutShowingIt() {
         LiveConfig secured = new LiveConfig(BrokerConfig.of(ContradictionsTest.combinedWith(
                 "listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT")));
@@ -158,10 +173,32 @@ class LiveConfigTest {
         Map<String, String> request = new HashMap<>(provider());
         request.put("message.max.bytes", "${file:" + file + ":key}");
 
-        assertThatThrownBy(() -> live.preview(request, true)).hasMessageContaining("in this node's file");
-        assertThatThrownBy(() -> withProvider().preview(request, true))
+        assertThatThrownBy(() -> live.resolve(request, true)).hasMessageContaining("in this node's file");
+        assertThatThrownBy(() -> withProvider().resolve(request, true))
                 .hasMessageContaining("not valid")
                 .hasMessageNotContaining("hidden");
+    }
+
+    /** Waits until it is interrupted. */
+    public static final class SilentProvider extends FileConfigProvider {
+        @Override
+        public ConfigData get(String path, Set<String> keys) {
+            while (!Thread.currentThread().isInterrupted()) {
+                LockSupport.park();
+            }
+            return new ConfigData(Map.of());
+        }
+    }
+
+    @Test
+    void aSilentProviderCostsAChangeOneTimeout() {
+        Variables variables = new Variables(
+                Map.of("config.providers", "silent", "config.providers.silent.class", SilentProvider.class.getName()),
+                50);
+
+        assertThatThrownBy(() -> variables.resolve("first", "${silent:a:b}"))
+                .hasMessage("first cannot be resolved: config.providers: no response within 50 ms");
+        assertThatThrownBy(() -> variables.resolve("second", "${other:a:b}")).hasMessageContaining("no response");
     }
 
     private static Map<String, String> provider() {

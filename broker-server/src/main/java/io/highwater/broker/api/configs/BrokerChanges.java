@@ -76,13 +76,16 @@ final class BrokerChanges {
         Map<String, String> entries = new HashMap<>(all);
         entries.keySet().removeIf(name -> live.skipped(ofOneBroker).contains(name) && !named.contains(name));
         checkEach(entries, ofOneBroker);
+        Map<String, String> values = Map.of();
         try {
-            BrokerConfig then = live.preview(entries, ofOneBroker);
+            values = live.resolve(entries, ofOneBroker);
+            BrokerConfig then = live.preview(values, ofOneBroker);
             checkTogether(then);
             live.check(then, named);
-        } catch (RuntimeException | LinkageError e) {
+        } catch (RefusedException | RuntimeException | LinkageError e) {
             Throwable cause = e instanceof CompletionException ? Objects.requireNonNullElse(e.getCause(), e) : e;
-            throw new RefusedException(Errors.INVALID_REQUEST, PluginFailure.reason(cause));
+            throw new RefusedException(
+                    Errors.INVALID_REQUEST, live.state().hideResolved(PluginFailure.reason(cause), entries, values));
         }
     }
 

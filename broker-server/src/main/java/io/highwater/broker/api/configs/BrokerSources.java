@@ -1,6 +1,6 @@
 package io.highwater.broker.api.configs;
 
-import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.config.Setting;
 import io.highwater.broker.config.SettingTable;
 import java.util.ArrayList;
@@ -31,10 +31,14 @@ final class BrokerSources {
             "sasl.server.callback.handler.class",
             "connections.max.reauth.ms");
 
-    private final BrokerConfig config;
+    private final Map<String, String> own;
+    private final Map<String, String> forAll;
+    private final Map<String, String> fromFile;
 
-    BrokerSources(BrokerConfig config) {
-        this.config = config;
+    BrokerSources(LiveConfig.State state) {
+        this.own = state.shown(true);
+        this.forAll = state.shown(false);
+        this.fromFile = state.config().fromFile();
     }
 
     /**
@@ -44,9 +48,9 @@ final class BrokerSources {
     List<DescribeConfigsSynonym> of(String name, boolean hideValues) {
         List<String> names = standIns(name);
         List<DescribeConfigsSynonym> all = new ArrayList<>();
-        add(all, names, config.ofThisBroker(), ConfigSource.DYNAMIC_BROKER_CONFIG);
-        add(all, names, config.clusterDefaults(), ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
-        add(all, names, config.fromFile(), ConfigSource.STATIC_BROKER_CONFIG);
+        add(all, names, own, ConfigSource.DYNAMIC_BROKER_CONFIG);
+        add(all, names, forAll, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
+        add(all, names, fromFile, ConfigSource.STATIC_BROKER_CONFIG);
         for (String each : names) {
             String defaultText = defaultText(each);
             if (defaultText != null) {

@@ -97,7 +97,7 @@ final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsRequestD
         List<String> asked = resource.configurationKeys() == null ? List.of() : resource.configurationKeys();
         return ofTopics.computeIfAbsent(List.of(own, asked), key -> {
             EntryWriter entries = new EntryWriter(resource, body.includeSynonyms());
-            new SettingsView(services.config().current(), entries).topic(own, body.includeDocumentation());
+            new SettingsView(services.config().state(), entries).topic(own, body.includeDocumentation());
             return entries.entries();
         });
     }
@@ -112,7 +112,7 @@ final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsRequestD
         String name = resource.resourceName();
         ClusterImage image = services.controlPlane().image();
         BrokerIdentity self = new BrokerIdentity(services.config().current().nodeId());
-        SettingsView view = new SettingsView(services.config().current(), entries);
+        SettingsView view = new SettingsView(services.config().state(), entries);
         switch (type) {
             case TOPIC -> {
                 return topic(resource, body, ofTopics);

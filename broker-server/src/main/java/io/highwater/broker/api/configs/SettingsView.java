@@ -1,11 +1,14 @@
 package io.highwater.broker.api.configs;
 
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.config.DynamicSettings;
 import io.highwater.broker.config.InvalidSettingException;
+import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.config.Setting;
 import io.highwater.broker.config.SettingTable;
 import io.highwater.controlplane.TopicDefinition;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -18,13 +21,15 @@ import org.jspecify.annotations.Nullable;
 final class SettingsView {
     private static final Map<String, ConfigDef.ConfigKey> OF_TOPICS = TopicDefinition.SETTINGS.configKeys();
 
+    private final LiveConfig.State state;
     private final BrokerConfig broker;
     private final BrokerSources sources;
     private final EntryWriter entries;
 
-    SettingsView(BrokerConfig broker, EntryWriter entries) {
-        this.broker = broker;
-        this.sources = new BrokerSources(broker);
+    SettingsView(LiveConfig.State state, EntryWriter entries) {
+        this.state = state;
+        this.broker = state.config();
+        this.sources = new BrokerSources(state);
         this.entries = entries;
     }
 
@@ -75,16 +80,19 @@ final class SettingsView {
 
     /** The settings of this broker: all that are not internal, and those that have a value. */
     void broker() {
-        TreeSet<String> names = new TreeSet<>(broker.raw().keySet());
+        Map<String, String> given = new HashMap<>(broker.fromFile());
+        given.putAll(state.shown(false));
+        given.putAll(state.shown(true));
+        TreeSet<String> names = new TreeSet<>(given.keySet());
         SettingTable.BROKER.all().stream()
                 .filter(setting -> !setting.internal() && setting.change() != Setting.Change.RATE)
                 .forEach(setting -> names.add(setting.name()));
-        names.stream().filter(entries::wants).forEach(this::brokerSetting);
+        names.stream().filter(entries::wants).forEach(name -> brokerSetting(name, given.get(name)));
     }
 
     /** The dynamic settings for all brokers. */
     void clusterDefaults() {
-        broker.clusterDefaults().forEach((name, value) -> {
+        state.shown(false).forEach((name, value) -> {
             if (entries.wants(name)) {
                 Setting setting = BrokerSources.setting(name);
                 boolean sensitive = setting == null || setting.sensitive();
@@ -101,11 +109,13 @@ final class SettingsView {
         });
     }
 
-    private void brokerSetting(String name) {
+    private void brokerSetting(String name, @Nullable String text) {
         Setting setting = BrokerSources.setting(name);
         boolean sensitive = setting == null || setting.sensitive();
         Setting known = SettingTable.BROKER.find(name);
-        String value = known == null ? broker.raw().get(name) : textOf(broker.value(name), known);
+        String value = known == null || (text != null && DynamicSettings.hasVariable(text))
+                ? text
+                : textOf(broker.value(name), known);
         entries.add(name, typeOf(setting), value, isReadOnly(name), sensitive, null, sources.of(name, sensitive));
     }
 
