@@ -2,6 +2,7 @@ package io.highwater.broker.peer;
 
 import io.highwater.broker.partition.Partition;
 import io.highwater.replication.FetchPosition;
+import io.vertx.core.Future;
 import java.util.Objects;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -35,6 +36,7 @@ final class FollowedPartition {
     private int failures;
     private Errors lastError = Errors.NONE;
     private boolean removed;
+    private Future<?> diskWork = Future.succeededFuture();
 
     FollowedPartition(Partition partition) {
         this.partition = partition;
@@ -98,6 +100,15 @@ final class FollowedPartition {
      */
     int missFetch() {
         return ++missedFetches;
+    }
+
+    /** The latest append, flush or truncation that a disk worker has taken. */
+    Future<?> diskWork() {
+        return diskWork;
+    }
+
+    void setDiskWork(Future<?> work) {
+        diskWork = work;
     }
 
     void setIdle() {

@@ -8,6 +8,7 @@ import io.highwater.replication.FetchPosition;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -103,16 +104,21 @@ final class ReplicaFetcher {
         });
     }
 
-    /** The partition no longer follows this leader. Any thread. */
-    void leave(Partition partition) {
+    /** Stops fetching the partition. Completes when the disk work for its last response has ended. Any thread. */
+    Future<Void> leave(Partition partition) {
+        Promise<Void> left = Promise.promise();
         loop.execute(() -> {
             FollowedPartition followed = partitions.remove(partition);
-            if (followed != null) {
-                followed.onRemoved();
-                removed.add(followed);
-                scheduleFetch();
+            if (followed == null) {
+                left.complete();
+                return;
             }
+            followed.onRemoved();
+            removed.add(followed);
+            scheduleFetch();
+            followed.diskWork().onComplete(done -> left.complete());
         });
+        return left.future();
     }
 
     /** The number of responses so far. Any thread. */
@@ -321,6 +327,7 @@ final class ReplicaFetcher {
             return;
         }
         followed.setBusy();
+        followed.setDiskWork(outcome);
         outcome.onComplete(done -> loop.execute(() -> {
             followed.setIdle();
             onOutcome(followed, done.succeeded() ? done.result() : FetcherAction.BACK_OFF, error);

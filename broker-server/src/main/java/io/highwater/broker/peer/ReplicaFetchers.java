@@ -10,6 +10,7 @@ import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ClusterImage;
 import io.netty.channel.EventLoop;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.NetClient;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
@@ -88,7 +90,8 @@ public final class ReplicaFetchers implements RoleListener, AutoCloseable {
             fetchersPerLeader = count;
             Map.copyOf(assigned).forEach((partition, id) -> {
                 if (id.number() != fetcherNumber(partition.topicPartition())) {
-                    onRoleChanged(partition);
+                    // The next fetcher knows nothing of a flush or a truncation that is under way.
+                    leave(id, partition).onComplete(left -> onRoleChanged(partition));
                 }
             });
         }
@@ -114,8 +117,7 @@ public final class ReplicaFetchers implements RoleListener, AutoCloseable {
                 ? null
                 : new FetcherId(role.leaderId(), fetcherNumber(partition.topicPartition()));
         if (before != null && !before.equals(now)) {
-            assigned.remove(partition);
-            leave(before, partition);
+            var unused = leave(before, partition);
         }
         if (now != null) {
             boolean moved = !now.equals(before);
@@ -128,16 +130,15 @@ public final class ReplicaFetchers implements RoleListener, AutoCloseable {
         }
     }
 
-    private void leave(FetcherId id, Partition partition) {
-        FetcherEntry entry = fetchers.get(id);
-        if (entry == null) {
-            return;
-        }
-        entry.fetcher.leave(partition);
+    private Future<Void> leave(FetcherId id, Partition partition) {
+        assigned.remove(partition);
+        FetcherEntry entry = Objects.requireNonNull(fetchers.get(id));
+        Future<Void> left = entry.fetcher.leave(partition);
         if (--entry.partitions == 0) {
             fetchers.remove(id);
             entry.fetcher.close();
         }
+        return left;
     }
 
     /** Uses the same formula as Kafka. */

@@ -131,6 +131,10 @@ abstract class FetchersFixture {
                 leaderId,
                 List.of(TestNode.ID, LEADER, OTHER_LEADER),
                 Uuid.ZERO_UUID));
+        awaitEventLoops();
+    }
+
+    void awaitEventLoops() {
         for (EventExecutor loop : ((VertxInternal) vertx).nettyEventLoopGroup()) {
             var unused = loop.submit(() -> {}).syncUninterruptibly();
         }

@@ -106,9 +106,34 @@ class ReplicaFetchersTest extends FetchersFixture {
 
         config.applyDynamic(Map.of("num.replica.fetchers", "2"), Map.of());
 
-        assertThat(fetchers.sample())
-                .singleElement()
-                .satisfies(fetcher -> assertThat(fetcher.number()).isOne());
+        awaitSecondFetcher();
+    }
+
+    /** Its first fetch would tell the leader that the records are flushed. */
+    @Test
+    void anotherFetcherTakesOverOnlyAfterAFlush() throws Exception {
+        node.configure("orders", Map.of("flush.messages", "1"));
+        follow(LEADER, EPOCH);
+        leader.nextFetch();
+        leader.answer(answer(records(0, "a"), 0));
+        leader.nextFetch();
+        CountDownLatch disk = node.keepDiskBusy();
+        leader.answer(answer(records(1, "b"), 0));
+        await().until(() -> partition.logEndOffset() == 2);
+
+        config.applyDynamic(Map.of("num.replica.fetchers", "2"), Map.of());
+        awaitEventLoops();
+        var duringFlush = fetchers.sample();
+        disk.countDown();
+
+        assertThat(duringFlush).isEmpty();
+        awaitSecondFetcher();
+    }
+
+    private void awaitSecondFetcher() {
+        await().untilAsserted(() -> assertThat(fetchers.sample())
+                .extracting(fetcher -> fetcher.number())
+                .containsExactly(1));
     }
 
     @Test
