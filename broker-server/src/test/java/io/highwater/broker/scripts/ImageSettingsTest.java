@@ -3,6 +3,7 @@ package io.highwater.broker.scripts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,6 +48,8 @@ class ImageSettingsTest {
             delimiter = '|',
             value = {
                 "KAFKA_CFG_OFFSETS_TOPIC_REPLICATION_FACTOR=3 | offsets.topic.replication.factor=3",
+                "KAFKA_HIGHWATER_CLUSTER_ID=mine | highwater.cluster.id=mine",
+                "CLUSTER_ID= | highwater.cluster.id=5L6g3nShT-eMCtK--X86sw",
                 "KAFKA_NODE_ID_COMMAND=echo 7 | node.id=7",
                 "KAFKA_INITIAL_CONTROLLERS=0@a:1:x,1@b:2:y | controller.quorum.bootstrap.servers=a:1,b:2",
                 "KAFKA_LISTENER_NAME_A_SCRAM-SHA-256_X=1 | listener.name.a.scram-sha-256.x=1",
@@ -54,6 +57,21 @@ class ImageSettingsTest {
             })
     void aVariableIsObeyedOrNamed(String variable, String line) throws Exception {
         assertThat(run(variable).endsWith(0).lines()).contains(line);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void aMountedFileNamesItsDataInAnyEncoding(Charset encoding) throws Exception {
+        Files.writeString(
+                Files.createDirectory(directory.resolve("old")).resolve("meta.properties"), "cluster.id=stored\n");
+        Files.writeString(
+                Files.createDirectory(directory.resolve("config")).resolve("server.properties"),
+                "\ufefflog.dirs : new, old\r\nbroker.rack=a\r\n",
+                encoding);
+
+        assertThat(run().endsWith(0))
+                .contains("broker.rack=a", "node.id=0", "highwater.cluster.id=stored")
+                .doesNotContain("/var/lib/kafka");
     }
 
     @Test
