@@ -41,6 +41,9 @@ public record PartitionView(
     /** The leader of a partition that has none. */
     public static final int NO_LEADER = -1;
 
+    /** The reserved directory id for a replica that is offline. The controller does not let it lead. */
+    public static final Uuid LOST_DIRECTORY = new Uuid(0, 2);
+
     public PartitionView {
         replicas = List.copyOf(replicas);
         inSyncReplicas = List.copyOf(inSyncReplicas);
@@ -69,5 +72,10 @@ public record PartitionView(
     public Uuid directoryOf(int brokerId) {
         int at = replicas.indexOf(brokerId);
         return at < 0 ? Uuid.ZERO_UUID : directories.get(at);
+    }
+
+    /** Whether the replica of {@code brokerId} is in the {@link #LOST_DIRECTORY}. */
+    public boolean isHandedOver(int brokerId) {
+        return directoryOf(brokerId).equals(LOST_DIRECTORY);
     }
 }

@@ -144,6 +144,15 @@ public final class FollowerReplica {
         return nothingRemains ? FollowerAction.restartAt(leaderLogStart) : FollowerAction.truncateTo(offset);
     }
 
+    /**
+     * The offset from which records are kept aside before a TRUNCATE or RESTART; -1 if it removes nothing that this replica
+     * knows to be committed. Records below the offset of a RESTART do not count: the leader has deleted them on purpose.
+     */
+    public long keepAsideFrom(FollowerAction truncation, ReplicaLog log) {
+        long from = Math.max(truncation.offset(), log.logStartOffset());
+        return from < highWatermark ? from : -1;
+    }
+
     private FollowerAction onRefused(Refusal refusal) {
         return switch (refusal) {
             case OFFSET_OUT_OF_RANGE -> FollowerAction.ASK_BOUNDS;

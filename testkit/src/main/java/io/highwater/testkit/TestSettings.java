@@ -35,6 +35,7 @@ final class TestSettings {
         } else {
             // All brokers are in one process, so short timeouts are enough to notice a dead one.
             settings.put("controller.quorum.election.backoff.max.ms", "200");
+            settings.put("highwater.election.max.wait.ms", "5000");
             // Longer than the pauses of a busy machine: after one, another controller could take over.
             settings.put("controller.quorum.fetch.timeout.ms", "4000");
             settings.put("controller.quorum.request.timeout.ms", "1000");

@@ -25,6 +25,7 @@ import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.coordinator.Coordinators;
 import io.highwater.broker.coordinator.LocalStateTopic;
 import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.election.Elections;
 import io.highwater.broker.metrics.BrokerStateMetrics;
 import io.highwater.broker.metrics.CleanerMetrics;
 import io.highwater.broker.metrics.FetchSessionMetrics;
@@ -152,6 +153,14 @@ final class BrokerAssembly {
                                 .max()
                                 .orElse(0));
         steps.done("partitions", () -> partitions.close(controlPlane.lifecycle().brokerEpoch()), partitions::abandon);
+        PeerRequests logEnds = peerRequests("election");
+        steps.done("comparisons of logs", logEnds::close);
+        partitions.checkLeadersBy(new Elections(
+                atStart.nodeId(),
+                () -> config.current().getInt("highwater.election.max.wait.ms"),
+                controlPlane,
+                logEnds,
+                disk));
         LogCleaner cleaner = new LogCleaner(config, partitions);
         partitions.loaded().onSuccess(loaded -> cleaner.start());
         steps.done("the log cleaner", cleaner::close);

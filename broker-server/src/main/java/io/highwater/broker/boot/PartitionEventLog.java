@@ -13,11 +13,13 @@ import io.highwater.replication.InSyncReplicasProposal;
 import io.highwater.replication.InSyncReplicasProposal.Cause;
 import io.highwater.replication.ReplicaSettings;
 import io.highwater.storage.producer.OpenTransaction;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -123,6 +125,22 @@ final class PartitionEventLog implements PartitionEvents {
                 + step.offset() + " (it ended at " + from + "), following broker " + leaderId + ": " + cause;
         journal.add(restart ? Kind.RESTARTED : Kind.TRUNCATED, partition, -1, text);
         LOG.info("[{}] {}", partition, text);
+    }
+
+    @Override
+    public void onCommittedCut(TopicPartition partition, String what, @Nullable Path folder) {
+        String text = what + (folder == null ? "; there is no room to keep them" : "; they are kept in " + folder);
+        metrics.cutCommitted();
+        journal.add(Kind.TRUNCATED, partition, -1, text);
+        LOG.error("[{}] {}", partition, text);
+    }
+
+    @Override
+    public void onCopyingAnew(TopicPartition partition, String cause) {
+        String text = "Copies its log anew, and keeps the old one until it is in sync: " + cause;
+        metrics.copiedAnew();
+        journal.add(Kind.RESTARTED, partition, -1, text);
+        LOG.warn("[{}] {}", partition, text);
     }
 
     @Override

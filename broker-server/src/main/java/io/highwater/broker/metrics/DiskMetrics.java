@@ -25,6 +25,7 @@ public final class DiskMetrics implements SeriesSource {
     private volatile LongSupplier moving = () -> 0;
     private volatile LongSupplier openSegments = () -> 0;
     private volatile LongSupplier evictions = () -> 0;
+    private volatile LongSupplier asideBytes = () -> 0;
 
     DiskMetrics() {}
 
@@ -46,6 +47,11 @@ public final class DiskMetrics implements SeriesSource {
     public void watchSegments(LongSupplier open, LongSupplier evicted) {
         openSegments = open;
         evictions = evicted;
+    }
+
+    /** Sets the source of the number of bytes that are kept aside. */
+    public void watchAside(LongSupplier bytes) {
+        asideBytes = bytes;
     }
 
     /** A log was flushed. */
@@ -88,6 +94,8 @@ public final class DiskMetrics implements SeriesSource {
         out.gauge("highwater_log_open_segments", "Segments with open files").sample(openSegments.getAsLong());
         out.counter("highwater_log_segment_evictions_total", "Segments closed to make room for others")
                 .sample(evictions.getAsLong());
+        out.gauge("highwater_log_aside_bytes", "Removed bytes that are kept aside")
+                .sample(asideBytes.getAsLong());
         writeProcess(out);
     }
 

@@ -28,6 +28,8 @@ public final class ReplicaMetrics implements SeriesSource {
     private final LongAdder expands = new LongAdder();
     private final LongAdder elections = new LongAdder();
     private final LongAdder failedUpdates = new LongAdder();
+    private final LongAdder committedCuts = new LongAdder();
+    private final LongAdder recopies = new LongAdder();
     private final LatencyHistogram commits = new LatencyHistogram();
     private volatile Supplier<? extends Collection<ReplicaState>> states = List::of;
     private volatile IntSupplier offline = () -> 0;
@@ -65,6 +67,16 @@ public final class ReplicaMetrics implements SeriesSource {
     /** The controller has refused a change of the in-sync replicas. */
     public void updateFailed() {
         failedUpdates.increment();
+    }
+
+    /** A follower has truncated its log below its high watermark. */
+    public void cutCommitted() {
+        committedCuts.increment();
+    }
+
+    /** A replica has begun to copy its log anew. */
+    public void copiedAnew() {
+        recopies.increment();
     }
 
     /** This broker has become the leader of a partition. */
@@ -283,6 +295,10 @@ public final class ReplicaMetrics implements SeriesSource {
     }
 
     private void writeChanges(SeriesWriter out) {
+        out.counter("highwater_committed_truncations_total", "Truncations that removed committed records")
+                .sample(committedCuts.sum());
+        out.counter("highwater_replica_recopies_total", "Logs that were copied anew")
+                .sample(recopies.sum());
         out.meter(
                 MANAGER + "isrshrinks",
                 "Removals from ISRs that this leader requested",

@@ -1,16 +1,21 @@
 package io.highwater.broker.partition;
 
+import io.highwater.replication.Absence;
 import io.highwater.replication.EpochEnd;
 import io.highwater.replication.FetchPosition;
 import io.highwater.replication.FollowerAction;
 import io.highwater.replication.FollowerReplica;
 import io.highwater.replication.LeaderAnswer;
+import io.highwater.replication.LogExtent;
 import io.highwater.replication.ReplicaLog;
 import io.highwater.storage.log.AppendResult;
 import io.highwater.storage.log.FetchedRecords;
+import io.highwater.storage.log.LogSettings;
+import io.highwater.storage.log.LogTail;
 import io.highwater.storage.log.PartitionLog;
 import io.vertx.core.Future;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Objects;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +40,10 @@ public final class FollowerSide {
     private final LogMaintenance maintenance;
     private final ReplicaLog facts;
     private volatile long fetcherLag = -1;
+    private volatile boolean mayLackRecords;
+
+    /** Only fed while the topic is compacted. */
+    private final Absence absence = new Absence();
 
     FollowerSide(
             PartitionLock lock,
@@ -104,6 +113,14 @@ public final class FollowerSide {
             tasks.directory().failed(log, taken.bug);
             return IGNORED;
         }
+        if (taken.wasAwayTooLong) {
+            tasks.directory()
+                    .copyAnew(
+                            log,
+                            "the leader has compacted records from offset " + asked.fetchOffset()
+                                    + " on, and this replica may have been behind for longer than delete.retention.ms");
+            return BACK_OFF;
+        }
         if (result != null && result.isRefused()) {
             return refused(asked, result);
         }
@@ -138,6 +155,42 @@ public final class FollowerSide {
         return fetcherLag;
     }
 
+    /** Whether the log may lack records that the controller counts on. Ends when it reaches a leader's high watermark. */
+    public boolean mayLackRecords() {
+        return mayLackRecords;
+    }
+
+    /** See {@link #mayLackRecords()}. */
+    public void setMayLackRecords(boolean may) {
+        mayLackRecords = may;
+    }
+
+    /** How far the log reaches; null unless this replica follows in that epoch, and while its log is truncated. */
+    public @Nullable LogExtent extent(int leaderEpoch) {
+        return lock.ask(
+                role -> role.follower() != null && role.published().role().leaderEpoch() == leaderEpoch
+                        ? LogExtent.of(facts, role.published().highWatermark())
+                        : null);
+    }
+
+    /** See {@link Absence#onRestored}. Before the first role. */
+    public void restoreCaughtUpTime(long storedMs) {
+        absence.onRestored(storedMs);
+    }
+
+    /** See {@link Absence#caughtUpAtMs}. For a leader, it only advances with these calls. */
+    public long sampleCaughtUpTime() {
+        return lock.ask(role -> {
+            if (role.leader() != null) {
+                absence.onLeading(
+                        role.published().highWatermark(),
+                        log.logEndOffset(),
+                        services.clock().wallMs());
+            }
+            return absence.caughtUpAtMs();
+        });
+    }
+
     /** An answer of the leader: what is done with it under the lock, and what has become of it. */
     private final class Answer implements PartitionLock.Transition, Decision {
         private final FetchPosition asked;
@@ -149,6 +202,7 @@ public final class FollowerSide {
         private @Nullable AppendResult result;
         private @Nullable RuntimeException bug;
         private boolean needsWholeLog;
+        private boolean wasAwayTooLong;
 
         Answer(FetchPosition asked, LeaderAnswer answer, FetchedRecords fetched, int fetchedBytes) {
             this.asked = asked;
@@ -207,7 +261,15 @@ public final class FollowerSide {
         private boolean isToAppend(ReplicaRole role) {
             FollowerReplica follower = role.follower();
             step = follower == null ? FollowerAction.IGNORE : by(follower);
-            return step.kind() == FollowerAction.Kind.APPEND;
+            if (step.kind() != FollowerAction.Kind.APPEND) {
+                return false;
+            }
+            LogSettings.Compaction compaction = log.settings().compaction();
+            wasAwayTooLong = compaction.compact()
+                    && absence.refusesGaps(
+                            asked, compaction.tombstoneMs(), services.clock().wallMs())
+                    && fetched.hasGapsFrom(asked.fetchOffset());
+            return !wasAwayTooLong;
         }
 
         private Completions onAppended(ReplicaRole role) {
@@ -218,6 +280,16 @@ public final class FollowerSide {
             if (!fetched.isEmpty()) {
                 boolean isBeingAdded = role.published().assignment().isAdding(services.nodeId());
                 services.metrics().traffic().replicatedIn(fetchedBytes, isBeingAdded);
+            }
+            if (log.settings().compaction().compact()) {
+                absence.onFetched(
+                        asked,
+                        answer.highWatermark(),
+                        log.logEndOffset(),
+                        services.clock().wallMs());
+            }
+            if (mayLackRecords && fetcherLag == 0) {
+                mayLackRecords = false;
             }
             return role.onFetched(answer.highWatermark(), answer.logStartOffset());
         }
@@ -279,6 +351,7 @@ public final class FollowerSide {
      * this waited for a disk worker.
      */
     private FetcherAction truncate(Decision decision, FetchPosition asked, String cause) throws IOException {
+        keepCommittedAside(decision, asked, cause);
         FollowerAction step = lock.ask(role -> {
             FollowerReplica follower = role.follower();
             FollowerAction now = follower == null ? FollowerAction.IGNORE : decision.by(follower);
@@ -304,6 +377,21 @@ public final class FollowerSide {
         }
         services.events().onCut(log.topicPartition(), asked.leaderId(), step, from, cause);
         return FetcherAction.GO_ON;
+    }
+
+    /** Before the truncation lowers the high watermark: after a failure or a crash, the next attempt must do the same. */
+    private void keepCommittedAside(Decision decision, FetchPosition asked, String cause) throws IOException {
+        long from = lock.ask(role -> {
+            FollowerReplica follower = role.follower();
+            FollowerAction step = follower == null ? FollowerAction.IGNORE : decision.by(follower);
+            return follower != null && isTruncation(step) ? follower.keepAsideFrom(step, facts) : -1;
+        });
+        if (from >= 0) {
+            String what = "Removes offsets %s to %s, of which those below %s were committed, to follow broker %s: %s"
+                    .formatted(from, log.logEndOffset() - 1, asked.highWatermark(), asked.leaderId(), cause);
+            Path folder = tasks.directory().aside().keep(log.topicPartition(), what, new LogTail(log, from));
+            services.events().onCommittedCut(log.topicPartition(), what, folder);
+        }
     }
 
     private void returnLog(PartitionLock.Transition end) {

@@ -5,8 +5,10 @@ import io.highwater.replication.FollowerAction;
 import io.highwater.replication.InSyncReplicasProposal;
 import io.highwater.replication.ReplicaSettings;
 import io.highwater.storage.producer.OpenTransaction;
+import java.nio.file.Path;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The events of partitions, with causes and numbers, for the log, the metrics and the live view. Called without the
@@ -36,6 +38,12 @@ public interface PartitionEvents {
      * @param cause the reason, from the leader's response
      */
     default void onCut(TopicPartition partition, int leaderId, FollowerAction step, long from, String cause) {}
+
+    /** This follower removes committed records. They are kept in {@code folder}, which is null if there was no room. */
+    default void onCommittedCut(TopicPartition partition, String what, @Nullable Path folder) {}
+
+    /** This replica has put its log aside, and copies that of the leader. */
+    default void onCopyingAnew(TopicPartition partition, String cause) {}
 
     /** The leader refuses {@code leaderEpoch} as too old. This follower waits for new metadata. */
     default void onFenced(TopicPartition partition, int leaderId, int leaderEpoch) {}

@@ -1,5 +1,6 @@
 package io.highwater.broker.partition;
 
+import io.highwater.storage.dir.AsideFiles;
 import io.highwater.storage.log.PartitionLog;
 import java.io.IOException;
 
@@ -19,6 +20,12 @@ public interface ReplicaDirectory {
      * the disk; must not throw an exception.
      */
     void failed(Throwable cause);
+
+    /** Where bytes are kept that are removed from its logs. */
+    AsideFiles aside();
+
+    /** Asks for a new copy in place of a log. Does not wait, and may do nothing: the caller asks again. */
+    void copyAnew(PartitionLog log, String cause);
 
     /** Writes the checkpoints if they have higher offsets than one of the logs. Waits for the disk. */
     void checkpointShorterLogs() throws IOException;

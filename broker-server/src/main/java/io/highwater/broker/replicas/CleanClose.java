@@ -62,6 +62,7 @@ final class CleanClose {
         if (directory.hasUncleanLogs()) {
             throw new IOException("it holds logs that were not closed in order before and could not be opened since");
         }
+        directory.caughtUpTimes().write(directory.partitions());
         directory.files().markCleanShutdown(brokerEpoch);
     }
 }

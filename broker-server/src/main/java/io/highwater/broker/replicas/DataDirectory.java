@@ -1,12 +1,16 @@
 package io.highwater.broker.replicas;
 
+import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.disk.DiskErrors;
 import io.highwater.broker.disk.DiskFull;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionServices;
 import io.highwater.broker.partition.ReplicaDirectory;
+import io.highwater.broker.recopy.CaughtUpTimes;
+import io.highwater.storage.dir.AsideFiles;
 import io.highwater.storage.dir.DirectoryIdentity;
 import io.highwater.storage.dir.LogDirectory;
+import io.highwater.storage.dir.ReplacedLogs;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.segment.OpenSegments;
 import java.io.IOException;
@@ -17,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -48,6 +53,10 @@ final class DataDirectory implements ReplicaDirectory {
     private final OpenSegments openSegments;
     private final Consumer<Throwable> onOffline;
     private final Consumer<Partition> onLogFailed;
+    private final BiConsumer<Partition, String> onCopyWanted;
+    private final AsideFiles aside;
+    private final ReplacedLogs replaced;
+    private final CaughtUpTimes caughtUpTimes;
     private final Set<Partition> partitions = ConcurrentHashMap.newKeySet();
 
     /** Closed logs in this directory, because they could not be opened or removed, or are being moved. */
@@ -64,13 +73,15 @@ final class DataDirectory implements ReplicaDirectory {
     /**
      * @param onOffline called once, when the directory has failed
      * @param onLogFailed called when one replica has been stopped, because its log has failed
+     * @param onCopyWanted see {@link #copyAnew}
      */
     DataDirectory(
             LogDirectory files,
             boolean clean,
             ReplicaServices shared,
             Consumer<Throwable> onOffline,
-            Consumer<Partition> onLogFailed) {
+            Consumer<Partition> onLogFailed,
+            BiConsumer<Partition, String> onCopyWanted) {
         DirectoryIdentity identity = files.identity();
         Uuid directoryId = identity == null ? null : identity.directoryId();
         if (directoryId == null) {
@@ -83,6 +94,16 @@ final class DataDirectory implements ReplicaDirectory {
         this.openSegments = shared.openSegments();
         this.onOffline = onOffline;
         this.onLogFailed = onLogFailed;
+        this.onCopyWanted = onCopyWanted;
+        LiveConfig config = shared.settings().config();
+        this.aside = new AsideFiles(
+                files.path(),
+                () -> new AsideFiles.Limits(
+                        config.current().getLong("highwater.aside.max.bytes"),
+                        config.current().getLong("highwater.aside.retention.ms")),
+                services.clock()::wallMs);
+        this.replaced = new ReplacedLogs(files);
+        this.caughtUpTimes = new CaughtUpTimes(files.caughtUpTimes());
         this.checkpoints = new DirectoryCheckpoints(files, partitions, closedLogs);
     }
 
@@ -113,6 +134,27 @@ final class DataDirectory implements ReplicaDirectory {
 
     DirectoryCheckpoints checkpoints() {
         return checkpoints;
+    }
+
+    CaughtUpTimes caughtUpTimes() {
+        return caughtUpTimes;
+    }
+
+    ReplacedLogs replaced() {
+        return replaced;
+    }
+
+    @Override
+    public AsideFiles aside() {
+        return aside;
+    }
+
+    @Override
+    public void copyAnew(PartitionLog log, String cause) {
+        Partition partition = partitionOf(log);
+        if (partition != null) {
+            onCopyWanted.accept(partition, cause);
+        }
     }
 
     /** The replicas with an open log in this directory. */

@@ -31,6 +31,7 @@ final class ImageApplier {
     private final ReplicaStore store;
     private final ReplicaRoles roles;
     private final ReplicaReopening reopening;
+    private final ReplicaRecopying recopying;
     private final ReplicaWork work;
     private final PartitionServices services;
 
@@ -44,6 +45,11 @@ final class ImageApplier {
         this.store = store;
         this.roles = roles;
         this.reopening = reopening;
+        this.recopying = new ReplicaRecopying(shared, store, reopening, this::applyNewest);
+    }
+
+    ReplicaRecopying recopying() {
+        return recopying;
     }
 
     void apply(ImageChange change) {
@@ -76,6 +82,7 @@ final class ImageApplier {
         reopening.recoverBroken();
         store.retryRemovals(image);
         store.unplaced().retry(this::retry);
+        recopying.look();
         offerAsLeaders();
     }
 
@@ -120,6 +127,9 @@ final class ImageApplier {
         }
         TopicIdPartition replica = new TopicIdPartition(view.topicId(), name);
         Partition partition = map.find(name);
+        if (view.assignedTo(services.nodeId()) && recopying.advance(view, partition)) {
+            return;
+        }
         if (!view.assignedTo(services.nodeId())) {
             if (partition != null && partition.topicId().equals(view.topicId())) {
                 store.remove(partition, Errors.NOT_LEADER_OR_FOLLOWER);
@@ -161,13 +171,14 @@ final class ImageApplier {
         }
         Partition created = store.create(view);
         if (created != null) {
+            recopying.onCreated(created);
             roles.give(created, view);
         }
     }
 
     private void report(PartitionView view, Partition partition) {
         DataDirectory directory = directories.of(partition);
-        if (directory != null) {
+        if (directory != null && !recopying.isBehind(partition)) {
             placement.report(view, directory);
         }
     }

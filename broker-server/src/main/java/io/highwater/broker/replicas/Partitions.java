@@ -5,11 +5,13 @@ import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionServices;
+import io.highwater.broker.recopy.RecopyOutcome;
 import io.highwater.broker.time.Deadlines;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageChange;
 import io.highwater.controlplane.ImageListener;
 import io.highwater.controlplane.PartitionView;
+import io.highwater.storage.dir.AsideFiles;
 import io.highwater.storage.dir.CleanShutdown;
 import io.highwater.storage.dir.LogDirectory;
 import io.highwater.storage.segment.OpenSegments;
@@ -48,6 +50,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
     private final DataDirectories directories;
     private final ReplicaServices shared;
     private final ReplicaStore store;
+    private final ReplicaRoles roles;
     private final ReplicaReopening reopening;
     private final ReplicaMoves moves;
     private final ImageApplier images;
@@ -87,8 +90,13 @@ public final class Partitions implements ImageListener, AutoCloseable {
                 new OpenSegments(OpenSegmentLimit.of(config.current())),
                 services);
         services.metrics().disk().watchSegments(shared.openSegments()::count, shared.openSegments()::evictions);
+        services.metrics()
+                .disk()
+                .watchAside(() -> directories.all().stream()
+                        .mapToLong(directory -> directory.aside().sizeBytes())
+                        .sum());
         this.store = new ReplicaStore(shared);
-        ReplicaRoles roles = new ReplicaRoles(shared, applier);
+        this.roles = new ReplicaRoles(shared, applier);
         this.reopening = new ReplicaReopening(shared, store, roles);
         this.moves = new ReplicaMoves(shared, store, reopening, applier);
         this.images = new ImageApplier(shared, store, roles, reopening);
@@ -111,7 +119,8 @@ public final class Partitions implements ImageListener, AutoCloseable {
             CleanShutdown marker = directory.takeCleanShutdown();
             allClean &= marker != null && (epoch == -1 || epoch == marker.brokerEpoch());
             epoch = marker == null ? epoch : marker.brokerEpoch();
-            all.add(new DataDirectory(directory, marker != null, shared, directories::onOffline, this::onLogFailed));
+            all.add(new DataDirectory(
+                    directory, marker != null, shared, directories::onOffline, this::onLogFailed, this::copyAnew));
         }
         directories.use(all);
         cordon(config.current());
@@ -120,6 +129,11 @@ public final class Partitions implements ImageListener, AutoCloseable {
             applier.execute(() -> map.all().forEach(store::refresh));
         });
         return allClean ? epoch : -1;
+    }
+
+    /** To be called before this listens to images. */
+    public void checkLeadersBy(LeaderCheck check) {
+        roles.checkLeadersBy(check);
     }
 
     private void onLogFailed(Partition partition) {
@@ -207,6 +221,11 @@ public final class Partitions implements ImageListener, AutoCloseable {
     private void openLogs(ClusterImage image) {
         new LogLoading(shared, store, image)
                 .load(directories.all(), config.current().getInt("num.recovery.threads.per.data.dir"));
+        for (DataDirectory directory : directories.all()) {
+            directory
+                    .partitions()
+                    .forEach(partition -> partition.followerSide().setMayLackRecords(!directory.isClean()));
+        }
         periodicTasks.start(config.current(), this::retryFailed);
     }
 
@@ -281,6 +300,27 @@ public final class Partitions implements ImageListener, AutoCloseable {
             return Errors.INVALID_REPLICA_ASSIGNMENT;
         }
         return moves.start(partition, destination);
+    }
+
+    /**
+     * Replaces the log of a replica by a new copy of the leader's. The replica first gives up its leadership and its place
+     * in the ISR, and keeps the old log until the new one is in sync. Fails if the broker stops or the disk does not work.
+     */
+    public Future<RecopyOutcome> copyAnew(Partition partition, String cause) {
+        return Future.future(outcome -> applier.execute(() -> {
+            try {
+                outcome.complete(images.recopying().begin(partition, cause));
+            } catch (IOException | RuntimeException e) {
+                LOG.error("{} cannot be copied anew: {}", partition.topicPartition(), e.toString());
+                outcome.tryFail(e);
+            }
+        }));
+    }
+
+    /** Where bytes are kept that are removed from a replica's log; null if the log is closed. */
+    public @Nullable AsideFiles asideOf(Partition partition) {
+        DataDirectory directory = directories.of(partition);
+        return directory == null ? null : directory.aside();
     }
 
     /** The log directories. */

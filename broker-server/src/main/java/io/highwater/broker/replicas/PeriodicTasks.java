@@ -21,6 +21,9 @@ final class PeriodicTasks {
     /** A segment is closed when it has not been used for between one and two of these. */
     private static final long SEGMENT_IDLE_MS = 60_000;
 
+    private static final long CAUGHT_UP_CHECKPOINT_MS = 60_000;
+    private static final long ASIDE_EXPIRY_MS = 60_000;
+
     private final OpenSegments openSegments;
     private final PartitionMap map;
     private final DataDirectories directories;
@@ -82,6 +85,14 @@ final class PeriodicTasks {
         every(LateTransactions.LOOK_MS, "look for late transactions", transactions::look);
         every(UnplacedReplicas.RETRY_MS, "retry of failed replicas", retryFailed::run);
         every(SEGMENT_IDLE_MS, "close idle segments", openSegments::closeIdle);
+        every(
+                CAUGHT_UP_CHECKPOINT_MS,
+                "checkpoint of catch-up times",
+                () -> directories(directory -> directory.caughtUpTimes().write(directory.partitions())));
+        every(
+                ASIDE_EXPIRY_MS,
+                "expiry of files kept aside",
+                () -> directories(directory -> directory.aside().expire()));
         watchRoom();
     }
 

@@ -30,7 +30,7 @@ final class ReplicaPlacement {
     private static final Set<Uuid> UNASSIGNED = Set.of(Uuid.ZERO_UUID, new Uuid(0, 1));
 
     /** The reserved id for a replica that is offline. The controller does not let it lead. */
-    static final Uuid LOST = new Uuid(0, 2);
+    static final Uuid LOST = PartitionView.LOST_DIRECTORY;
 
     /** With more directories chosen for replicas that do not exist, the oldest choice is forgotten. */
     private static final int MAX_PREFERRED = 100_000;
@@ -128,8 +128,9 @@ final class ReplicaPlacement {
         Path replica = directory.files().pathOf(view.topicPartition());
         boolean mayLead = !isInMissingDirectory(view)
                 || view.inSyncReplicas().contains(services.nodeId())
-                || allowsLoss(view)
-                || (haveAllHandedOver(view) && !IncompleteCopy.isMarked(replica));
+                || (IncompleteCopy.isMarked(replica)
+                        ? allowsLoss(view) && directories.ofReplacedLog(view.topicPartition()) == null
+                        : allowsLoss(view) || haveAllHandedOver(view));
         if (mayLead && !directory.id().equals(view.directoryOf(services.nodeId()))) {
             try {
                 IncompleteCopy.unmark(replica);
@@ -187,6 +188,13 @@ final class ReplicaPlacement {
                 : allowsLoss(view) && others(view, view.replicas()).findAny().isEmpty();
     }
 
+    /** Whether this replica has handed over, and now has to lead with what it has. */
+    boolean isLastResort(PartitionView view) {
+        return view.leader() == PartitionView.NO_LEADER
+                && isHandedOver(view)
+                && (allowsLoss(view) || haveAllHandedOver(view));
+    }
+
     /** Whether the metadata have the replica in a directory that this broker does not have. */
     boolean isInMissingDirectory(PartitionView view) {
         Uuid wanted = view.directoryOf(services.nodeId());
@@ -212,7 +220,7 @@ final class ReplicaPlacement {
 
     /** Without this replica, and without those that have handed over. */
     private Stream<Integer> others(PartitionView view, List<Integer> replicas) {
-        return replicas.stream().filter(other -> other != services.nodeId() && !isLost(view, other));
+        return replicas.stream().filter(other -> other != services.nodeId() && !view.isHandedOver(other));
     }
 
     private boolean isEligible(PartitionView view) {
@@ -222,17 +230,15 @@ final class ReplicaPlacement {
 
     /** Then there will be no leader to catch up with. */
     private boolean haveAllHandedOver(PartitionView view) {
+        // The controller does not elect the last leader while this replica is eligible.
+        List<Integer> lastLeader = isEligible(view) ? List.of() : view.lastKnownElr();
         return isHandedOver(view)
-                && Stream.of(view.inSyncReplicas(), view.eligibleLeaderReplicas(), view.lastKnownElr())
+                && Stream.of(view.inSyncReplicas(), view.eligibleLeaderReplicas(), lastLeader)
                         .flatMap(List::stream)
-                        .allMatch(replica -> isLost(view, replica));
+                        .allMatch(view::isHandedOver);
     }
 
     private boolean isHandedOver(PartitionView view) {
-        return isLost(view, services.nodeId());
-    }
-
-    private static boolean isLost(PartitionView view, int replica) {
-        return view.assignedTo(replica) && view.directoryOf(replica).equals(LOST);
+        return view.isHandedOver(services.nodeId());
     }
 }

@@ -45,13 +45,18 @@ final class ReplicaReopening {
      * @param place called in between; returns the directory in which the log is opened
      */
     void reopen(String what, Partition partition, DataDirectory directory, Function<ClosedLog, DataDirectory> place) {
-        partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
-        map.remove(partition);
-        services.events().onRemoved(partition.topicPartition());
+        withdraw(partition);
         work.begin(what, partition.topicPartition(), () -> {
             ClosedLog known = close(partition, directory);
             return open(idOf(partition), place.apply(known), known);
         });
+    }
+
+    /** Stops a replica, so that a disk worker can {@link #close} it. */
+    void withdraw(Partition partition) {
+        partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
+        map.remove(partition);
+        services.events().onRemoved(partition.topicPartition());
     }
 
     /** Opens a replica whose log could not be opened or removed before. */
@@ -80,7 +85,7 @@ final class ReplicaReopening {
     }
 
     /** The checkpoints use the offsets of the open log until the offsets of the closed one are stored. */
-    private ClosedLog close(Partition partition, DataDirectory directory) {
+    ClosedLog close(Partition partition, DataDirectory directory) {
         boolean clean = true;
         try {
             partition.maintenance().close();

@@ -19,6 +19,7 @@ final class ReplicaRoles {
     private final PartitionMap map;
     private final PartitionServices services;
     private final Executor applier;
+    private volatile LeaderCheck check = LeaderCheck.NONE;
 
     /** @param applier the thread that applies images */
     ReplicaRoles(ReplicaServices shared, Executor applier) {
@@ -28,12 +29,18 @@ final class ReplicaRoles {
         this.applier = applier;
     }
 
+    void checkLeadersBy(LeaderCheck newCheck) {
+        check = newCheck;
+    }
+
     /**
      * Gives a replica its role. If its log is being truncated, this waits, and then uses the latest metadata.
      */
     void give(Partition partition, PartitionView view) {
         partition.assign(Assignment.of(view));
-        boolean given = view.leader() == services.nodeId()
+        Runnable again = () -> giveNewestLater(view.topicPartition());
+        int leader = check.holdsBack(partition, view, again) ? PartitionView.NO_LEADER : view.leader();
+        boolean given = leader == services.nodeId()
                 ? partition.lead(new Leadership(
                         view.leaderEpoch(),
                         view.partitionEpoch(),
@@ -41,9 +48,9 @@ final class ReplicaRoles {
                         view.inSyncReplicas(),
                         view.addingReplicas(),
                         view.removingReplicas()))
-                : partition.follow(view.leader(), view.leaderEpoch(), view.partitionEpoch());
+                : partition.follow(leader, view.leaderEpoch(), view.partitionEpoch());
         if (!given) {
-            partition.afterTruncation(() -> giveNewestLater(view.topicPartition()));
+            partition.afterTruncation(again);
         }
     }
 

@@ -73,6 +73,7 @@ final class ReplicaStore {
             throws IOException {
         try {
             Partition opened = openLog(directory, replica, known, progress);
+            directory.caughtUpTimes().restore(opened);
             directory.partitions().add(opened);
             directory.removeClosedLog(replica);
             if (!directory.isOnline()) {

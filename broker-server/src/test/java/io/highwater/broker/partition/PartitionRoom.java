@@ -12,6 +12,7 @@ import io.highwater.replication.InSyncReplicasProposal;
 import io.highwater.replication.Leadership;
 import io.highwater.replication.Membership;
 import io.highwater.replication.ReplicaSettings;
+import io.highwater.storage.dir.AsideFiles;
 import io.highwater.storage.log.BackgroundTasks;
 import io.highwater.storage.log.LogOpenOptions;
 import io.highwater.storage.log.LogSettings;
@@ -206,6 +207,14 @@ final class PartitionRoom implements AutoCloseable, ControllerRequests, Partitio
     public void checkpointRecoveryPoints() {
         storedRecoveryPoint = partitions.get(0).log().recoveryPoint();
     }
+
+    @Override
+    public AsideFiles aside() {
+        return new AsideFiles(directory, () -> new AsideFiles.Limits(1 << 20, 1_000), clock::wallMs);
+    }
+
+    @Override
+    public void copyAnew(PartitionLog log, String cause) {}
 
     @Override
     public void checkpointHighWatermarks() {}

@@ -81,7 +81,7 @@ final class CommitHistory {
 
     record Read(SimulatedBroker server, long offset, Entry entry, long highWatermark) {}
 
-    record Cut(SimulatedBroker broker, long offset, List<Entry> records) {}
+    record Cut(SimulatedBroker broker, long offset, List<Entry> records, long highWatermark, long keptFrom) {}
 
     record Proposed(SimulatedBroker leader, InSyncReplicasProposal proposal) {}
 
@@ -129,10 +129,11 @@ final class CommitHistory {
     }
 
     /** A follower is about to truncate its log to {@code offset}. */
-    void onCutting(SimulatedBroker broker, long offset) {
+    void onCutting(SimulatedBroker broker, long offset, long keptFrom) {
         SimulatedLog log = broker.log();
         long from = Math.max(offset, Math.max(deletedBelow, log.logStartOffset()));
-        cuts.add(new Cut(broker, from, log.read(from, log.logEndOffset(), Integer.MAX_VALUE)));
+        cuts.add(new Cut(
+                broker, from, log.read(from, log.logEndOffset(), Integer.MAX_VALUE), broker.highWatermark(), keptFrom));
     }
 
     /** A leader deletes records at the start of its log. */
@@ -358,6 +359,11 @@ final class CommitHistory {
     /** Whether a broker knows of the last permitted loss. */
     boolean isValid(SimulatedBroker broker) {
         return broker.leaderEpoch() >= firstValidEpoch;
+    }
+
+    /** Whether a leader has ever begun without records that may have been committed. */
+    boolean hasLost() {
+        return firstValidEpoch > 0;
     }
 
     boolean isAstray(SimulatedBroker broker) {

@@ -171,12 +171,12 @@ final class Following {
         SimulatedLog log = broker.log();
         if (step.kind() == FollowerAction.Kind.TRUNCATE) {
             cluster.say("%d truncates %s", broker.id, log.describe(step.offset(), log.logEndOffset()));
-            cluster.history.onCutting(broker, step.offset());
+            cluster.history.onCutting(broker, step.offset(), replica.keepAsideFrom(step, log));
             log.truncateTo(step.offset());
             replica.onTruncated(log.logEndOffset());
         } else if (step.kind() == FollowerAction.Kind.RESTART) {
             cluster.say("%d removes its whole log and begins at %d", broker.id, step.offset());
-            cluster.history.onCutting(broker, log.logStartOffset());
+            cluster.history.onCutting(broker, log.logStartOffset(), replica.keepAsideFrom(step, log));
             log.restartAt(step.offset());
             replica.onRestartedAt(step.offset());
         }

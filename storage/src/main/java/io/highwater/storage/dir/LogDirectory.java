@@ -27,7 +27,7 @@ public final class LogDirectory implements AutoCloseable {
 
     /** Known directories that do not belong to a partition of this broker. */
     private static final Set<String> NOT_PARTITIONS =
-            Set.of("remote-log-index-cache", "__cluster_metadata-0", "lost+found");
+            Set.of("remote-log-index-cache", "__cluster_metadata-0", "lost+found", AsideFiles.DIRECTORY_NAME);
 
     private final Path path;
     private final DirectoryLock lock;
@@ -117,6 +117,11 @@ public final class LogDirectory implements AutoCloseable {
     /** Log start offsets that lie inside a segment; a damaged file may be read as empty. */
     public OffsetCheckpoint logStartOffsets() {
         return logStartOffsets;
+    }
+
+    /** In place of offsets: when each compacted log last had all committed records, by the wall clock. */
+    public OffsetCheckpoint caughtUpTimes() {
+        return new OffsetCheckpoint(path.resolve(".highwater-caught-up"));
     }
 
     /** First offset of each compacted log that has not been cleaned. */

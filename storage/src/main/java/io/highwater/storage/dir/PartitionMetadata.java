@@ -7,6 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,52 @@ public final class PartitionMetadata {
 
     private static final Pattern CONTENT = Pattern.compile("version: 0\\R+topic_id: (\\S+)\\s*");
 
+    private static final String BEFORE_ID = "version: 0\ntopic_id: ";
+
+    /** Of the 22 characters of two random ids, so many are equal with a chance of one in 10^14. */
+    private static final int MIN_EQUAL_CHARS = 11;
+
     private PartitionMetadata() {}
+
+    /** How the file fits a topic id. */
+    public enum Match {
+        /** It has this id. */
+        SAME,
+        /** It is damaged, but enough of this id is left. */
+        SIMILAR,
+        /** It is damaged beyond recognition. */
+        UNREADABLE,
+        /** There is no file. */
+        MISSING,
+        /** It has the id of another topic. */
+        OTHER
+    }
+
+    /**
+     * Compares the file with a topic id. The file has no checksum, so a damaged id may look valid.
+     *
+     * @throws IOException if the disk failed
+     */
+    public static Match match(Path partitionDirectory, Uuid topicId) throws IOException {
+        Path file = partitionDirectory.resolve(FILE_NAME);
+        String text = read(file);
+        if (text == null) {
+            return Match.MISSING;
+        }
+        Match ifNotSimilar = Match.OTHER;
+        try {
+            if (parse(file, text).equals(topicId)) {
+                return Match.SAME;
+            }
+        } catch (IOException damaged) {
+            ifNotSimilar = Match.UNREADABLE;
+        }
+        String wanted = BEFORE_ID + topicId;
+        long equal = IntStream.range(BEFORE_ID.length(), Math.min(text.length(), wanted.length()))
+                .filter(at -> text.charAt(at) == wanted.charAt(at))
+                .count();
+        return equal >= MIN_EQUAL_CHARS ? Match.SIMILAR : ifNotSimilar;
+    }
 
     /**
      * The topic id of a partition directory.
@@ -27,12 +73,19 @@ public final class PartitionMetadata {
      */
     public static @Nullable Uuid readTopicId(Path partitionDirectory) throws IOException {
         Path file = partitionDirectory.resolve(FILE_NAME);
-        String text;
+        String text = read(file);
+        return text == null ? null : parse(file, text);
+    }
+
+    private static @Nullable String read(Path file) throws IOException {
         try {
-            text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+            return Files.readString(file, StandardCharsets.ISO_8859_1);
         } catch (NoSuchFileException e) {
             return null;
         }
+    }
+
+    private static Uuid parse(Path file, String text) throws IOException {
         Matcher content = CONTENT.matcher(text);
         if (!content.matches()) {
             throw new IOException(file + " is damaged");
@@ -54,7 +107,7 @@ public final class PartitionMetadata {
      * @throws IOException if the disk failed
      */
     public static void write(Path partitionDirectory, Uuid topicId) throws IOException {
-        DurableFiles.replace(partitionDirectory.resolve(FILE_NAME), "version: 0\ntopic_id: " + topicId);
+        DurableFiles.replace(partitionDirectory.resolve(FILE_NAME), BEFORE_ID + topicId);
     }
 
     /**

@@ -74,6 +74,20 @@ public record FetchedRecords(
         return lastOffset < 0 && whyCorrupt == null;
     }
 
+    /** Whether a record between {@code fetchOffset} and {@link #lastOffset} is missing, as after a compaction. */
+    public boolean hasGapsFrom(long fetchOffset) {
+        long next = fetchOffset;
+        for (RecordBatch batch :
+                MemoryRecords.readableRecords(bytes.duplicate()).batches()) {
+            Integer count = batch.countOrNull(); // old formats have none
+            if (batch.lastOffset() - next >= (count == null ? 1 : count)) {
+                return true;
+            }
+            next = batch.nextOffset();
+        }
+        return false;
+    }
+
     /** The same in memory of its own, for use after the response has been released. */
     public FetchedRecords copy() {
         ByteBuffer own = ByteBuffer.allocate(sizeBytes()).put(bytes.duplicate()).flip();

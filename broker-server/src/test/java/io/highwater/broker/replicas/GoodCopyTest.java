@@ -1,0 +1,285 @@
+package io.highwater.broker.replicas;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.highwater.broker.partition.Batches;
+import io.highwater.broker.partition.FollowerSide;
+import io.highwater.broker.partition.Partition;
+import io.highwater.broker.recopy.RecopyOutcome;
+import io.highwater.controlplane.PartitionView;
+import io.highwater.replication.EpochEnd;
+import io.highwater.replication.LeaderAnswer;
+import io.highwater.storage.dir.AsideFiles;
+import io.highwater.storage.dir.FileTree;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A follower of broker 2 with three committed records gives none of them up without keeping it. */
+class GoodCopyTest {
+    private static final TopicPartition NAME = new TopicPartition("orders", 0);
+    private static final Uuid LOST = ReplicaPlacement.LOST;
+    private static final long RETENTION_MS = 60_000;
+    private static final Map<String, String> SETTINGS = Map.of(
+            "cleanup.policy",
+            "compact",
+            "delete.retention.ms",
+            Long.toString(RETENTION_MS),
+            "internal.segment.bytes",
+            "150");
+
+    @TempDir
+    Path data;
+
+    private TestNode node;
+    private Uuid topicId;
+    private Uuid here;
+    private Path old;
+    private int epoch;
+
+    @BeforeEach
+    void follow() throws Exception {
+        node = new TestNode(data);
+        node.configure("orders", SETTINGS);
+        topicId = node.create("orders", 1).id();
+        here = node.directories().get(0).id();
+        old = node.directories().get(0).replaced().pathOf(NAME);
+        decide(2, List.of(1, 2), here);
+        for (int offset = 0; offset < 3; offset++) {
+            fetch(offset, offset + 1);
+        }
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        node.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void aTruncationKeepsRecordsAsideIfOneIsCommitted(int offset) throws IOException {
+        fetch(3, 3);
+
+        answer(new LeaderAnswer(null, offset, 0, new EpochEnd(1, offset)), MemoryRecords.EMPTY);
+
+        assertThat(hosted().logEndOffset()).isEqualTo(offset);
+        assertThat(valuesAside())
+                .isEqualTo(offset == 3 ? List.of() : List.of("0", "1", "2", "3").subList(offset, 4));
+    }
+
+    @Test
+    void whatTheLeadersRetentionHasDeletedIsNotKept() throws IOException {
+        FollowerSide follower = hosted().followerSide();
+
+        follower.onLeaderBounds(Objects.requireNonNull(follower.next()), 10, 20).await();
+
+        assertThat(hosted().logStartOffset()).isEqualTo(10);
+        assertThat(valuesAside()).isEmpty();
+    }
+
+    @Test
+    void nothingIsTruncatedIfItCannotBeKept() throws IOException {
+        Partition partition = hosted();
+        Files.createFile(data.resolve(AsideFiles.DIRECTORY_NAME));
+
+        answer(new LeaderAnswer(null, 1, 0, new EpochEnd(1, 1)), MemoryRecords.EMPTY);
+
+        assertThat(partition.highWatermark()).isEqualTo(3);
+    }
+
+    @Test
+    void aLeaderHandsOverFirstAndKeepsItsOldLogUntilItIsInSync() throws IOException {
+        decide(1, List.of(1, 2), here);
+        assertThat(copyAnew()).isEqualTo(RecopyOutcome.STARTED);
+        assertThat(node.assigned).containsOnly(LOST);
+        assertThat(old).doesNotExist();
+
+        decide(2, List.of(2), LOST);
+        decide(2, List.of(1, 2), LOST); // by a late fetch of the old log
+        node.retryWithRoom();
+        assertThat(hosted().logEndOffset()).isZero();
+        assertThat(node.assigned).isEmpty();
+        assertThat(valuesAside()).containsExactly("0", "1", "2");
+
+        fetch(2, 3);
+        node.retryWithRoom();
+        assertThat(node.assigned).containsOnly(here);
+        decide(2, List.of(1, 2), here);
+        node.retryWithRoom();
+        assertThat(old).doesNotExist();
+    }
+
+    @Test
+    void theOnlyInSyncReplicaRefuses() {
+        decide(1, List.of(1), here);
+
+        assertThat(copyAnew()).isEqualTo(RecopyOutcome.NO_OTHER_IN_SYNC);
+        assertThat(node.isServing("orders", 0)).isTrue();
+    }
+
+    @Test
+    void theLogStaysIfTheOtherReplicaFailsDuringTheHandOver() {
+        copyAnew();
+
+        decide(-1, List.of(1), LOST);
+
+        assertThat(hosted().logEndOffset()).isEqualTo(3);
+        assertThat(node.assigned).containsOnly(here);
+    }
+
+    @Test
+    void theLogStaysIfTheControllerIsSilent() throws IOException {
+        copyAnew();
+
+        node.clock.advance(ReplicaRecopying.HAND_OVER_MAX_MS);
+        node.retryWithRoom();
+
+        assertThat(hosted().isGone()).isFalse();
+        assertThat(hosted().logEndOffset()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void afterACrashTheOldLogReturnsIfTheLeaderIsLostForGood(boolean beforeTheNewLogExists) throws Exception {
+        copyAnew();
+        decide(2, List.of(2), LOST);
+        fetch(0, 3);
+        node.kill();
+        if (beforeTheNewLogExists) {
+            FileTree.delete(data.resolve("orders-0"));
+        }
+        start();
+        decide(-1, List.of(2), LOST);
+        node.retryWithRoom();
+        assertThat(node.assigned).isEmpty();
+
+        node.configure("orders", Map.of("unclean.leader.election.enable", "true"));
+        node.retryWithRoom();
+
+        assertThat(hosted().logEndOffset()).isEqualTo(3);
+        assertThat(node.assigned).containsOnly(here);
+    }
+
+    @Test
+    void aSecondAttemptKeepsTheFirstLog() throws IOException {
+        copyAnew();
+        decide(2, List.of(2), LOST);
+        fetch(0, 3);
+
+        copyAnew();
+
+        assertThat(hosted().logEndOffset()).isZero();
+        assertThat(valuesAside()).containsExactly("0", "1", "2");
+    }
+
+    @Test
+    void theOldLogIsDeletedWithItsTopic() throws IOException {
+        copyAnew();
+        decide(2, List.of(2), LOST);
+
+        node.delete("orders");
+        node.retryWithRoom();
+
+        assertThat(old).doesNotExist();
+    }
+
+    @ParameterizedTest(name = "restart {0}, away for {1} ms, next offset {2}")
+    @CsvSource({"false, 60000, 4, true", "true, 60000, 4, true", "true, 59999, 4, false", "true, 60000, 3, false"})
+    void onlyAGapAfterALongAbsenceCausesANewCopy(boolean restarts, long awayMs, long nextOffset, boolean copies)
+            throws Exception {
+        if (restarts) {
+            node.close();
+            start();
+        }
+        decide(2, List.of(2), here);
+        node.clock.advance(awayMs);
+        Partition partition = hosted();
+
+        fetch(nextOffset, 9);
+
+        assertThat(partition.logEndOffset()).isEqualTo(copies ? 3 : nextOffset + 1);
+        assertThat(node.assigned.contains(LOST)).isEqualTo(copies);
+    }
+
+    private void start() throws Exception {
+        node = new TestNode(node.topics(), Map.of("orders", SETTINGS), data);
+        node.awaitWork();
+    }
+
+    private RecopyOutcome copyAnew() {
+        RecopyOutcome outcome = node.partitions.copyAnew(hosted(), "a test").await();
+        node.awaitWork();
+        return outcome;
+    }
+
+    private void decide(int leader, List<Integer> inSync, Uuid directory) {
+        List<Integer> none = List.of();
+        epoch++;
+        node.assigned.clear();
+        node.change(new PartitionView(
+                "orders",
+                topicId,
+                0,
+                leader,
+                epoch,
+                epoch,
+                List.of(1, 2),
+                inSync,
+                none,
+                none,
+                none,
+                none,
+                List.of(directory, Uuid.randomUuid()),
+                false));
+        node.awaitWork();
+    }
+
+    private void fetch(long offset, long highWatermark) {
+        byte[] value = Long.toString(offset).getBytes(StandardCharsets.UTF_8);
+        answer(
+                new LeaderAnswer(null, highWatermark, 0, null),
+                MemoryRecords.withRecords(offset, Compression.NONE, 1, new SimpleRecord(value, value)));
+    }
+
+    private void answer(LeaderAnswer answer, MemoryRecords records) {
+        FollowerSide follower = hosted().followerSide();
+        follower.onAnswer(Objects.requireNonNull(follower.next()), answer, records)
+                .await();
+        node.awaitWork();
+    }
+
+    private Partition hosted() {
+        return Objects.requireNonNull(node.partitions.lookup("orders", 0).partition());
+    }
+
+    private List<String> valuesAside() throws IOException {
+        List<String> values = new ArrayList<>();
+        try (Stream<Path> all = Files.walk(Files.createDirectories(data.resolve(AsideFiles.DIRECTORY_NAME)))) {
+            for (Path file : all.filter(each -> each.toString().endsWith(".log"))
+                    .sorted()
+                    .toList()) {
+                values.addAll(Batches.values(ByteBuffer.wrap(Files.readAllBytes(file))));
+            }
+        }
+        return values;
+    }
+}

@@ -1,0 +1,82 @@
+package io.highwater.replication;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Chooses the most complete log, for a replica that the controller has elected although it may lack committed records.
+ * For one leader epoch, in which no log changes until the choice is made.
+ */
+public final class LogElection {
+    /** The result of {@link #choose} while answers are awaited. */
+    public static final int UNDECIDED = -1;
+
+    private final int electedId;
+    private final long deadlineMs;
+    private final boolean waitsForInactive;
+    private final Map<Integer, LogExtent> logs = new TreeMap<>();
+
+    /**
+     * No log is known yet.
+     *
+     * @param waitsForInactive whether to wait for brokers that are down or starting, too
+     */
+    public LogElection(int electedId, long deadlineMs, boolean waitsForInactive) {
+        this.electedId = electedId;
+        this.deadlineMs = deadlineMs;
+        this.waitsForInactive = waitsForInactive;
+    }
+
+    /** Another replica has told how far its log reaches. */
+    public void onAnswer(int replicaId, LogExtent log) {
+        logs.put(replicaId, log);
+    }
+
+    /** Those of the other replicas that have not answered, or have gone down since. */
+    public List<Integer> missing(List<Integer> others, Membership brokers) {
+        logs.keySet().removeIf(id -> !others.contains(id) || !brokers.isActive(id));
+        List<Integer> missing = new ArrayList<>(others);
+        missing.removeAll(logs.keySet());
+        return missing;
+    }
+
+    /** The replica with the newest epoch, and then the longest log; of equal ones the elected one. Or {@link #UNDECIDED}. */
+    public int choose(LogExtent own, List<Integer> others, Membership brokers, long nowMs) {
+        for (int id : missing(others, brokers)) {
+            if (nowMs < deadlineMs && (waitsForInactive || brokers.isActive(id))) {
+                return UNDECIDED;
+            }
+        }
+        Comparator<LogExtent> order = Comparator.comparing((LogExtent log) -> isCurrent(log, own))
+                .thenComparingInt(LogExtent::lastEpoch)
+                .thenComparingLong(LogExtent::logEndOffset);
+        int chosen = electedId;
+        LogExtent best = own;
+        for (Map.Entry<Integer, LogExtent> other : logs.entrySet()) {
+            if (order.compare(other.getValue(), best) > 0) {
+                chosen = other.getKey();
+                best = other.getValue();
+            }
+        }
+        return chosen;
+    }
+
+    /** Whether no other log outdates this one. */
+    private boolean isCurrent(LogExtent log, LogExtent own) {
+        for (LogExtent other : logs.values()) {
+            if (log.isOutdatedBy(other)) {
+                return false;
+            }
+        }
+        return !log.isOutdatedBy(own);
+    }
+
+    /** The answers so far, by replica. */
+    public Map<Integer, LogExtent> answers() {
+        return Collections.unmodifiableMap(logs);
+    }
+}
