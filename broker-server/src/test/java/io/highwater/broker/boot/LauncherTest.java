@@ -55,7 +55,8 @@ class LauncherTest {
         "-XX:+UseZGC, -Xmx1024m, G1",
         "-Xmx64m, -XX:+UseSerialGC, G1",
         "-XX:MaxRAMPercentage=75, -XX:+UseG1GC, -Xm",
-        "-Xms2g, -Xmx2g, -Xms48m",
+        "-Xms2g, -Xmx2g, -Xms128m",
+        "-Xmn512m, -XX:+UseG1GC, NewSize",
         "-Xmx64m -XX:MaxGCPauseMillis=50, -XX:+UseG1GC, RegionSize"
     })
     void theOptionsOfTheUserWin(String given, String present, String absent) throws Exception {

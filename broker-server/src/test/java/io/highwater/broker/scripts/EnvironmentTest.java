@@ -18,7 +18,7 @@ class EnvironmentTest {
 
     @ParameterizedTest
     @CsvSource({
-        "KAFKA_HEAP_OPTS=-Xmx6g -Xms6g, -Xmx6g, -Xms48m",
+        "KAFKA_HEAP_OPTS=-Xmx6g -Xms6g, -Xmx6g, -Xms128m",
         "KAFKA_JVM_PERFORMANCE_OPTS=-XX:+UseG1GC, -XX:+UseG1GC, Serial",
         "KAFKA_OPTS=-Xshare:off, -Xshare:off, class archive",
         "EXTRA_ARGS=-name kafkaServer -javaagent:a.jar, -javaagent:a.jar, kafkaServer",
