@@ -73,6 +73,8 @@ final class Invariants {
 
     static final List<Invariant> ALL = List.of(
             ONE_GOOD_COPY_IS_ENOUGH,
+            GoodCopyInvariants.KEPT_ASIDE,
+            GoodCopyInvariants.MOST_COMPLETE,
             HIGH_WATERMARK_IS_INSIDE_THE_LOG,
             A_LEADER_NEVER_UNCOMMITS,
             LOGS_ARE_EQUAL_BELOW_THE_HIGH_WATERMARK,

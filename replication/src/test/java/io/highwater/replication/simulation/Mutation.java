@@ -35,6 +35,15 @@ enum Mutation {
     COPIES_THE_HOLE_OF_ANOTHER_REPLICA(
             "RepairRules", "WITHOUT_GAPS -> batch.firstOffset() == next", "WITHOUT_GAPS -> true"),
     GIVES_UP_WHAT_AN_ABSENT_REPLICA_HAS("RepairRules", "shortfalls.contains(Shortfall.SILENT)", "false"),
+    /** As Kafka: a truncation destroys committed records. */
+    KEEPS_NOTHING_ASIDE("FollowerReplica", "from < highWatermark ? from : -1", "-1"),
+
+    ELECTS_BY_LENGTH_ALONE("LogElection", ".thenComparingInt(LogExtent::lastEpoch)", ""),
+
+    /** A newer epoch wins, although other records were committed in its place. */
+    ELECTS_A_DEAD_END("LogExtent", " || isDeadEnd", ""),
+
+    ELECTS_BY_EPOCH_ALONE("LogElection", ".thenComparingLong(LogExtent::logEndOffset)", ""),
 
     /** Takes the end of any flush for the end of all. */
     COMMITS_BEFORE_ITS_FLUSH("LeaderReplica", "offset >= flushEndOffset", "true"),
