@@ -1,6 +1,7 @@
 package io.highwater.broker.replicas;
 
 import io.highwater.broker.partition.Partition;
+import io.highwater.broker.recopy.RecopyRules;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
@@ -8,7 +9,9 @@ import io.highwater.storage.dir.DirectoryRefusedException;
 import io.highwater.storage.dir.PartitionDirectory;
 import io.highwater.storage.dir.PartitionDirectory.Kind;
 import io.highwater.storage.dir.PartitionMetadata;
+import io.highwater.storage.dir.PartitionMetadata.Match;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -160,19 +163,22 @@ final class LogLoading {
 
     private @Nullable Partition load(DataDirectory directory, PartitionDirectory found, Checkpoints checkpoints) {
         try {
-            PartitionView view = viewOf(found, checkpoints);
+            PartitionView view = assigned(found.partition());
             if (view == null && !image.topics().iterator().hasNext()) {
                 keep(directory, found, checkpoints);
                 return null;
             }
-            if (view == null) {
-                directory.forgetHighWatermark(found.partition());
-                Path strayed = directory.files().rename(found.path(), found.partition(), Kind.STRAY);
-                LOG.warn("{} is not this broker's any more; it is kept as {}", found.path(), strayed.getFileName());
+            ClosedLog known = checkpoints.of(found.partition(), directory.isClean());
+            Match match = view == null ? Match.OTHER : PartitionMetadata.match(found.path(), view.topicId());
+            if (view == null || !isKept(match, view, known)) {
+                setAside(directory, found, match);
                 return null;
             }
             TopicIdPartition replica = new TopicIdPartition(view.topicId(), found.partition());
-            ClosedLog known = checkpoints.of(found.partition(), directory.isClean());
+            if (match == Match.OTHER) {
+                directory.addClosedLog(replica, known.withLost(found.path().resolve(PartitionMetadata.FILE_NAME)));
+                return null;
+            }
             if (placement.isElsewhere(view, true)) {
                 directory.addClosedLog(replica, known);
                 return null;
@@ -200,8 +206,8 @@ final class LogLoading {
     /** Its topic id may be unreadable: an empty log must not take its place all the same. */
     private void keepClosed(DataDirectory directory, PartitionDirectory found, Checkpoints checkpoints) {
         TopicPartition name = found.partition();
-        PartitionView view = image.partition(name.topic(), name.partition());
-        if (view != null && view.assignedTo(nodeId)) {
+        PartitionView view = assigned(name);
+        if (view != null) {
             directory.addClosedLog(
                     new TopicIdPartition(view.topicId(), name), checkpoints.of(name, directory.isClean()));
         }
@@ -226,18 +232,38 @@ final class LogLoading {
         }
     }
 
-    /** The partition that a directory belongs to; null if this broker should not have a replica of it. */
-    private @Nullable PartitionView viewOf(PartitionDirectory found, Checkpoints checkpoints) throws IOException {
-        Uuid topicId = PartitionMetadata.readTopicId(found.path());
-        TopicPartition name = found.partition();
-        PartitionView view = null;
-        if (topicId != null) {
-            view = image.partition(topicId, name.partition());
-        } else if (checkpoints.highWatermarks().getOrDefault(name, 0L) > 0) {
-            LOG.warn("{} has records, but no {}; it is known by its name", found.path(), PartitionMetadata.FILE_NAME);
-            view = image.partition(name.topic(), name.partition());
-        }
+    /** Null if this broker should not have a replica of that name. */
+    private @Nullable PartitionView assigned(TopicPartition name) {
+        PartitionView view = image.partition(name.topic(), name.partition());
         return view != null && view.assignedTo(nodeId) ? view : null;
+    }
+
+    /**
+     * Whether a directory stays in place, or an empty log replaces it. One with another id is of a deleted topic, unless the
+     * controller counts on it after a clean stop. After a crash, the logs are compared before an empty one leads.
+     */
+    private boolean isKept(Match match, PartitionView view, ClosedLog known) {
+        return switch (match) {
+            case SAME, SIMILAR -> true;
+            case UNREADABLE -> placement.isEligible(view) || !RecopyRules.hasSource(view, nodeId);
+            case MISSING -> known.highWatermark() > 0;
+            case OTHER -> known.highWatermark() > 0 && known.clean() && placement.isEligible(view);
+        };
+    }
+
+    private static void setAside(DataDirectory directory, PartitionDirectory found, Match match) throws IOException {
+        directory.forgetHighWatermark(found.partition());
+        Path strayed = directory.files().rename(found.path(), found.partition(), Kind.STRAY);
+        if (match == Match.UNREADABLE) {
+            Files.delete(strayed.resolve(PartitionMetadata.FILE_NAME)); // Kafka reads it in a stray too
+        }
+        LOG.warn(
+                "{} {}; it is kept as {}",
+                found.path(),
+                match == Match.UNREADABLE
+                        ? "has an unreadable topic id, and is copied anew"
+                        : "is not this broker's any more",
+                strayed.getFileName());
     }
 
     private void logOpened(DataDirectory directory, PartitionDirectory last) {

@@ -207,6 +207,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
                     openLogs(change.after());
                 }
                 images.apply(change);
+                store.onStarted();
                 loaded.tryComplete();
             } catch (RuntimeException e) {
                 LOG.error(
@@ -221,11 +222,6 @@ public final class Partitions implements ImageListener, AutoCloseable {
     private void openLogs(ClusterImage image) {
         new LogLoading(shared, store, image)
                 .load(directories.all(), config.current().getInt("num.recovery.threads.per.data.dir"));
-        for (DataDirectory directory : directories.all()) {
-            directory
-                    .partitions()
-                    .forEach(partition -> partition.followerSide().setMayLackRecords(!directory.isClean()));
-        }
         periodicTasks.start(config.current(), this::retryFailed);
     }
 

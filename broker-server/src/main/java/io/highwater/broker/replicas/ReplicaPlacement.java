@@ -223,7 +223,8 @@ final class ReplicaPlacement {
         return replicas.stream().filter(other -> other != services.nodeId() && !view.isHandedOver(other));
     }
 
-    private boolean isEligible(PartitionView view) {
+    /** Whether the controller takes it to have all committed records. */
+    boolean isEligible(PartitionView view) {
         return view.inSyncReplicas().contains(services.nodeId())
                 || view.eligibleLeaderReplicas().contains(services.nodeId());
     }

@@ -123,9 +123,10 @@ final class ReplicaRecopying {
 
     /** A replica was created. If it is a new copy, a late fetch of the old log may put it into the ISR too early. */
     void onCreated(Partition created) {
-        created.followerSide()
-                .setMayLackRecords(copies.containsKey(created.topicPartition())
-                        && IncompleteCopy.isMarked(created.log().directory()));
+        if (copies.containsKey(created.topicPartition())
+                && IncompleteCopy.isMarked(created.log().directory())) {
+            created.followerSide().setMayLackRecords(true);
+        }
     }
 
     /** Whether this is a new copy that has not caught up, whatever the metadata say. */

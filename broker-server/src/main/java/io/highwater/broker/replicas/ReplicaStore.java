@@ -49,6 +49,8 @@ final class ReplicaStore {
     /** Removed replicas whose directories could not be renamed because the disk was full. */
     private final Set<TopicIdPartition> notRemoved = new LinkedHashSet<>();
 
+    private volatile boolean isStarting = true;
+
     ReplicaStore(ReplicaServices shared) {
         this.map = shared.map();
         this.directories = shared.directories();
@@ -57,6 +59,11 @@ final class ReplicaStore {
         this.services = shared.partitions();
         this.work = shared.work();
         this.openSegments = shared.openSegments();
+    }
+
+    /** The first image is applied. Later replicas have lost nothing in a crash of the previous process. */
+    void onStarted() {
+        isStarting = false;
     }
 
     /** Replicas that are offline for a reason that may pass. */
@@ -74,6 +81,7 @@ final class ReplicaStore {
         try {
             Partition opened = openLog(directory, replica, known, progress);
             directory.caughtUpTimes().restore(opened);
+            opened.followerSide().setMayLackRecords(isStarting && !directory.isClean());
             directory.partitions().add(opened);
             directory.removeClosedLog(replica);
             if (!directory.isOnline()) {
@@ -101,7 +109,7 @@ final class ReplicaStore {
                 settings.producerExpirationMs(),
                 openSegments,
                 progress);
-        if (known.lost() != null) {
+        if (known.lost() != null && !known.lost().endsWith(PartitionMetadata.FILE_NAME)) { // that one is checked below
             throw new NoSuchFileException(
                     known.lost().toString(),
                     null,

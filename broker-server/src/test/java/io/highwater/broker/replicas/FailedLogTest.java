@@ -189,15 +189,11 @@ class FailedLogTest {
     }
 
     @Test
-    void anUnreadableTopicIdLeavesTheRecordsWhereTheyAre() throws Exception {
-        Path file = files.resolve("partition.metadata");
-        String content = Files.readString(file);
-        restart(Map.of(), () -> Files.writeString(file, "garbage"));
-        assertThat(node.offline).singleElement().asString().contains("orders-0", "partition.metadata is damaged");
-
-        restart(Map.of(), () -> Files.writeString(file, content));
+    void anUnreadableTopicIdIsWrittenAgain() throws Exception {
+        restart(Map.of(), () -> Files.writeString(files.resolve("partition.metadata"), "garbage"));
 
         assertThat(produce("orders").baseOffset()).isEqualTo(2);
+        assertThat(PartitionMetadata.readTopicId(files)).isEqualTo(hosted().topicId());
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.highwater.replication.EpochEnd;
 import io.highwater.replication.LeaderAnswer;
 import io.highwater.storage.dir.AsideFiles;
 import io.highwater.storage.dir.FileTree;
+import io.highwater.storage.dir.PartitionMetadata;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -218,6 +219,58 @@ class GoodCopyTest {
 
         assertThat(partition.logEndOffset()).isEqualTo(copies ? 3 : nextOffset + 1);
         assertThat(node.assigned.contains(LOST)).isEqualTo(copies);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {9, 21, 30})
+    void oneChangedByteOfTheTopicIdFileCostsNothing(int position) throws Exception {
+        decide(2, List.of(2), here);
+        byte[] bytes = Files.readAllBytes(data.resolve("orders-0/partition.metadata"));
+        bytes[position] = (byte) (bytes[position] == 'B' ? 'C' : 'B');
+
+        restartWithTopicIdFile(new String(bytes, StandardCharsets.UTF_8));
+
+        assertThat(hosted().logEndOffset()).isEqualTo(3);
+        assertThat(PartitionMetadata.readTopicId(data.resolve("orders-0"))).isEqualTo(topicId);
+    }
+
+    @Test
+    void aLogOfAnUnknownTopicIsNotUsedIfAnotherReplicaLeads() throws Exception {
+        decide(2, List.of(2), here);
+
+        restartWithTopicIdFile("");
+
+        assertThat(hosted().logEndOffset()).isZero();
+        assertThat(data).isDirectoryContaining("glob:**-stray");
+    }
+
+    @Test
+    void noEmptyLogLeadsInPlaceOfOneWithAnotherTopicId() throws Exception {
+        decide(1, List.of(1, 2), here);
+
+        restartWithTopicIdFile("version: 0\ntopic_id: " + Uuid.randomUuid());
+
+        assertThat(node.isServing("orders", 0)).isFalse();
+        assertThat(node.offline).singleElement().asString().contains("partition.metadata", "not " + topicId);
+        assertThat(node.assigned).containsOnly(LOST);
+        decide(2, List.of(2), LOST);
+        assertThat(hosted().logEndOffset()).isZero();
+    }
+
+    @Test
+    void anEmptyLogThatIsCreatedAfterACrashIsInDoubt() throws Exception {
+        node.kill();
+        PartitionMetadata.write(data.resolve("orders-0"), Uuid.randomUuid());
+
+        start();
+
+        assertThat(hosted().followerSide().mayLackRecords()).isTrue();
+    }
+
+    private void restartWithTopicIdFile(String content) throws Exception {
+        node.close();
+        Files.writeString(data.resolve("orders-0/partition.metadata"), content);
+        start();
     }
 
     private void start() throws Exception {

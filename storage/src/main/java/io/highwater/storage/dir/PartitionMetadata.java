@@ -2,6 +2,7 @@ package io.highwater.storage.dir;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -10,12 +11,15 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The file {@code partition.metadata}: the id of the topic that a partition directory belongs to. */
 public final class PartitionMetadata {
     /** The file in the partition's directory. */
     public static final String FILE_NAME = "partition.metadata";
 
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionMetadata.class);
     private static final Pattern CONTENT = Pattern.compile("version: 0\\R+topic_id: (\\S+)\\s*");
 
     private static final String BEFORE_ID = "version: 0\ntopic_id: ";
@@ -111,16 +115,22 @@ public final class PartitionMetadata {
     }
 
     /**
-     * Checks that a directory belongs to a topic, before its log is opened again. Writes the file if it is missing.
+     * Checks that a directory belongs to a topic, before its log is opened. Writes the file if it is missing or damaged.
      *
-     * @throws IOException if the directory is missing, or the file is damaged or names another topic
+     * @throws IOException if the directory is missing, or the file names another topic
      */
     public static void confirm(Path partitionDirectory, Uuid topicId) throws IOException {
-        Uuid present = readTopicId(partitionDirectory);
-        if (present == null) {
+        Match match = match(partitionDirectory, topicId);
+        if (match == Match.OTHER) {
+            throw new FileSystemException(
+                    partitionDirectory.resolve(FILE_NAME).toString(),
+                    null,
+                    "has the topic id " + readTopicId(partitionDirectory) + ", not " + topicId
+                            + ". If no other replica can lead, correct the id; or accept the loss of records with unclean.leader.election.enable=true for this topic");
+        }
+        if (match != Match.SAME) {
             write(partitionDirectory, topicId);
-        } else if (!present.equals(topicId)) {
-            throw new IOException(partitionDirectory + " has the topic id " + present + ", not " + topicId);
+            LOG.warn("{} was missing or damaged, and is written anew", partitionDirectory.resolve(FILE_NAME));
         }
     }
 }
