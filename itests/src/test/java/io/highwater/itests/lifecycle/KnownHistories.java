@@ -1,14 +1,19 @@
 package io.highwater.itests.lifecycle;
 
 import io.highwater.itests.lifecycle.Batch.Producer;
+import io.highwater.itests.lifecycle.BrokerSteps.Elect;
 import io.highwater.itests.lifecycle.BrokerSteps.Kill;
 import io.highwater.itests.lifecycle.BrokerSteps.Leave;
 import io.highwater.itests.lifecycle.BrokerSteps.PowerCut;
 import io.highwater.itests.lifecycle.BrokerSteps.Restart;
+import io.highwater.itests.lifecycle.BrokerSteps.Return;
 import io.highwater.itests.lifecycle.RecordSteps.DeleteRecords;
 import io.highwater.itests.lifecycle.RecordSteps.Produce;
+import io.highwater.itests.lifecycle.RecordSteps.ProduceEverywhere;
 import io.highwater.itests.lifecycle.TopicSteps.CreateTopic;
 import io.highwater.itests.lifecycle.TopicSteps.DeleteTopic;
+import io.highwater.itests.lifecycle.TransactionSteps.EndTransaction;
+import io.highwater.itests.lifecycle.TransactionSteps.WriteInTransaction;
 import java.util.List;
 import java.util.Map;
 
@@ -42,6 +47,35 @@ final class KnownHistories {
                         new CreateTopic("a", 1, 2, Map.of()),
                         new Produce("a", 0, records(10), true),
                         new PowerCut(2, 1)));
+    }
+
+    /** A replica missed tombstones and an abort marker, and served the deleted and the aborted records when it led. */
+    static History awayUntilTombstonesExpire() {
+        Map<String, String> eager = Map.of(
+                "cleanup.policy",
+                "compact",
+                "segment.ms",
+                "50",
+                "min.cleanable.dirty.ratio",
+                "0",
+                "delete.retention.ms",
+                "500");
+        return new History(
+                3,
+                Map.of("log.cleaner.backoff.ms", "20"),
+                List.of(
+                        new CreateTopic("a", 1, 3, eager),
+                        new Produce("a", 0, new Batch(20, 100, Producer.IDEMPOTENT, false, 4), true),
+                        new WriteInTransaction("t", "a", 0, records(3)),
+                        new Leave(3, true),
+                        new Produce("a", 0, new Batch(20, Batch.TOMBSTONE, Producer.IDEMPOTENT, false, 4), true),
+                        new EndTransaction("t", false),
+                        new ProduceEverywhere(records(1), 20, 100),
+                        new WriteInTransaction("t", "a", 0, records(3)),
+                        new EndTransaction("t", true),
+                        new Return(),
+                        new Kill(3),
+                        new Elect(3)));
     }
 
     private static Batch records(int count) {

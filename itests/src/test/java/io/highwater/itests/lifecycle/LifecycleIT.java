@@ -83,6 +83,12 @@ class LifecycleIT {
         assertThat(KnownHistories.powerCutAndMissingDisk().run()).isNull();
     }
 
+    @Test
+    @Tag("long")
+    void aReplicaThatWasAwayBringsNoDeletedRecordsBack() {
+        assertThat(KnownHistories.awayUntilTombstonesExpire().run()).isNull();
+    }
+
     private static int brokers(long seed, int seedsPerCluster) {
         return BROKERS > 0 ? BROKERS : seed % seedsPerCluster == 0 ? 3 : 1;
     }
