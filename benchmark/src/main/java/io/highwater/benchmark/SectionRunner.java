@@ -19,6 +19,9 @@ import java.util.concurrent.Callable;
 /** Starts the two clusters of a section, and measures its scenarios on them. */
 record SectionRunner(Workspace workspace, Product baseline, Product highwater, int firstPort, ProgressLines progress) {
     List<FigureRow> run(Section section) throws Exception {
+        if (section.name().equals(LargeSections.CAPACITY)) {
+            return alone(section, section.scenarios().get(0));
+        }
         if (!section.freshNodes()) {
             return onNewClusters(section);
         }
@@ -48,6 +51,23 @@ record SectionRunner(Workspace workspace, Product baseline, Product highwater, i
             } catch (Exception e) {
                 Optional<String> crash = theirs.crash().or(ours::crash);
                 throw crash.isPresent() ? new IOException(crash.get()) : e;
+            }
+        }
+    }
+
+    private List<FigureRow> alone(Section section, Scenario scenario) throws Exception {
+        try (MeasuredCluster ours = cluster(highwater, section, firstPort)) {
+            try {
+                ours.start(section.name());
+                ours.awaitReady();
+                progress.print(
+                        section.name() + ": " + scenario.title() + " on " + highwater.name() + " alone, for minutes");
+                MeasuredLoad load = scenario.load().open(ours);
+                Turn turn = load.turn();
+                load.verify();
+                return FigureRow.alone(scenario.title(), turn);
+            } catch (Exception e) {
+                throw ours.crash().<Exception>map(IOException::new).orElse(e);
             }
         }
     }

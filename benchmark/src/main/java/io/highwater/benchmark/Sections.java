@@ -19,6 +19,7 @@ import io.highwater.benchmark.load.TransactionLoad;
 import io.highwater.benchmark.measure.Alternation;
 import io.highwater.benchmark.report.FigureRow;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * All that is measured. A new scenario is a {@link MeasuredLoad} and a line here.
@@ -32,6 +33,11 @@ record Sections(double length, double size) {
     private static final int GROWTH_TURNS = 10;
 
     List<Section> all() {
+        return Stream.concat(usual().stream(), new LargeSections(size).all().stream())
+                .toList();
+    }
+
+    private List<Section> usual() {
         return List.of(
                 new Section("one-node", 1, false, false, oneNode()),
                 new Section("tls", 1, true, false, List.of(produce(28, 12), consume())),

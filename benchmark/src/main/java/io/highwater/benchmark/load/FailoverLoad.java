@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.HdrHistogram.Histogram;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartitionInfo;
@@ -54,15 +53,24 @@ public final class FailoverLoad implements MeasuredLoad {
 
     @Override
     public Turn turn() throws Exception {
+        MeasuredNode node = chooseVictim();
+        double seconds = longestWaitSeconds(node);
+        restore(node);
+        return new Turn().value("wait, s", seconds);
+    }
+
+    MeasuredNode chooseVictim() throws Exception {
         int controller = cluster.clients()
                 .admin()
                 .describeMetadataQuorum()
                 .quorumInfo()
                 .get()
                 .leaderId();
-        MeasuredNode node =
-                cluster.node(victim == Victim.ACTIVE_CONTROLLER ? controller : controller % cluster.size() + 1);
-        Histogram latencies;
+        return cluster.node(victim == Victim.ACTIVE_CONTROLLER ? controller : controller % cluster.size() + 1);
+    }
+
+    /** Lets the node fail, and leaves it so. */
+    double longestWaitSeconds(MeasuredNode node) throws Exception {
         try (PacedWrites writes = new PacedWrites(writer, PER_SECOND)) {
             Thread.sleep(MARGIN_MS);
             switch (outage) {
@@ -72,10 +80,8 @@ public final class FailoverLoad implements MeasuredLoad {
             }
             writes.awaitAllPartitions();
             Thread.sleep(MARGIN_MS);
-            latencies = writes.finish();
+            return writes.finish().getMaxValue() / 1e6;
         }
-        restore(node);
-        return new Turn().value("wait, s", latencies.getMaxValue() / 1e6);
     }
 
     @Override

@@ -42,8 +42,13 @@ public final class GrowingSegments implements GrowthLoad.Growing {
 
     @Override
     public long count() throws IOException {
+        return count(data, topic.partitions());
+    }
+
+    /** The segments with records that these partitions have in a log directory. */
+    static long count(Path data, List<TopicPartition> partitions) throws IOException {
         long segments = 0;
-        for (TopicPartition partition : topic.partitions()) {
+        for (TopicPartition partition : partitions) {
             try (Stream<Path> files = Files.list(data.resolve(partition.toString()))) {
                 segments += files.filter(file -> file.toString().endsWith(".log")
                                 && file.toFile().length() > 0)

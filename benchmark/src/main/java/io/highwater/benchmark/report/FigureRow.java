@@ -30,6 +30,13 @@ public record FigureRow(String scenario, String figure, String baseline, String 
         return rows;
     }
 
+    /** The rows of a turn that the baseline has not had. */
+    public static List<FigureRow> alone(String scenario, Turn turn) {
+        return of(scenario, new Alternation.Rounds(List.of(turn), List.of(turn))).stream()
+                .map(row -> new FigureRow(scenario, row.figure, "not run", row.highwater, "–"))
+                .toList();
+    }
+
     /** At least three significant digits. */
     public static String number(double value) {
         return String.format(Locale.ROOT, value >= 100 ? "%,.0f" : "%.3g", value);

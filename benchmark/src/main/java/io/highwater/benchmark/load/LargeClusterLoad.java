@@ -1,0 +1,50 @@
+package io.highwater.benchmark.load;
+
+import io.highwater.benchmark.measure.Stopwatch;
+import io.highwater.benchmark.measure.Turn;
+import io.highwater.benchmark.nodes.MeasuredCluster;
+
+/**
+ * Three nodes with many partitions are idle; then one that is not the active controller is killed. Even idle they would
+ * disturb the other cluster, so they get their partitions in their only turn, and end with it.
+ */
+public final class LargeClusterLoad implements MeasuredLoad {
+    /** Covers the leaders' look for lagging followers once. */
+    private static final int IDLE_MS = 15_000;
+
+    private final MeasuredCluster cluster;
+    private final int partitionCount;
+
+    public LargeClusterLoad(MeasuredCluster cluster, int partitionCount) {
+        this.cluster = cluster;
+        this.partitionCount = partitionCount;
+    }
+
+    @Override
+    public Turn turn() throws Exception {
+        FailoverLoad failover = new FailoverLoad(cluster, FailoverLoad.Victim.LEADER, FailoverLoad.Outage.KILL);
+        ManyPartitions partitions = new ManyPartitions(cluster, partitionCount);
+        Thread.sleep(IDLE_MS);
+        Stopwatch watch = cluster.stopwatch();
+        Thread.sleep(IDLE_MS);
+        Stopwatch.Cost idle = watch.stop();
+        Turn turn = Turn.warm(idle)
+                .quotient("idle CPU, cores", idle.brokerCpu(), idle.seconds())
+                .value("memory, MiB", cluster.memoryMiB())
+                .value("wait after a kill, s", failover.longestWaitSeconds(failover.chooseVictim()));
+
+        partitions.writeToEach();
+        partitions.verify();
+        failover.verify();
+        cluster.clients().closeAll();
+        for (int id = 1; id <= cluster.size(); id++) {
+            cluster.node(id).kill();
+        }
+        return turn;
+    }
+
+    @Override
+    public void verify() {
+        // The turn has done it, while the nodes ran.
+    }
+}
