@@ -16,16 +16,21 @@ public final class LogMaintenance {
     private final PartitionServices services;
     private final DirectoryTasks tasks;
 
+    /** Most logs never have one, and all are asked each second. It stays set: records may still await a flush. */
+    private volatile boolean hadFlushLimit;
+
     LogMaintenance(PartitionLog log, PartitionLock lock, PartitionServices services, DirectoryTasks tasks) {
         this.log = log;
         this.lock = lock;
         this.services = services;
         this.tasks = tasks;
+        noteFlushLimit(log.settings());
     }
 
     /** Sets new settings, which are used from the next append on. Does not wait for a disk. */
     public void updateSettings(LogSettings settings, LagLimits lagLimits) {
         lock.change((role, nowMs) -> {
+            noteFlushLimit(settings);
             log.updateSettings(settings);
             return role.onSettings(lagLimits.with(settings), nowMs);
         });
@@ -62,6 +67,9 @@ public final class LogMaintenance {
 
     /** Flushes the log if {@code flush.ms} has passed, or a flush for {@code flush.messages} was not done. */
     public void flushIfDue() throws IOException {
+        if (!hadFlushLimit) {
+            return;
+        }
         if (log.isFlushDue(services.clock().wallMs()) || lock.ask(ReplicaRole::awaitsFlush)) {
             flush();
         }
@@ -115,5 +123,11 @@ public final class LogMaintenance {
         tasks.end();
         lock.change((role, nowMs) -> role.lendLog());
         log.preparation().awaitEnd();
+    }
+
+    private void noteFlushLimit(LogSettings settings) {
+        if (settings.flush().ms() < Long.MAX_VALUE || settings.flush().messages() < Long.MAX_VALUE) {
+            hadFlushLimit = true;
+        }
     }
 }

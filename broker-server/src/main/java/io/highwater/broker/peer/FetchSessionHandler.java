@@ -31,6 +31,9 @@ final class FetchSessionHandler {
     /** The partitions that the leader knows in this session. */
     private final Map<Key, FollowedPartition> known = new HashMap<>();
 
+    /** The number of requests so far. With it, a partition that stays in the session needs no lookup. */
+    private long requests;
+
     /** A partition as in responses. */
     private record Key(Uuid topicId, int index) {
         static Key of(FollowedPartition followed) {
@@ -52,21 +55,33 @@ final class FetchSessionHandler {
         boolean full = metadata.isFull();
         request.setSessionId(metadata.sessionId()).setSessionEpoch(metadata.epoch());
         Map<Uuid, FetchTopic> topics = new LinkedHashMap<>();
-        Map<Key, FollowedPartition> before = full ? new HashMap<>() : new HashMap<>(known);
-        known.clear();
+        if (full) {
+            known.clear();
+        }
+        requests++;
         for (FollowedPartition followed : wanted) {
-            Key key = Key.of(followed);
-            known.put(key, followed);
+            boolean isNew = full || followed.lastRequest() != requests - 1;
+            followed.setLastRequest(requests);
+            if (isNew) {
+                known.put(Key.of(followed), followed);
+            }
             FetchPosition position = followed.position();
-            boolean same = before.remove(key) == followed && position.equals(followed.sentPosition());
-            if (!same) {
+            if (isNew || !position.equals(followed.sentPosition())) {
                 followed.setSentPosition(position);
                 topics.computeIfAbsent(followed.topicId(), id -> new FetchTopic().setTopicId(id))
                         .partitions()
                         .add(partition(followed.index(), position));
             }
         }
-        request.setTopics(new ArrayList<>(topics.values())).setForgottenTopicsData(forgotten(before.keySet()));
+        request.setTopics(new ArrayList<>(topics.values()));
+        if (known.size() > wanted.size()) {
+            List<Key> left = known.values().stream()
+                    .filter(followed -> followed.lastRequest() != requests)
+                    .map(Key::of)
+                    .toList();
+            left.forEach(known::remove);
+            request.setForgottenTopicsData(forgotten(left));
+        }
     }
 
     private FetchPartition partition(int index, FetchPosition position) {

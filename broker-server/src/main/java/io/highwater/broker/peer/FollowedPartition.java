@@ -36,6 +36,10 @@ final class FollowedPartition {
     private int failures;
     private Errors lastError = Errors.NONE;
     private boolean removed;
+
+    /** The number of the last request of its fetcher that it was part of. */
+    private long lastRequest = -1;
+
     private Future<?> diskWork = Future.succeededFuture();
 
     FollowedPartition(Partition partition) {
@@ -74,6 +78,14 @@ final class FollowedPartition {
 
     void setSentPosition(FetchPosition now) {
         sentPosition = now;
+    }
+
+    long lastRequest() {
+        return lastRequest;
+    }
+
+    void setLastRequest(long number) {
+        lastRequest = number;
     }
 
     /** The leader has sent its high watermark. */

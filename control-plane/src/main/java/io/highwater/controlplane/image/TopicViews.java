@@ -5,11 +5,9 @@ import io.highwater.controlplane.TopicView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.LeaderRecoveryState;
@@ -86,8 +84,8 @@ final class TopicViews {
     }
 
     private static List<Integer> list(int[] ids) {
-        return ids.length == 0
-                ? Collections.emptyList()
-                : IntStream.of(ids).boxed().toList();
+        Integer[] boxed = new Integer[ids.length];
+        Arrays.setAll(boxed, i -> ids[i]);
+        return List.of(boxed);
     }
 }

@@ -1,13 +1,10 @@
 package io.highwater.storage.dir;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.MalformedInputException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -28,16 +25,12 @@ public final class CheckpointFormat {
      *     line says
      */
     public static List<String> readLines(Path file) throws IOException {
-        try (BufferedReader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-            String version = reader.readLine();
-            if (version == null) {
-                return List.of();
+        try {
+            List<String> lines = Files.readString(file).lines().toList();
+            if (!lines.isEmpty() && !lines.get(0).equals(VERSION)) {
+                throw new IOException(file + " has version '" + lines.get(0) + "', not " + VERSION);
             }
-            if (!version.equals(VERSION)) {
-                throw new IOException(file + " has version '" + version + "', not " + VERSION);
-            }
-            String count = reader.readLine();
-            return count == null ? List.of() : readEntries(file, reader, count);
+            return lines.size() < 2 ? List.of() : counted(file, lines.subList(2, lines.size()), lines.get(1));
         } catch (NoSuchFileException e) {
             return List.of();
         } catch (MalformedInputException e) {
@@ -61,11 +54,7 @@ public final class CheckpointFormat {
         return new IOException(file + " has an invalid line: '" + line + "'");
     }
 
-    private static List<String> readEntries(Path file, BufferedReader reader, String count) throws IOException {
-        List<String> lines = new ArrayList<>();
-        for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-            lines.add(line);
-        }
+    private static List<String> counted(Path file, List<String> lines, String count) throws IOException {
         if (!count.equals(Integer.toString(lines.size()))) {
             throw new IOException(file + " declares '" + count + "' entries and holds " + lines.size());
         }

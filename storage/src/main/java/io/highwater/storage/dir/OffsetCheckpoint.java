@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,6 +12,8 @@ import org.slf4j.LoggerFactory;
 /** A checkpoint file: one offset for each partition of a log directory. Safe from any thread; blocking. */
 public final class OffsetCheckpoint {
     private static final Logger LOG = LoggerFactory.getLogger(OffsetCheckpoint.class);
+
+    private static final Pattern SPACES = Pattern.compile("\\s+");
 
     private final Path file;
 
@@ -26,7 +29,7 @@ public final class OffsetCheckpoint {
     public synchronized Map<TopicPartition, Long> read() throws IOException {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         for (String line : CheckpointFormat.readLines(file)) {
-            String[] parts = line.split("\\s+", -1);
+            String[] parts = SPACES.split(line, -1);
             try {
                 if (parts.length != 3) {
                     throw CheckpointFormat.badLine(file, line);
