@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param voters {@code --standalone}, {@code --initial-controllers LIST} or {@code --no-initial-controllers}, as in
  *     Kafka's storage tool
  * @param scramUsers {@code --add-scram USER}, which can be repeated
+ * @param ignoreFormatted {@code --ignore-formatted}
  * @param format {@code --format}
  * @param bootstrapServer {@code --bootstrap-server HOST:PORT}
  * @param commandConfig {@code --command-config FILE}
@@ -34,6 +35,7 @@ record Arguments(
         @Nullable String clusterId,
         @Nullable InitialVoters voters,
         List<String> scramUsers,
+        boolean ignoreFormatted,
         boolean format,
         @Nullable String bootstrapServer,
         @Nullable Path commandConfig) {
@@ -57,6 +59,7 @@ record Arguments(
         String clusterId = null;
         InitialVoters voters = null;
         List<String> scramUsers = new ArrayList<>();
+        boolean ignoreFormatted = false;
         boolean format = false;
         String bootstrapServer = null;
         Path commandConfig = null;
@@ -69,6 +72,7 @@ record Arguments(
                 case "--set" -> set(settings, value(words, at++));
                 case "--bootstrap-server" -> bootstrapServer = value(words, at++);
                 case "--command-config" -> commandConfig = path(value(words, at++));
+                case "--ignore-formatted" -> ignoreFormatted = true;
                 case "--format" -> format = true;
                 case "-S", "--add-scram" -> scramUsers.add(value(words, at++));
                 case "--standalone" -> voters = InitialVoters.standalone();
@@ -86,7 +90,8 @@ record Arguments(
             throw new WrongUsageException(
                     "--bootstrap-server takes no settings of a node; those of a client go into --command-config FILE");
         }
-        return new Arguments(file, settings, clusterId, voters, scramUsers, format, bootstrapServer, commandConfig);
+        return new Arguments(
+                file, settings, clusterId, voters, scramUsers, ignoreFormatted, format, bootstrapServer, commandConfig);
     }
 
     /**

@@ -33,6 +33,7 @@ public final class Commands {
             "  --initial-controllers LIST   ID@HOST:PORT:DIRECTORY_ID, separated by commas, the same for all of them; or",
             "  --no-initial-controllers     this controller joins an existing quorum",
             "  -S USER, --add-scram USER    a first user, as SCRAM-SHA-512=[name=NAME,password=PASSWORD]; can be repeated",
+            "  --ignore-formatted           succeed if all directories are formatted for this cluster already",
             "",
             "with doctor only:",
             "  --bootstrap-server HOST:PORT ask a running Kafka cluster whether Highwater can take it over",
@@ -104,6 +105,9 @@ public final class Commands {
             }
             if (!arguments.scramUsers().isEmpty() && !words[0].equals("format")) {
                 throw new WrongUsageException(words[0] + " takes no SCRAM users: they are for format");
+            }
+            if (arguments.ignoreFormatted() && !words[0].equals("format")) {
+                throw new WrongUsageException("--ignore-formatted is for format");
             }
             if (arguments.format() && !words[0].equals("start")) {
                 throw new WrongUsageException("--format is for start");

@@ -29,6 +29,11 @@ final class FormatCommand implements Command {
         String clusterId = given == null ? config.getString("highwater.cluster.id") : given;
         NodeSettings settings = Node.settings(config);
         try {
+            if (arguments.ignoreFormatted() && NodeFormat.isFormatted(settings)) {
+                NodeFormat.check(settings, clusterId);
+                out.println("All log directories are formatted already.");
+                return 0;
+            }
             NodeIdentity identity = NodeFormat.format(settings, clusterId, arguments.voters(), arguments.scramUsers());
             out.println("Formatted for node " + identity.nodeId() + " of cluster " + identity.clusterId() + ":");
             for (LogDirectoryIdentity directory : identity.directories()) {

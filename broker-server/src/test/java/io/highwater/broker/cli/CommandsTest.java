@@ -50,7 +50,16 @@ class CommandsTest {
     }
 
     @Test
-    void onlyFormatAcceptsAClusterId() {
+void formatCanBeRepeatedForTheSameClusterOnly() {
+String logs = "log.dirs=" + directory;
+assertThat(run("format", "--ignore-formatted", "--set", logs, "-t", "one").out).contains("Formatted for");
+
+assertThat(run("format", "--ignore-formatted", "--set", logs, "-t", "one").exitCode).isZero();
+assertThat(run("format", "--ignore-formatted", "--set", logs, "-t", "two").err).contains("belong to cluster one");
+assertThat(run("format", "--set", logs, "-t", "one").err).contains("already formatted");
+}
+
+@Test void onlyFormatAcceptsAClusterId() {
         Run run = run("doctor", "-t", "AAAAAAAAAAAAAAAAAAAAAQ");
 
         assertThat(run.err).contains("doctor takes no cluster id");
