@@ -69,7 +69,15 @@ public final class BrokerConfig {
      * @throws IOException if the file cannot be read
      */
     public static BrokerConfig load(@Nullable Path file, Map<String, String> overrides) throws IOException {
-        return of(file == null ? Defaults.singleNode(overrides) : SettingsFile.read(file, overrides));
+        Map<String, String> given = file == null ? overrides : SettingsFile.read(file, overrides);
+        if (file != null && given.isEmpty()) {
+            throw new IOException("it has no settings");
+        }
+        try {
+            return of(file == null ? Defaults.singleNode(given) : given);
+        } catch (InvalidSettingException e) {
+            throw ZooKeeperSettings.explain(e, given);
+        }
     }
 
     /**

@@ -50,6 +50,9 @@ final class KnownNames {
 
     /** One sentence about an unknown name. */
     static Optional<String> complaint(String name, boolean hasPlugins) {
+        if (name.equals(ZooKeeperSettings.CONNECT)) {
+            return Optional.of(ZooKeeperSettings.IGNORED);
+        }
         if (isGone(name)) {
             return Optional.of(name + " is ignored; Kafka 4 no longer has this setting");
         }

@@ -80,7 +80,8 @@ final class Listeners {
                 throw new InvalidSettingException(
                         setting,
                         setting + " has the listener " + name + ", for which " + PROTOCOL_MAP
-                                + " names no security protocol; it knows " + String.join(", ", protocols.keySet()));
+                                + " names no security protocol; it knows " + String.join(", ", protocols.keySet())
+                                + ". If it is for controllers, also check " + CONTROLLER_NAMES);
             }
             if (!names.add(name)) {
                 throw new InvalidSettingException(setting, setting + " has two listeners with the name " + name);

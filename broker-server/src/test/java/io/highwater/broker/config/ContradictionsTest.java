@@ -35,6 +35,7 @@ class ContradictionsTest {
                 arguments("process.roles", "process.roles", "process.roles is missing"),
                 arguments("process.roles", "process.roles=", "process.roles is empty"),
                 arguments("process.roles", "process.roles=broker,zoo", "allowed is list, broker, controller"),
+                arguments("listeners", "controller.listener.names=TYPO", "controller.listener.names"),
                 arguments("node.id", "node.id", "node.id is missing"),
                 arguments("node.id", "node.id=-1", "node.id=-1 is not allowed; allowed is int, 0 or more"),
                 arguments("broker.id", "broker.id=2", "is another than node.id=1"),
