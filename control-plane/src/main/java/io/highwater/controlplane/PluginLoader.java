@@ -24,7 +24,7 @@ public final class PluginLoader {
             }
             plugin = type.cast(found.getDeclaredConstructor().newInstance());
             return start.apply(plugin);
-        } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+        } catch (Exception | Error e) {
             if (plugin instanceof AutoCloseable closeable) {
                 Utils.closeQuietly(closeable, className);
             }

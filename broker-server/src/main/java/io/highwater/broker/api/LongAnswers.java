@@ -75,7 +75,7 @@ public final class LongAnswers implements AutoCloseable {
                     request.client().closed().isComplete()
                             ? null
                             : PreEncodedMessage.of(answer.get(), request.version()));
-        } catch (Exception | LinkageError failed) {
+        } catch (Exception | Error failed) {
             promise.tryFail(failed);
         }
     }

@@ -1,5 +1,6 @@
 package io.highwater.broker.boot;
 
+import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.controlplane.access.PluginFailure;
 import java.util.function.Supplier;
 
@@ -26,7 +27,9 @@ public final class StartRefusedException extends RuntimeException {
     static <T> T unlessSecured(String listener, Supplier<T> secure) {
         try {
             return secure.get();
-        } catch (RuntimeException | LinkageError e) {
+        } catch (InvalidSettingException e) {
+            throw of(e); // names its setting, which may be that of another listener
+        } catch (Exception | Error e) {
             throw new StartRefusedException(
                     "listener " + listener + " cannot be secured: " + PluginFailure.reason(e), e);
         }

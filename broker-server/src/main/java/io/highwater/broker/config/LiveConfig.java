@@ -187,7 +187,7 @@ public final class LiveConfig {
     private void tell(Consumer<BrokerConfig> follower) {
         try {
             follower.accept(current());
-        } catch (RuntimeException | LinkageError e) {
+        } catch (Exception | Error e) {
             LOG.error("a part of the broker could not handle a change of the configuration", e);
         }
     }

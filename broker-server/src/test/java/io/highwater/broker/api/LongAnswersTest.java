@@ -50,6 +50,18 @@ class LongAnswersTest {
     }
 
     @Test
+    void anErrorOfAPluginFailsTheResponse() {
+        Error notImplemented = new Error("as Scala and Kotlin throw it");
+
+        Future<@Nullable ApiMessage> answer = answers.make(request("a"), () -> {
+            throw notImplemented;
+        });
+
+        await().until(answer::isComplete);
+        assertThat(answer.cause()).isSameAs(notImplemented);
+    }
+
+    @Test
     void oneSlowResponseHoldsUpNoOther() {
         answers.make(request("greedy"), this::waitForGate);
 

@@ -8,6 +8,7 @@ import io.highwater.broker.boot.StartChecks;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.boot.StopRequest;
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.net.LogLines;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
+import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +42,7 @@ class DoctorTest {
                 "JAAS | listener.security.protocol.map=IN:PLAINTEXT,OUT:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT sasl.enabled.mechanisms=PLAIN",
                 "none.pem | highwater.http.port=0 highwater.http.tls.key=none.pem highwater.http.tls.certificate=none.pem",
                 "com.example.Rules | authorizer.class.name=com.example.Rules",
+                "not implemented | authorizer.class.name=io.highwater.broker.cli.DoctorTest$Unfinished",
                 "com.example.Near | replica.selector.class=com.example.Near",
                 "CreateTopicPolicy | create.topic.policy.class.name=java.lang.Object",
                 "com.example.Fair | group.consumer.assignors=com.example.Fair"
@@ -64,6 +67,34 @@ class DoctorTest {
         List<String> findings = StartChecks.run(config());
         assertThat(findings).singleElement().asString().contains("'backup'");
         assertStartSays(config(), findings.get(0));
+    }
+
+    @Test
+    void anAuthorizerThatNeverGetsItsAclsLogsNoError() throws IOException {
+        try (LogLines log = new LogLines("org.apache.kafka.metadata.authorizer")) {
+            assertThat(StartChecks.run(config("authorizer.class.name=" + StandardAuthorizer.class.getName())))
+                    .isEmpty();
+
+            assertThat(log.lines()).noneMatch(line -> line.contains("Failed"));
+        }
+    }
+
+    @Test
+    void onlyTheListenerWithoutALoginIsNamed() throws IOException {
+        BrokerConfig config = config(
+                "authorizer.class.name=" + StandardAuthorizer.class.getName(),
+                "highwater.http.port=0",
+                "listener.security.protocol.map=IN:PLAINTEXT,OUT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
+                "sasl.enabled.mechanisms=PLAIN");
+
+        assertThat(StartChecks.run(config)).singleElement().asString().startsWith("listener OUT");
+    }
+
+    public static final class Unfinished extends StandardAuthorizer {
+        @Override
+        public void configure(Map<String, ?> settings) {
+            throw new Error("not implemented");
+        }
     }
 
     @Test

@@ -23,7 +23,7 @@ public record PrincipalPlugin(KafkaPrincipalSerde serde, Supplier<byte[]> serial
         try {
             byte[] bytes = serde.serialize(principal);
             return new PrincipalPlugin(serde, () -> bytes);
-        } catch (RuntimeException | LinkageError e) {
+        } catch (Exception | Error e) {
             // As in Kafka, only requests that have to be forwarded fail.
             return new PrincipalPlugin(serde, () -> {
                 throw new SerializationException(

@@ -78,7 +78,7 @@ final class ControllerApis {
         CompletionStage<? extends ApiMessage> answer;
         try {
             answer = route.answer(call);
-        } catch (RuntimeException refused) {
+        } catch (Exception | Error refused) { // a plugin in Scala or Kotlin throws an Error for "not implemented"
             answer = CompletableFuture.failedFuture(refused);
         }
         return answer.handle((body, failure) -> failure == null ? body : errorAnswer(call, failure));

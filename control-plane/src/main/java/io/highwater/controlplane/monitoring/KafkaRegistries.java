@@ -137,7 +137,7 @@ public final class KafkaRegistries {
     private static void change(MetricName name, Runnable change) {
         try {
             change.run();
-        } catch (RuntimeException | LinkageError e) {
+        } catch (Exception | Error e) {
             LOG.warn("a metrics reporter has failed for {}: {}", name, PluginFailure.reason(e));
         }
     }

@@ -86,7 +86,7 @@ final class QuotaPublisher implements MetadataPublisher {
     private static void tell(Runnable call) {
         try {
             call.run();
-        } catch (RuntimeException | LinkageError e) {
+        } catch (Exception | Error e) {
             LOG.error("{} has missed a change of the metadata: {}", QuotaCallback.SETTING, PluginFailure.reason(e), e);
         }
     }

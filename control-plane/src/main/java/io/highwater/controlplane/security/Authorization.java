@@ -74,7 +74,7 @@ public final class Authorization implements AutoCloseable {
                     .start(new ServerInfo(settings, identity, config))
                     .forEach((endpoint, done) -> created.loaded.put(endpoint.listener(), done.thenApply(v -> null)));
             return created;
-        } catch (ReflectiveOperationException | RuntimeException | LinkageError failed) {
+        } catch (Exception | Error failed) {
             throw new ControlPlaneException(
                     Reason.BAD_SETTING,
                     StaticConfig.AUTHORIZER + "=" + name + " cannot be used: " + PluginFailure.reason(failed),
@@ -133,7 +133,13 @@ public final class Authorization implements AutoCloseable {
 
     /** Bring the ACLs of the metadata log to the authorizer, if it is one that uses them. */
     List<MetadataPublisher> publishers(int nodeId, Faults faults) {
-        MetadataPublisher acls = new AclPublisher(nodeId, faults.survivable("ACLs"), "node", Optional.of(plugin));
+        MetadataPublisher acls = new AclPublisher(nodeId, faults.survivable("ACLs"), "node", Optional.of(plugin)) {
+            /** Kafka's would make the authorizer log a timeout, also in {@code doctor} and after a refused start. */
+            @Override
+            public void close() {
+                loaded.values().forEach(stage -> stage.toCompletableFuture().cancel(false));
+            }
+        };
         return principalAcls != null && decisions instanceof AclDecisions remembered
                 ? List.of(acls, new AclChanges(principalAcls, remembered, faults.survivable("ACLs")))
                 : List.of(acls);

@@ -82,7 +82,7 @@ final class BrokerChanges {
             BrokerConfig then = live.preview(values, ofOneBroker);
             checkTogether(then);
             live.check(then, named);
-        } catch (RefusedException | RuntimeException | LinkageError e) {
+        } catch (Exception | Error e) {
             Throwable cause = e instanceof CompletionException ? Objects.requireNonNullElse(e.getCause(), e) : e;
             throw new RefusedException(
                     Errors.INVALID_REQUEST, live.state().hideResolved(PluginFailure.reason(cause), entries, values));
