@@ -78,13 +78,17 @@ name_ignored() { # REASON VARIABLE...
 }
 
 apply_bitnami_conventions() {
-    local name jaas
+    local name jaas generated=-Djava.security.auth.login.config=/opt/bitnami/kafka/config/kafka_jaas.conf
     # Settings may name mounted files by the place to which Bitnami copies them.
     if [[ -d $mounted_config && -w $kafka_home/config ]]; then
         cp -RLsn "$mounted_config/." "$kafka_home/config" || say "not all of $mounted_config is linked into $kafka_home/config"
     fi
     if jaas=$(config_file kafka_jaas.conf); then
         export KAFKA_OPTS="-Djava.security.auth.login.config=$jaas ${KAFKA_OPTS:-}"
+    elif [[ -z $file && -n ${KAFKA_CLIENT_PASSWORDS:-} && "${KAFKA_OPTS:-} " == *"$generated "* ]]; then
+        # Bitnami's older images wrote this file, and compose files still name it.
+        say "${generated#*=} does not exist: the users are those of the variables"
+        KAFKA_OPTS=${KAFKA_OPTS//$generated/}
     fi
     if compgen -G '/docker-entrypoint-initdb.d/*' > /dev/null; then
         say "/docker-entrypoint-initdb.d is ignored: run its scripts in the container's command, before $0"

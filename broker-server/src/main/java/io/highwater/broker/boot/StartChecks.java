@@ -30,13 +30,18 @@ public final class StartChecks {
 
     /** Returns one sentence for each problem. */
     public static List<String> run(BrokerConfig config) {
+        return run(config, false);
+    }
+
+    /** The same for a start that may format empty directories first. */
+    public static List<String> run(BrokerConfig config, boolean formats) {
         List<String> findings = new ArrayList<>();
         try (ReservedPorts ports = ReservedPorts.of(config)) {
             assert !ports.byListener().isEmpty();
         } catch (StartRefusedException e) {
             findings.add(Reason.of(e));
         }
-        findings.addAll(ofDirectories(config, Node.settings(config)));
+        findings.addAll(ofDirectories(config, Node.settings(config), formats));
         try {
             dryRun(config);
         } catch (IOException e) {
@@ -49,13 +54,13 @@ public final class StartChecks {
 
     /** @throws StartRefusedException with the first problem */
     static void requireDirectories(BrokerConfig config, NodeSettings settings) {
-        List<String> findings = ofDirectories(config, settings);
+        List<String> findings = ofDirectories(config, settings, false);
         if (!findings.isEmpty()) {
             throw new StartRefusedException(findings.get(0));
         }
     }
 
-    private static List<String> ofDirectories(BrokerConfig config, NodeSettings settings) {
+    private static List<String> ofDirectories(BrokerConfig config, NodeSettings settings, boolean formats) {
         List<String> findings = new ArrayList<>();
         for (Path directory : settings.allDirectories()) {
             checkDirectory(directory, findings);
@@ -65,7 +70,11 @@ public final class StartChecks {
             }
         }
         try {
-            NodeFormat.check(settings, config.getString(CLUSTER_ID));
+            if (formats) {
+                NodeFormat.checkWithFormat(settings, config.getString(CLUSTER_ID));
+            } else {
+                NodeFormat.check(settings, config.getString(CLUSTER_ID));
+            }
             LogDirectory.checkAll(config.logDirs(), config.nodeId(), config.getString(CLUSTER_ID));
             for (Path directory : config.logDirs()) {
                 if (config.isBroker() && Files.isDirectory(directory)) {

@@ -39,7 +39,7 @@ public final class Commands {
             "  --bootstrap-server HOST:PORT ask a running Kafka cluster whether Highwater can take it over",
             "  --command-config FILE        the client's settings for that, such as TLS and a login",
             "",
-            "with start only:",
+            "with start, and with doctor to check such a start:",
             "  --format                     format empty log directories first. Only for a node's first start:",
             "                               later, an empty directory may be a disk that is not mounted");
 
@@ -109,8 +109,9 @@ public final class Commands {
             if (arguments.ignoreFormatted() && !words[0].equals("format")) {
                 throw new WrongUsageException("--ignore-formatted is for format");
             }
-            if (arguments.format() && !words[0].equals("start")) {
-                throw new WrongUsageException("--format is for start");
+            if (arguments.format()
+                    && (!List.of("start", "doctor").contains(words[0]) || arguments.bootstrapServer() != null)) {
+                throw new WrongUsageException("--format is for start, and for doctor on a stopped node");
             }
             if (arguments.bootstrapServer() != null && !words[0].equals("doctor")) {
                 throw new WrongUsageException("--bootstrap-server is for doctor");

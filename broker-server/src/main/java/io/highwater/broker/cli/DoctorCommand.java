@@ -18,7 +18,7 @@ final class DoctorCommand implements Command {
     @Override
     public int run(Arguments arguments) {
         BrokerConfig config = arguments.config();
-        List<String> findings = StartChecks.run(config);
+        List<String> findings = StartChecks.run(config, arguments.format());
         config.warnings().forEach(warning -> out.println("warning: " + warning));
         SecurityWarnings.of(config, Instant.now()).forEach(warning -> out.println("warning: " + warning));
         findings.forEach(finding -> out.println("error: " + finding));

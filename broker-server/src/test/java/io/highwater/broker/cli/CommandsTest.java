@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CommandsTest {
     @TempDir
@@ -35,6 +37,35 @@ class CommandsTest {
         assertThat(run.err).contains("none.properties", "no such file").hasLineCount(1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"zookeeper.connect=localhost:2181, migrate to KRaft", "'# nothing', has no settings"})
+    void aFileThatIsNotForAKRaftNodeIsRefusedAsSuch(String line, String cause) throws IOException {
+        Path file = Files.writeString(directory.resolve("server.properties"), line);
+
+        assertThat(run("start", "-c", file.toString()).err).contains(cause).hasLineCount(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"highwater.cluster.id=one, It would start", "node.id=1, needs the cluster id"})
+    void doctorChecksAStartThatFormats(String setting, String verdict) {
+        Run run = run(
+                "doctor",
+                "--format",
+                "--set",
+                setting,
+                "--set",
+                "log.dirs=" + directory,
+                "--set",
+                "highwater.http.port=-1",
+                "--set",
+                "listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
+                "--set",
+                "controller.quorum.voters=1@127.0.0.1:1,2@127.0.0.1:2");
+
+        assertThat(run.out).contains(verdict);
+        assertThat(directory).isEmptyDirectory();
+    }
+
     @Test
     void anUnknownOptionIsWrongUsage() {
         Run run = run("start", "--port", "1");
@@ -50,16 +81,20 @@ class CommandsTest {
     }
 
     @Test
-void formatCanBeRepeatedForTheSameClusterOnly() {
-String logs = "log.dirs=" + directory;
-assertThat(run("format", "--ignore-formatted", "--set", logs, "-t", "one").out).contains("Formatted for");
+    void formatCanBeRepeatedForTheSameClusterOnly() {
+        String logs = "log.dirs=" + directory;
+        assertThat(run("format", "--ignore-formatted", "--set", logs, "-t", "one").out)
+                .contains("Formatted for");
 
-assertThat(run("format", "--ignore-formatted", "--set", logs, "-t", "one").exitCode).isZero();
-assertThat(run("format", "--ignore-formatted", "--set", logs, "-t", "two").err).contains("belong to cluster one");
-assertThat(run("format", "--set", logs, "-t", "one").err).contains("already formatted");
-}
+        assertThat(run("format", "--ignore-formatted", "--set", logs, "-t", "one").exitCode)
+                .isZero();
+        assertThat(run("format", "--ignore-formatted", "--set", logs, "-t", "two").err)
+                .contains("belong to cluster one");
+        assertThat(run("format", "--set", logs, "-t", "one").err).contains("already formatted");
+    }
 
-@Test void onlyFormatAcceptsAClusterId() {
+    @Test
+    void onlyFormatAcceptsAClusterId() {
         Run run = run("doctor", "-t", "AAAAAAAAAAAAAAAAAAAAAQ");
 
         assertThat(run.err).contains("doctor takes no cluster id");
@@ -67,9 +102,9 @@ assertThat(run("format", "--set", logs, "-t", "one").err).contains("already form
     }
 
     @Test
-    void onlyFormatAcceptsInitialControllersAndOnlyStartAcceptsFormat() {
+    void onlyFormatAcceptsInitialControllersAndItTakesNoFormatOption() {
         assertThat(run("doctor", "--standalone").err).contains("they are for format");
-        assertThat(run("doctor", "--format").err).contains("--format is for start");
+        assertThat(run("format", "--format").err).contains("--format is for start");
     }
 
     @Test

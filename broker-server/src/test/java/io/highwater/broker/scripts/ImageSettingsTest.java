@@ -101,6 +101,30 @@ class ImageSettingsTest {
     }
 
     @Test
+    void theJaasFileThatBitnamiOnceGeneratedNeedNotExist() throws Exception {
+        String option = "KAFKA_OPTS=-Djava.security.auth.login.config=/opt/bitnami/kafka/config/kafka_jaas.conf";
+
+        assertThat(run(
+                                PROTOCOL + "SASL_PLAINTEXT",
+                                option,
+                                "KAFKA_CLIENT_PASSWORDS=own",
+                                "KAFKA_INTER_BROKER_PASSWORD=too")
+                        .endsWith(0))
+                .contains("\"user_user\"=\"own\"", "kafka_jaas.conf does not exist");
+        assertThat(run(PROTOCOL + "SASL_PLAINTEXT", option).endsWith(0)).doesNotContain("sasl.jaas.config");
+    }
+
+    @Test
+    void doctorGetsTheSettingsOfTheStart() throws Exception {
+        Script doctor =
+                Installation.in(directory).echo(COMPOSE, "packaging/image/run", "doctor", PROTOCOL + "SASL_PLAINTEXT");
+
+        assertThat(doctor.endsWith(0).lines())
+                .contains("doctor", "--format", "node.id=0")
+                .doesNotContain("start", "format");
+    }
+
+    @Test
     void noDefaultUserIsAddedToAJaasFile() throws Exception {
         assertThat(run(PROTOCOL + "SASL_PLAINTEXT", "KAFKA_OPTS=-Djava.security.auth.login.config=mine")
                         .endsWith(0))

@@ -125,6 +125,15 @@ final class FormattedDirectories {
         }
     }
 
+    /** Checks, without writing, whether a start that formats first would get that far. */
+    void requireFormattable(@Nullable String wished) {
+        rules.checkPlaceOfMetadataLog();
+        requireCluster(wished);
+        if (lacksClusterId(wished) && !(settings.isController() && rules.isOnlyVoter())) {
+            throw rules.unknownCluster();
+        }
+    }
+
     private boolean lacksClusterId(@Nullable String wished) {
         return wished == null && found.clusterId().isEmpty();
     }

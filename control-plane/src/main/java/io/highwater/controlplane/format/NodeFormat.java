@@ -26,6 +26,16 @@ public final class NodeFormat {
         }
     }
 
+    /** Like {@link #check}, for a start after {@link #format(NodeSettings, String)}. */
+    public static void checkWithFormat(NodeSettings settings, @Nullable String clusterId) {
+        FormattedDirectories directories = FormattedDirectories.load(settings);
+        if (directories.complete()) {
+            check(settings, clusterId);
+        } else {
+            directories.requireFormattable(clusterId);
+        }
+    }
+
     /** Whether all readable directories are formatted. */
     public static boolean isFormatted(NodeSettings settings) {
         return FormattedDirectories.load(settings).complete();
