@@ -133,6 +133,13 @@
 
   <profiles>
     <profile>
+      <!-- Deprecated: use -Plong. Adds the long tests of this module, which include those with Prometheus. -->
+      <id>prometheus</id>
+      <properties>
+        <test.skipped.tag />
+      </properties>
+    </profile>
+    <profile>
       <id>takeover</id>
       <properties>
         <excludedGroups>measure,upgrade</excludedGroups>
