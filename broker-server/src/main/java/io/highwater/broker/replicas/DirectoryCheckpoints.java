@@ -5,6 +5,7 @@ import io.highwater.storage.dir.LogDirectory;
 import io.highwater.storage.dir.OffsetCheckpoint;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.ToLongFunction;
@@ -25,6 +26,9 @@ final class DirectoryCheckpoints {
 
     /** Whether the directory has failed. Then nothing is written any more. */
     private volatile boolean ended;
+
+    /** Before the start has opened all logs, the files name logs that this object does not know. */
+    private volatile boolean allLoaded;
 
     /**
      * @param partitions those with an open log in this directory
@@ -65,11 +69,17 @@ final class DirectoryCheckpoints {
         writeHighWatermarks(false);
     }
 
-    /** A log was removed. With its high watermark, a start would look for its records in a new topic of this name. */
+    /**
+     * A log was removed. With its high watermark, a start would look for its records in a new topic of this name. Forgets
+     * all that are being removed, or a large topic would write the file once for each partition.
+     */
     synchronized void forgetHighWatermark(TopicPartition removed) throws IOException {
         Map<TopicPartition, Long> stored = written.getOrDefault(files.highWatermarks(), Map.of());
         if (!ended && stored.getOrDefault(removed, 0L) > 0) {
-            Map<TopicPartition, Long> others = new HashMap<>(stored); // their logs may not be open yet
+            Map<TopicPartition, Long> others = new HashMap<>(stored);
+            if (allLoaded) {
+                others.keySet().retainAll(present());
+            }
             others.remove(removed);
             files.highWatermarks().write(others);
             written.put(files.highWatermarks(), others);
@@ -93,6 +103,10 @@ final class DirectoryCheckpoints {
         writeLogStarts(true);
         writeHighWatermarks(true);
         writeFirstDirtyOffsets(true);
+    }
+
+    void onAllLoaded() {
+        allLoaded = true;
     }
 
     void end() {
@@ -138,7 +152,7 @@ final class DirectoryCheckpoints {
             ToLongFunction<Partition> offset,
             ToLongFunction<ClosedLog> offsetOfClosed)
             throws IOException {
-        if (ended) {
+        if (ended || isUpToDate(checkpoint, offset)) {
             return;
         }
         Map<TopicPartition, Long> offsets = new HashMap<>();
@@ -158,8 +172,34 @@ final class DirectoryCheckpoints {
         }
     }
 
+    /** The usual case on an idle broker, found without building the file's content. */
+    private boolean isUpToDate(OffsetCheckpoint checkpoint, ToLongFunction<Partition> offset) {
+        Map<TopicPartition, Long> stored = written.get(checkpoint);
+        if (stored == null || !closedLogs.isEmpty()) {
+            return false;
+        }
+        int entries = 0;
+        for (Partition partition : partitions) {
+            long value = offset.applyAsLong(partition);
+            if (value >= 0) {
+                if (value != stored.getOrDefault(partition.topicPartition(), -1L)) {
+                    return false;
+                }
+                entries++;
+            }
+        }
+        return entries == stored.size();
+    }
+
     private static boolean isLower(Map<TopicPartition, Long> offsets, Map<TopicPartition, Long> before) {
         return before.entrySet().stream()
                 .anyMatch(entry -> offsets.getOrDefault(entry.getKey(), 0L) < entry.getValue());
+    }
+
+    private Set<TopicPartition> present() {
+        Set<TopicPartition> names = new HashSet<>();
+        closedLogs.keySet().forEach(replica -> names.add(replica.topicPartition()));
+        partitions.forEach(partition -> names.add(partition.topicPartition()));
+        return names;
     }
 }

@@ -91,6 +91,7 @@ final class LogLoading {
                     loaded.add(partition);
                 }
             }
+            directories.forEach(directory -> directory.checkpoints().onAllLoaded());
             if (!loaded.isEmpty()) {
                 LOG.info("Opened {} logs in {} ms", loaded.size(), clock.monotonicMs() - startMs);
             }

@@ -22,6 +22,20 @@ public final class DurableFiles {
      * @throws IOException if any step failed; the temporary file is then removed if that is possible
      */
     public static void replace(Path file, String content) throws IOException {
+        replaceWhole(file, content);
+        syncName(file);
+    }
+
+    /** Fsyncs the directory that contains a file or directory. */
+    public static void syncName(Path entry) throws IOException {
+        Path directory = entry.toAbsolutePath().getParent();
+        if (directory != null) {
+            syncDirectory(directory);
+        }
+    }
+
+    /** As {@link #replace}, but a power failure may undo it until the directory is fsynced. */
+    static void replaceWhole(Path file, String content) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + TEMPORARY);
         try {
             try (FileChannel channel = FileChannel.open(
@@ -39,10 +53,6 @@ public final class DurableFiles {
         } catch (IOException e) {
             deleteQuietly(temporary, e);
             throw e;
-        }
-        Path directory = file.toAbsolutePath().getParent();
-        if (directory != null) {
-            syncDirectory(directory);
         }
     }
 

@@ -199,11 +199,10 @@ public final class LogDirectory implements AutoCloseable {
                     aside);
         }
         if (!Files.isDirectory(created)) {
-            Files.createDirectory(created);
-            DurableFiles.syncDirectory(path);
+            Files.createDirectory(created); // fsynced by the first flush of its log, and by each checkpoint
         }
         if (!topicId.equals(present)) {
-            PartitionMetadata.write(created, topicId);
+            PartitionMetadata.writeNew(created, topicId);
         }
         return created;
     }

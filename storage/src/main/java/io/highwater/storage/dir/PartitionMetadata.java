@@ -114,6 +114,11 @@ public final class PartitionMetadata {
         DurableFiles.replace(partitionDirectory.resolve(FILE_NAME), BEFORE_ID + topicId);
     }
 
+    /** The same for a new log, whose first flush fsyncs the directory. */
+    static void writeNew(Path partitionDirectory, Uuid topicId) throws IOException {
+        DurableFiles.replaceWhole(partitionDirectory.resolve(FILE_NAME), BEFORE_ID + topicId);
+    }
+
     /**
      * Checks that a directory belongs to a topic, before its log is opened. Writes the file if it is missing or damaged.
      *

@@ -46,7 +46,11 @@ final class LogFlush {
                 throw e;
             }
         }
-        if (newFiles) {
+        boolean mayBeFirst = from <= state.logStartOffset;
+        if (mayBeFirst) {
+            DurableFiles.syncName(state.files.directory());
+        }
+        if (newFiles || mayBeFirst) {
             DurableFiles.syncDirectory(state.files.directory());
         }
         if (flushEpochs()) {
