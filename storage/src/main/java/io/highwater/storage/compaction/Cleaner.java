@@ -231,6 +231,7 @@ public final class Cleaner {
             throws IOException, CleaningAbortedException {
         int position = 0;
         for (MemoryRecords batches = read(source, position); batches != null; batches = read(source, position)) {
+            batches.batches().forEach(RecordBatch::ensureValid); // a rewritten batch gets a new checksum
             FilterResult result = batches.filterTo(
                     retention,
                     output.clear(),

@@ -34,11 +34,15 @@ final class LeftoverFiles {
 
     /** Returns the names of the files that stay. */
     static Set<String> cleanUp(Path directory) throws IOException {
-        Set<String> names = names(directory);
+        return cleanUp(directory, names(directory));
+    }
+
+    /** The same, for a caller that has listed the directory. */
+    static Set<String> cleanUp(Path directory, Set<String> names) throws IOException {
         if (names.stream().noneMatch(LeftoverFiles::isLeftover)) {
             return names;
         }
-        cleanUp(directory, names);
+        finish(directory, names);
         return names(directory);
     }
 
@@ -48,7 +52,7 @@ final class LeftoverFiles {
                 || name.endsWith(SegmentFiles.SWAP);
     }
 
-    private static void cleanUp(Path directory, Set<String> names) throws IOException {
+    private static void finish(Path directory, Set<String> names) throws IOException {
         long lowestCleaned = Long.MAX_VALUE;
         for (String name : names) {
             if (name.endsWith(SegmentFiles.CLEANED)) {

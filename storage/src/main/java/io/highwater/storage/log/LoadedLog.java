@@ -1,5 +1,7 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.damage.KnownDamage;
+
 /**
  * The log that was found in a directory.
  *
@@ -7,5 +9,7 @@ package io.highwater.storage.log;
  * @param logStartOffset first offset of the log
  * @param logEndOffset next offset to be written
  * @param recoveryPoint all below it is flushed
+ * @param damage as stored, and as found while it was opened
  */
-record LoadedLog(SegmentList segments, long logStartOffset, long logEndOffset, long recoveryPoint) {}
+record LoadedLog(
+        SegmentList segments, long logStartOffset, long logEndOffset, long recoveryPoint, KnownDamage damage) {}

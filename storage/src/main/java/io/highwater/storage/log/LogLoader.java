@@ -36,6 +36,7 @@ final class LogLoader {
     private final LogFiles files;
     private final LeaderEpochHistory epochs;
     private final ProducerStates producers;
+    private final DamageAtStart damage;
     private final long nowMs;
     private final SegmentList segments = new SegmentList();
 
@@ -44,11 +45,18 @@ final class LogLoader {
 
     private boolean hasRecovered;
 
-    LogLoader(LogOpenOptions options, LogFiles files, LeaderEpochHistory epochs, ProducerStates producers, long nowMs) {
+    LogLoader(
+            LogOpenOptions options,
+            LogFiles files,
+            LeaderEpochHistory epochs,
+            ProducerStates producers,
+            DamageAtStart damage,
+            long nowMs) {
         this.options = options;
         this.files = files;
         this.epochs = epochs;
         this.producers = producers;
+        this.damage = damage;
         this.nowMs = nowMs;
     }
     /** @param names of the directory's files, without leftovers */
@@ -99,7 +107,8 @@ final class LogLoader {
         loadProducers(logStartOffset, logEndOffset);
         segments.all().forEach(Segment::closeFiles);
         long recoveryPoint = options.cleanShutdown() ? logEndOffset : Math.min(options.recoveryPoint(), logEndOffset);
-        return new LoadedLog(segments, logStartOffset, logEndOffset, Math.max(recoveryPoint, logStartOffset));
+        return new LoadedLog(
+                segments, logStartOffset, logEndOffset, Math.max(recoveryPoint, logStartOffset), damage.known());
     }
 
     /** Closes what a failed {@link #load} had opened. */
@@ -119,6 +128,11 @@ final class LogLoader {
             boolean hasTxnIndex = names.contains(SegmentFiles.name(base, SegmentFiles.TXN_INDEX));
             segments.add(files.open(base, hasTxnIndex, options.settings(), nowMs));
         }
+        if (!segments.isEmpty() && damage.hasLostItsEnd(segments.active(), producers.newestSnapshotOffset())) {
+            segments.add(files.createClosed(options.recoveryPoint(), options.settings(), nowMs));
+            names.add(SegmentFiles.name(options.recoveryPoint(), SegmentFiles.OFFSET_INDEX));
+        }
+        damage.onOpened(segments);
         checkIndexes(names);
     }
 
@@ -131,7 +145,11 @@ final class LogLoader {
             String index = SegmentFiles.name(segment.baseOffset(), SegmentFiles.OFFSET_INDEX);
             long nextBase = i + 1 < all.size() ? all.get(i + 1).baseOffset() : Long.MAX_VALUE;
             String flaw = names.contains(index) ? IndexCheck.flawAtStart(segment, nextBase) : index + " is missing";
-            if (flaw != null) {
+            if (flaw == null && damage.hasLostTxnIndex(segment, nextBase)) {
+                flaw = SegmentFiles.name(segment.baseOffset(), SegmentFiles.TXN_INDEX) + " is missing";
+            }
+            // The indexes of bad batches wait for the repair: they may be all that is left of an aborted transaction.
+            if (flaw != null && (segment == segments.active() || !damage.findsBadBatches(segment, nextBase))) {
                 log.warn("{}: the indexes of a segment are rebuilt: {}", options.topicPartition(), flaw);
                 rebuildIndexes(segment);
             }
@@ -168,7 +186,9 @@ final class LogLoader {
                 drop(behind);
                 return;
             }
-            if (gap != null && gap.isLoss(options.isCompacted(), options.recoveryPoint() > 0)) {
+            if (gap != null
+                    && !damage.known().covers(segment.endOffset())
+                    && gap.isLoss(options.isCompacted(), options.recoveryPoint() > 0)) {
                 log.warn(
                         "{}: the offsets {} to {} are missing behind {}; the log ends there, and {} later segments are deleted",
                         options.topicPartition(),
@@ -178,6 +198,9 @@ final class LogLoader {
                         behind.size());
                 drop(behind);
                 return;
+            }
+            if (gap != null && segment.endOffset() < behind.get(0).baseOffset()) {
+                damage.findsBadBatches(segment, behind.get(0).baseOffset());
             }
         }
     }
@@ -200,7 +223,10 @@ final class LogLoader {
                 segment.baseOffset(),
                 options.isCompacted(),
                 nowMs));
-        return SegmentRecovery.recover(segment, batch -> replay(before, segment, batch));
+        return SegmentRecovery.recover(
+                segment,
+                damage.badBytesToKeep(segment, DamageAtStart.endOf(segment, segments)),
+                batch -> replay(before, segment, batch));
     }
 
     /** Later snapshots stay: they know what a compaction may have removed from the batches since. */
@@ -233,7 +259,7 @@ final class LogLoader {
     }
 
     /**
-     * Runs a step. If it cannot read a segment whose batches are all valid, rebuilds the indexes of that segment and
+     * Runs a step. If it cannot read a segment, notes its bad batches or else rebuilds its indexes, and
      * runs it again.
      */
     private void withRepair(ReadStep step) throws IOException {
@@ -247,12 +273,15 @@ final class LogLoader {
         }
     }
 
-    private void repair(DamagedSegmentException damage) throws IOException {
-        Segment segment = damage.segment();
-        if (!repaired.add(segment) || !SegmentRecovery.isWhole(segment)) {
-            throw damage;
+    private void repair(DamagedSegmentException failure) throws IOException {
+        Segment segment = failure.segment();
+        if (!repaired.add(segment)) {
+            throw failure;
         }
-        log.warn("{}: the indexes of a segment are rebuilt: {}", options.topicPartition(), damage.getMessage());
+        if (damage.findsBadBatches(segment, DamageAtStart.endOf(segment, segments))) {
+            return; // the step skips them now
+        }
+        log.warn("{}: the indexes of a segment are rebuilt: {}", options.topicPartition(), failure.getMessage());
         rebuildIndexes(segment);
         Segment next = segments.higher(segment.baseOffset());
         if (next != null) {
@@ -299,7 +328,11 @@ final class LogLoader {
                     e.getMessage());
             recover(segments.active());
         }
-        return segments.active().endOffset();
+        Segment last = segments.active();
+        if (last.condition().isDamaged() && last.endOffset() > last.baseOffset()) {
+            segments.add(files.createClosed(last.endOffset(), options.settings(), nowMs));
+        }
+        return last.endOffset();
     }
 
     private long restartAt(long offset) throws IOException {

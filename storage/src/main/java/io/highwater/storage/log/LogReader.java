@@ -1,14 +1,22 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.damage.Damage;
+import io.highwater.storage.damage.DamageWatcher;
+import io.highwater.storage.damage.RepeatedReads;
 import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.LogSlice;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentLease;
 import io.highwater.storage.segment.TimestampedOffset;
+import java.io.EOFException;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.jspecify.annotations.Nullable;
 
@@ -16,16 +24,21 @@ import org.jspecify.annotations.Nullable;
 final class LogReader {
     private final LogState state;
     private final SegmentList segments;
+    private final CheckedReads checked;
+    private final RepeatedReads repeated = new RepeatedReads();
 
     LogReader(LogState state) {
         this.state = state;
+        this.checked = new CheckedReads(state);
         this.segments = state.segments;
     }
 
     /** See {@link PartitionLog#read}. */
     @Nullable
-    LogSlice read(long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch) throws IOException {
+    LogSlice read(long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch, boolean checks)
+            throws IOException {
         checkUsable();
+        int truncations = state.truncations();
         long end = state.logEndOffset;
         if (fetchOffset < state.logStartOffset || fetchOffset > end) {
             return null;
@@ -34,22 +47,49 @@ final class LogReader {
         if (fetchOffset >= bound) {
             return LogSlice.empty(fetchOffset, -1, -1);
         }
+        if (!state.damage.isEmpty()) {
+            bound = checked.boundBeforeDamage(fetchOffset, bound);
+        }
         SegmentLease segment = leasedAt(fetchOffset);
         if (segment == null) {
             return null; // retention has deleted it meanwhile
         }
         while (segment != null) {
             try {
-                LogSlice slice = segment.read(fetchOffset, maxBytes, bound, minOneBatch);
+                LogSlice slice = checks || segment.isDamaged()
+                        ? checked.read(segment, fetchOffset, maxBytes, bound, minOneBatch)
+                        : segment.read(fetchOffset, maxBytes, bound, minOneBatch);
                 if (slice != null) {
                     return slice;
                 }
+                checked.checkMaySkip(segment, fetchOffset, bound);
+            } catch (CorruptRecordException | InternalError e) { // the second if a mapped file has been cut
+                if (truncations != state.truncations()) {
+                    break;
+                }
+                throw checked.failed(segment, fetchOffset, e);
             } finally {
                 segment.close();
             }
             segment = leasedBehind(segment);
         }
         return LogSlice.empty(fetchOffset, -1, -1);
+    }
+
+    /** See {@link PartitionLog#serve}. */
+    @Nullable
+    LogSlice serve(long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch) throws IOException {
+        DamageWatcher watcher = state.checks.watcher();
+        boolean checks = maxBytes > 0 && !isHot(fetchOffset) && watcher.mayCheckRead();
+        LogSlice slice = read(fetchOffset, maxBytes, upperBound, minOneBatch, checks);
+        if (checks) {
+            watcher.onReadChecked(slice == null ? 0 : slice.sizeBytes());
+        } else if (slice != null
+                && !slice.isEmpty()
+                && repeated.onRead(fetchOffset, TimeUnit.NANOSECONDS.toMillis(System.nanoTime()))) {
+            watcher.onReadRepeated(fetchOffset);
+        }
+        return slice;
     }
 
     /** See {@link PartitionLog#abortedTransactions}. */
@@ -66,6 +106,8 @@ final class LogReader {
                 segment.close();
                 segment = leasedBehind(segment);
             }
+        } catch (NoSuchFileException | EOFException e) {
+            throw checked.failed(Objects.requireNonNull(segment), slice.fetchOffset(), e);
         } finally {
             if (segment != null) {
                 segment.close();
@@ -88,6 +130,10 @@ final class LogReader {
     TimestampedOffset ofMaxTimestamp() throws IOException {
         checkUsable();
         long start = state.logStartOffset;
+        Damage damage = state.damage.from(start);
+        if (damage != null) {
+            throw checked.refusal(damage);
+        }
         TimestampedOffset largest = null;
         SegmentLease segment = leased(start);
         while (segment != null) {
@@ -96,6 +142,8 @@ final class LogReader {
                     TimestampedOffset found = segment.findLargestTimestamp(maxRecordBytes());
                     largest = found == null ? largest : found;
                 }
+            } catch (CorruptRecordException e) {
+                throw checked.failed(segment, start, e);
             } finally {
                 segment.close();
             }
@@ -112,18 +160,27 @@ final class LogReader {
         SegmentLease segment = leased(start);
         while (segment != null) {
             try {
-                TimestampedOffset found = segment.maxTimestampMs() >= timestampMs
-                        ? segment.find(timestampMs, start, maxRecordBytes())
-                        : null;
+                TimestampedOffset found = find(segment, timestampMs, start);
                 if (found != null) {
+                    checked.checkSearch(found);
                     return found;
                 }
+            } catch (CorruptRecordException e) {
+                throw checked.failed(segment, start, e);
             } finally {
                 segment.close();
             }
             segment = leasedBehind(segment);
         }
+        checked.checkSearch(null);
         return null;
+    }
+
+    private @Nullable TimestampedOffset find(SegmentLease segment, long timestampMs, long start) throws IOException {
+        if (segment.isDamaged()) {
+            return checked.find(segment, timestampMs, start);
+        }
+        return segment.maxTimestampMs() >= timestampMs ? segment.find(timestampMs, start, maxRecordBytes()) : null;
     }
 
     /** See {@link PartitionLog#prepareRetention}. */

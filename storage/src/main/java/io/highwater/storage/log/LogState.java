@@ -1,5 +1,6 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.damage.KnownDamage;
 import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.producer.ProducerStates;
 import java.io.IOException;
@@ -20,6 +21,8 @@ final class LogState {
     final SegmentList segments;
     final LeaderEpochHistory epochs;
     final ProducerStates producers;
+    final KnownDamage damage;
+    final LogChecks checks = new LogChecks(this);
     final RecentBatchSearch recentBatches;
 
     volatile LogSettings settings;
@@ -67,6 +70,7 @@ final class LogState {
         this.files = files;
         this.epochs = epochs;
         this.producers = producers;
+        this.damage = loaded.damage();
         this.segments = loaded.segments();
         this.logStartOffset = loaded.logStartOffset();
         this.logEndOffset = loaded.logEndOffset();

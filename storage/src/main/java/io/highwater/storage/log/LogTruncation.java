@@ -1,10 +1,14 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.damage.TruncationPoint;
 import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.common.errors.CorruptRecordException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +53,9 @@ final class LogTruncation {
         try {
             // The log must end between batches: the leader sends whole ones, and one that begins below the log end is
             // refused.
-            long offset = last.batchStartFor(wanted);
+            TruncationPoint inDamaged = pointIfDamaged(last, wanted);
+            long offset = inDamaged == null ? last.batchStartFor(wanted) : inDamaged.offset();
+            state.checks.beforeTruncation();
             log.info("{}: truncating from offset {} to {}", state.topicPartition, state.logEndOffset, offset);
             state.truncated(offset); // readers stop here from now on
             segmentsToDelete.deleteFiles();
@@ -61,7 +67,15 @@ final class LogTruncation {
                 segmentsToDelete.deleteFiles(above.get(i), true);
             }
             Segment active = state.segments.active();
-            active.truncateTo(offset, nowMs);
+            if (inDamaged == null) {
+                active.truncateTo(offset, nowMs);
+                if (offset > active.baseOffset()
+                        && !SegmentBatches.anyMatch(active, offset - 1, offset, batch -> true)) {
+                    state.damage.allowGapsBelow(offset); // the log ends in one
+                }
+            } else {
+                active.truncateAt(inDamaged.position(), offset, nowMs);
+            }
             if (active.hasZeros()) {
                 state.recoverFrom(active.baseOffset());
             }
@@ -72,6 +86,7 @@ final class LogTruncation {
             ProducerStateRebuild.rebuild(
                     state.producers, state.segments, state.logStartOffset, offset, compacted, nowMs);
             state.recentBatches.onProducersLoaded();
+            state.checks.onTruncated();
             checkpoint();
         } catch (DamagedSegmentException e) {
             state.recoverFrom(e.segment().baseOffset());
@@ -82,6 +97,17 @@ final class LogTruncation {
             throw e;
         }
         return true;
+    }
+
+    private @Nullable TruncationPoint pointIfDamaged(Segment segment, long wanted) throws IOException {
+        if (!segment.condition().isDamaged()) {
+            return null;
+        }
+        try (SegmentLease lease = Objects.requireNonNull(segment.lease())) {
+            TruncationPoint point = new TruncationPoint(wanted);
+            state.checks.walk(lease).run(point);
+            return point;
+        }
     }
 
     /** If the checkpoints cannot be written, for example on a full disk, the log refuses appends until they are. */
@@ -110,6 +136,7 @@ final class LogTruncation {
      */
     void startAt(long offset, long nowMs) throws IOException {
         log.info("{}: deleting all records; the log now begins at offset {}", state.topicPartition, offset);
+        state.checks.beforeTruncation();
         state.startedAt(offset);
         try {
             segmentsToDelete.deleteFiles();
@@ -125,6 +152,7 @@ final class LogTruncation {
             state.epochs.clear();
             flush.flushEpochsSoon();
             state.producers.truncateFullyAndStartAt(offset);
+            state.checks.onTruncated();
         } catch (IOException e) {
             state.fail(e);
             throw e;
@@ -141,6 +169,7 @@ final class LogTruncation {
             return false;
         }
         state.logStartOffset = offset;
+        state.checks.onLogStartRaised();
         if (state.epochs.truncateFromStart(offset)) {
             flush.flushEpochsSoon();
         }

@@ -1,5 +1,6 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.damage.KnownDamage;
 import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.epoch.LeaderEpochHistory.EpochEndOffset;
 import io.highwater.storage.producer.ActiveProducer;
@@ -65,15 +66,20 @@ public final class PartitionLog implements AutoCloseable {
         if (!Files.isDirectory(directory)) {
             Files.createDirectories(directory);
         }
-        Set<String> names = LeftoverFiles.cleanUp(directory);
+        Set<String> withLeftovers = LeftoverFiles.names(directory);
+        Set<String> names = LeftoverFiles.cleanUp(directory, withLeftovers);
         LogFiles files = new LogFiles(options.topicPartition(), directory, tasks, options.openSegments());
         LeaderEpochHistory epochs = LeaderEpochRepair.open(options.topicPartition(), directory);
         ProducerStates producers = ProducerStates.open(directory, names, options.producerExpirationMs());
-        LogLoader loader = new LogLoader(options, files, epochs, producers, nowMs);
+        DamageAtStart damage = new DamageAtStart(options, epochs, withLeftovers);
+        damage.replaceMissingFiles(names);
+        LogLoader loader = new LogLoader(options, files, epochs, producers, damage, nowMs);
         try {
             LoadedLog loaded = loader.load(names);
             epochs.flush();
-            return new PartitionLog(new LogState(options, files, epochs, producers, loaded));
+            LogState state = new LogState(options, files, epochs, producers, loaded);
+            state.checks.onTruncated();
+            return new PartitionLog(state);
         } catch (IOException | RuntimeException e) {
             loader.abandon();
             throw e;
@@ -172,6 +178,16 @@ public final class PartitionLog implements AutoCloseable {
         return state.epochs.latestEpoch();
     }
 
+    /** What is known to be damaged. Reads stop before it, and are refused in it. */
+    public KnownDamage damage() {
+        return state.damage;
+    }
+
+    /** Finds damage. */
+    public LogChecks checks() {
+        return state.checks;
+    }
+
     // ---- append ----
 
     /** For appends and retention under a lock. Without it, they create the files that they need themselves. */
@@ -224,11 +240,22 @@ public final class PartitionLog implements AutoCloseable {
      * @param minOneBatch whether the first batch is returned whatever its size
      * @return empty if there is nothing below the bound; null if the offset is outside the log
      * @throws IOException if the disk failed
-     * @throws org.apache.kafka.common.errors.CorruptRecordException if a batch is damaged; others can still be read
+     * @throws io.highwater.storage.damage.DamagedReadException if a batch is damaged; others can still be read
      */
     public @Nullable LogSlice read(long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch)
             throws IOException {
-        return reads.read(fetchOffset, maxBytes, upperBound, minOneBatch);
+        return reads.read(fetchOffset, maxBytes, upperBound, minOneBatch, false);
+    }
+
+    /** As {@link #read}, for a fetch: checks old batches if the watcher allows it, and notices readers that are stuck. */
+    public @Nullable LogSlice serve(long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch)
+            throws IOException {
+        return reads.serve(fetchOffset, maxBytes, upperBound, minOneBatch);
+    }
+
+    /** As {@link #read}, up to the log end and at least one batch; checks each. Waits for the disk. */
+    public @Nullable LogSlice readChecked(long fetchOffset, int maxBytes) throws IOException {
+        return reads.read(fetchOffset, maxBytes, Long.MAX_VALUE, true, true);
     }
 
     /** Whether a read from this offset finds its files open. */
@@ -288,7 +315,7 @@ public final class PartitionLog implements AutoCloseable {
     /**
      * The first record with this timestamp (ms) or a later one; null if there is none. May read a whole segment.
      *
-     * @throws org.apache.kafka.common.errors.CorruptRecordException if records that have to be searched are damaged
+     * @throws io.highwater.storage.damage.DamagedReadException if records that have to be searched are damaged
      */
     public @Nullable TimestampedOffset offsetForTimestamp(long timestampMs) throws IOException {
         return reads.ofTimestamp(timestampMs);
@@ -434,6 +461,7 @@ public final class PartitionLog implements AutoCloseable {
             for (Segment segment : state.segments.all()) {
                 segment.trimIndexes();
             }
+            state.checks.beforeClose();
             state.producers.takeSnapshot(true);
             state.epochs.truncateFromEnd(state.logEndOffset); // or the next start would have to
 

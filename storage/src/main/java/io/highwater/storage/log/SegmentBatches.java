@@ -1,9 +1,12 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.damage.SegmentWalk;
+import io.highwater.storage.damage.StoredBatch;
 import io.highwater.storage.segment.LogSlice;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.InvalidRecordException;
@@ -18,7 +21,7 @@ final class SegmentBatches {
     /**
      * Visits the batches from the one that contains {@code start} to {@code end} (exclusive).
      *
-     * @throws DamagedSegmentException if a batch is damaged
+     * @throws DamagedSegmentException if a batch is damaged, and that is not known; known damage is skipped
      */
     static void forEach(Segment segment, long start, long end, Consumer<RecordBatch> visitor) throws IOException {
         anyMatch(segment, start, end, batch -> {
@@ -35,6 +38,9 @@ final class SegmentBatches {
         }
         LogSlice slice = null;
         try (lease) {
+            if (lease.isDamaged()) {
+                return anyGoodMatch(SegmentWalk.of(lease, List.of()), start, end, wanted);
+            }
             slice = lease.read(start, Integer.MAX_VALUE, end, true);
             if (slice != null && !slice.isEmpty()) {
                 for (RecordBatch batch :
@@ -52,5 +58,26 @@ final class SegmentBatches {
                 slice.release();
             }
         }
+    }
+
+    /** As {@link #anyMatch}, among the trustworthy batches of a walk. */
+    static boolean anyGoodMatch(SegmentWalk walk, long start, long end, Predicate<RecordBatch> wanted)
+            throws IOException {
+        SegmentWalk.Visitor search = new SegmentWalk.Visitor() {
+            private boolean found;
+
+            @Override
+            public void onBatch(StoredBatch batch) throws IOException {
+                found = found
+                        || (batch.endOffset() > start && batch.endOffset() <= end && wanted.test(walk.decode(batch)));
+            }
+
+            @Override
+            public boolean isDone() {
+                return found;
+            }
+        };
+        walk.run(search);
+        return search.isDone();
     }
 }

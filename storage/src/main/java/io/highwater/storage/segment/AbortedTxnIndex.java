@@ -1,6 +1,7 @@
 package io.highwater.storage.segment;
 
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -205,7 +206,7 @@ final class AbortedTxnIndex implements Closeable {
         long position = (long) slot * ENTRY_SIZE;
         while (buffer.hasRemaining()) {
             if (channel().read(buffer, position + buffer.position()) < 0) {
-                throw new IOException("entry " + slot + " is beyond the end of " + path());
+                throw new EOFException("entry " + slot + " is beyond the end of " + path());
             }
         }
         return buffer.flip();

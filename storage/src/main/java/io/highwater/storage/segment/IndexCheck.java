@@ -47,7 +47,7 @@ public final class IndexCheck {
     /** For a caller with a pin, while no index is mapped. */
     void run() throws IOException {
         String flaw = flaw();
-        if (flaw != null) {
+        if (flaw != null && !showsLostBatches()) {
             log.warn("The indexes of {} are rebuilt: {}", segment.path(), flaw);
             rebuild();
         }
@@ -55,6 +55,18 @@ public final class IndexCheck {
 
     private @Nullable String flaw() throws IOException {
         return segment.indexes().flaw(segment.sizeBytes(), endOffset);
+    }
+
+    /** Then the index stays: in a compacted log, nothing else tells a check that the file was cut. */
+    private boolean showsLostBatches() throws IOException {
+        OffsetIndex offsets = new OffsetIndex(segment.indexes().offsets().file()::path, segment.baseOffset());
+        long lastIndexed = offsets.entries() == 0 ? -1 : offsets.lastOffset();
+        offsets.file().close();
+        int end = segment.sizeBytes();
+        return lastIndexed >= segment.baseOffset()
+                && lastIndexed < endOffset
+                && segment.fits(endOffset - 1)
+                && BatchScan.firstEndingFrom(segment.logFile().mapped(end).bytes(), 0, end, lastIndexed) < 0;
     }
 
     private void rebuild() throws IOException {

@@ -68,6 +68,9 @@ final class LogFile implements Closeable {
      */
     private volatile boolean hasZeros;
 
+    /** See {@link SegmentCondition#isDamaged}. */
+    private volatile boolean damaged;
+
     /** How often the file was truncated. Guarded by this, for writing. */
     private volatile int truncations;
 
@@ -143,6 +146,14 @@ final class LogFile implements Closeable {
     /** From now on the file is not opened again. */
     void forgetName() {
         hasName = false;
+    }
+
+    boolean isDamaged() {
+        return damaged;
+    }
+
+    void markDamaged() {
+        damaged = true;
     }
 
     synchronized int end() {
@@ -297,15 +308,23 @@ final class LogFile implements Closeable {
             if (!hasName) {
                 throw new NoSuchFileException(path().toString(), null, "the segment is no longer part of an open log");
             }
-            long found = Files.size(path());
-            if (found < length) {
-                throw new IOException(
-                        "something else has cut " + path() + " from " + length + " to " + found + " bytes");
-            }
+            restoreLength();
             current = FileChannel.open(path(), StandardOpenOption.READ, StandardOpenOption.WRITE);
             channel = current;
         }
         return current;
+    }
+
+    /** If something else has cut or removed the file, zeros take the place of the lost bytes: checks find those. */
+    private void restoreLength() throws IOException {
+        if (Files.notExists(path()) || Files.size(path()) < length) {
+            try (FileChannel file = FileChannel.open(path(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+                if (length > 0) {
+                    damaged = true;
+                    file.write(ByteBuffer.allocate(1), length - 1);
+                }
+            }
+        }
     }
 
     private synchronized MappedRegion map(int needed) throws IOException {

@@ -178,9 +178,14 @@ public final class Segment {
      * @return number of removed bytes
      */
     public int truncateTo(long offset, long nowMs) throws IOException {
+        return truncateAt(handles.get(() -> positions.cutFor(offset)), offset, nowMs);
+    }
+
+    /** As {@link #truncateTo}, if the position of that batch is known. */
+    public int truncateAt(int position, long offset, long nowMs) throws IOException {
         return handles.get(() -> {
             int end = sizeBytes();
-            int position = positions.cutFor(offset);
+
             space.unseal();
             indexer.truncateTo(offset);
             hotTail.truncated();
@@ -315,6 +320,11 @@ public final class Segment {
 
     // ---- for any thread ----
 
+    /** For checks for damage. */
+    public SegmentCondition condition() {
+        return new SegmentCondition(this);
+    }
+
     /** What the segment holds now. */
     public SegmentVersion version() {
         return new SegmentVersion(baseOffset, logFile, logFile.truncations(), sizeBytes());
@@ -325,9 +335,9 @@ public final class Segment {
         return hotTail.coversOffset(offset) && isOpen();
     }
 
-    /** Whether a read finds its files open. */
+    /** Whether a read finds its files open, and need not check its batches. */
     public boolean isOpen() {
-        return handles.isOpen() && indexes.isOpenForReads();
+        return handles.isOpen() && indexes.isOpenForReads() && !logFile.isDamaged();
     }
 
     /** Whether somebody has a {@link SegmentLease} or a slice. */

@@ -84,8 +84,41 @@ public final class SegmentLease implements AutoCloseable {
         if (found == SegmentPositions.NOWHERE) {
             return null;
         }
-        int position = SegmentPositions.position(found);
-        int size = SegmentPositions.size(found);
+        return sliceAt(fetchOffset, SegmentPositions.position(found), SegmentPositions.size(found));
+    }
+
+    /** The batches that a check has found for a fetch; the slice has a lease of its own. */
+    public LogSlice checkedSlice(long fetchOffset, int position, int size) throws IOException {
+        return handles().get(() -> {
+            segment.logFile().mapped(position + size);
+            return sliceAt(fetchOffset, position, size);
+        });
+    }
+
+    /** Whether a read would keep the limit of open segments. */
+    public boolean mayOpen() {
+        return handles().hasRoom();
+    }
+
+    /** See {@link SegmentCondition#isDamaged}. */
+    public boolean isDamaged() {
+        return segment.logFile().isDamaged();
+    }
+
+    /** Reads from a position until the buffer is full or the file ends, which something else may have cut. */
+    public void readExisting(ByteBuffer buffer, int position) throws IOException {
+        handles().run(() -> {
+            for (long at = position; buffer.hasRemaining(); ) {
+                int read = segment.logFile().channel().read(buffer, at);
+                if (read < 0) {
+                    return;
+                }
+                at += read;
+            }
+        });
+    }
+
+    private LogSlice sliceAt(long fetchOffset, int position, int size) {
         if (size == 0) {
             return LogSlice.empty(fetchOffset, baseOffset(), position);
         }

@@ -3,6 +3,7 @@ package io.highwater.storage.segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -172,9 +173,16 @@ final class SegmentPositions {
             return known.position;
         }
         int from = index.floorPosition(offset);
-        return from >= t.endPosition()
-                ? BatchScan.NONE
-                : BatchScan.firstEndingFrom(bytes(t), from, t.endPosition(), offset);
+        if (from >= t.endPosition()) {
+            return BatchScan.NONE;
+        }
+        ByteBuffer bytes = bytes(t);
+        int found = BatchScan.firstEndingFrom(bytes, from, t.endPosition(), offset);
+        boolean indexSkipsRecords = from > 0
+                && found == from
+                && BatchHeader.baseOffset(bytes, from) > offset
+                && BatchHeader.magic(bytes, from) >= RecordBatch.MAGIC_VALUE_V2;
+        return indexSkipsRecords ? BatchScan.DAMAGED : found;
     }
 
     private String damage(long offset) {

@@ -3,6 +3,7 @@ package io.highwater.storage.segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.Map;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.CorruptRecordException;
@@ -63,7 +64,20 @@ public final class SegmentRecovery {
      * @throws IOException if the file cannot be read
      */
     public static Cut recover(Segment segment, BatchVisitor visitor) throws IOException {
-        return segment.handles().get(() -> new SegmentRecovery(segment).run(visitor));
+        return recover(segment, Map.of(), visitor);
+    }
+
+    /** The same, but goes on behind some bad bytes: {@code kept} has the end of each range, by its first position. */
+    public static Cut recover(Segment segment, Map<Integer, Integer> kept, BatchVisitor visitor) throws IOException {
+        return segment.handles().get(() -> new SegmentRecovery(segment).run(kept, visitor));
+    }
+
+    /** Whether up to eight bytes are the beginning of what a truncation leaves while there are readers. */
+    public static boolean isTruncationMark(ByteBuffer found) {
+        return ByteBuffer.allocate(Long.BYTES)
+                .putLong(0, LogFile.TRUNCATION_MARK)
+                .limit(found.remaining())
+                .equals(found);
     }
 
     /**
@@ -105,10 +119,15 @@ public final class SegmentRecovery {
         });
     }
 
-    private Cut run(BatchVisitor visitor) throws IOException {
+    private Cut run(Map<Integer, Integer> kept, BatchVisitor visitor) throws IOException {
         segment.resetForRecovery();
         int position = 0;
         while (position < length) {
+            if (!kept.isEmpty() && kept.containsKey(position)) {
+                position = kept.get(position);
+                segment.positions().publish(segment.positions().tail().withEndPosition(position));
+                continue;
+            }
             RecordBatch batch = batchAt(position);
             if (batch == null) {
                 break;
@@ -184,11 +203,9 @@ public final class SegmentRecovery {
     }
 
     private boolean isMarked(int position) throws IOException {
-        ByteBuffer mark = ByteBuffer.allocate(Long.BYTES).putLong(0, LogFile.TRUNCATION_MARK);
-        mark.limit(Math.min(Long.BYTES, length - position));
-        ByteBuffer found = ByteBuffer.allocate(mark.limit());
+        ByteBuffer found = ByteBuffer.allocate(Math.min(Long.BYTES, length - position));
         readFully(found, position);
-        return mark.equals(found.flip());
+        return isTruncationMark(found.flip());
     }
 
     private ByteBuffer bytesOf(RecordBatch batch, int position) {

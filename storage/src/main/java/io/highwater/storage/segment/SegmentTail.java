@@ -38,6 +38,10 @@ record SegmentTail(
                 newEndOffset, endPosition, lastBaseOffset, lastPosition, maxTimestampMs, maxTimestampOffset);
     }
 
+    SegmentTail withEndPosition(int position) {
+        return new SegmentTail(endOffset, position, lastBaseOffset, lastPosition, maxTimestampMs, maxTimestampOffset);
+    }
+
     SegmentTail withLargest(long timestampMs, long offset) {
         return new SegmentTail(endOffset, endPosition, lastBaseOffset, lastPosition, timestampMs, offset);
     }

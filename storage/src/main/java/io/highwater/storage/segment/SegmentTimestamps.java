@@ -6,9 +6,6 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
-import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
-import org.apache.kafka.common.utils.internals.CloseableIterator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,17 +117,9 @@ final class SegmentTimestamps {
         }
         ByteBuffer rest = positions.bytes(t).slice(position, t.endPosition() - position);
         for (MutableRecordBatch batch : MemoryRecords.readableRecords(rest).batches()) {
-            if (batch.maxTimestamp() < timestampMs || batch.lastOffset() < startOffset) {
-                continue;
-            }
-            try (CloseableIterator<Record> records =
-                    batch.streamingIterator(BufferSupplier.NO_CACHING, maxRecordBytes)) {
-                while (records.hasNext()) {
-                    Record record = records.next();
-                    if (record.timestamp() >= timestampMs && record.offset() >= startOffset) {
-                        return new TimestampedOffset(record.timestamp(), record.offset(), batch.partitionLeaderEpoch());
-                    }
-                }
+            TimestampedOffset found = TimestampedOffset.firstIn(batch, timestampMs, startOffset, maxRecordBytes);
+            if (found != null) {
+                return found;
             }
         }
         return null;

@@ -1,5 +1,11 @@
 package io.highwater.storage.segment;
 
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.common.utils.internals.CloseableIterator;
+import org.jspecify.annotations.Nullable;
+
 /**
  * An offset with the timestamp of its record.
  *
@@ -7,4 +13,21 @@ package io.highwater.storage.segment;
  * @param offset of the record
  * @param leaderEpoch leader epoch of the record, or -1 if unknown
  */
-public record TimestampedOffset(long timestampMs, long offset, int leaderEpoch) {}
+public record TimestampedOffset(long timestampMs, long offset, int leaderEpoch) {
+    /** The first record of a batch from {@code startOffset} on with this timestamp or a later one, or null. */
+    public static @Nullable TimestampedOffset firstIn(
+            RecordBatch batch, long timestampMs, long startOffset, int maxRecordBytes) {
+        if (batch.maxTimestamp() < timestampMs || batch.lastOffset() < startOffset) {
+            return null;
+        }
+        try (CloseableIterator<Record> records = batch.streamingIterator(BufferSupplier.NO_CACHING, maxRecordBytes)) {
+            while (records.hasNext()) {
+                Record record = records.next();
+                if (record.timestamp() >= timestampMs && record.offset() >= startOffset) {
+                    return new TimestampedOffset(record.timestamp(), record.offset(), batch.partitionLeaderEpoch());
+                }
+            }
+        }
+        return null;
+    }
+}

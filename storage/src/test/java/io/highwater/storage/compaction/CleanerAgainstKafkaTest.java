@@ -2,6 +2,8 @@ package io.highwater.storage.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.storage.damage.SegmentReader;
+import io.highwater.storage.damage.StoppedLogCheck;
 import io.highwater.storage.log.AppendOrigin;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -99,6 +101,10 @@ class CleanerAgainstKafkaTest {
                 }
                 log.close();
                 compare(files(ours), files(kafka.directory()));
+                assertThat(new StoppedLogCheck(kafka.directory(), 0, 0, true, true)
+                                .run(SegmentReader.throughCache(SegmentReader.Pace.FREE)))
+                        .as("damage")
+                        .isEmpty();
                 log.reopen();
                 nowMs += TimeUnit.HOURS.toMillis(random.nextInt(30));
             }

@@ -3,6 +3,7 @@ package io.highwater.storage.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.storage.damage.KnownDamage;
 import io.highwater.storage.validation.BatchValidator;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -117,6 +118,7 @@ class DamagedIndexTest {
     @EnumSource(Damage.class)
     void indexesOfAClosedSegmentWithoutAbortsAreRebuiltAtItsFirstUse(Damage damage) throws IOException {
         Files.delete(file(0, ".txnindex"));
+        Files.delete(directory.resolve(KnownDamage.FILE_NAME)); // which names that file
         for (Path index : List.of(file(0, ".index"), file(0, ".timeindex"))) {
             byte[] whole = Files.readAllBytes(index);
             Files.write(index, damage.to(whole));
@@ -186,16 +188,17 @@ class DamagedIndexTest {
     }
 
     @Test
-    void aDamagedBatchThatProducerStateNeedsFailsTheOpeningAndNothingIsCut() throws IOException {
+    void aDamagedBatchThatProducerStateNeedsIsKnownDamageAndNothingIsCut() throws IOException {
         damageBatch(62);
         for (long snapshot : List.of(62L, 93L)) {
             Files.delete(file(snapshot, ".snapshot"));
         }
         long size = Files.size(file(62, ".log"));
 
-        assertThatThrownBy(() -> fixture.openClean())
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining(file(62, ".log").toString());
+        try (PartitionLog log = fixture.openClean()) {
+            assertThat(log.damage().list()).singleElement().returns(62L, found -> found.segmentBaseOffset());
+            assertThat(log.logEndOffset()).isEqualTo(93);
+        }
 
         assertThat(Files.size(file(62, ".log"))).isEqualTo(size);
     }

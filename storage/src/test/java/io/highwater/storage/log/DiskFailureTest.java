@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.highwater.storage.damage.DamagedReadException;
 import io.highwater.storage.segment.LogSlice;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -145,8 +146,8 @@ class DiskFailureTest {
         damageSecondBatch();
         PartitionLog reopened = fixture.openClean();
 
-        assertThatThrownBy(() -> reopened.read(1, 1_000, 3, true)).isInstanceOf(CorruptRecordException.class);
-        assertThatThrownBy(() -> reopened.offsetForTimestamp(NOW + 1)).isInstanceOf(CorruptRecordException.class);
+        assertThatThrownBy(() -> reopened.read(1, 1_000, 3, true)).isInstanceOf(DamagedReadException.class);
+        assertThatThrownBy(() -> reopened.offsetForTimestamp(NOW + 1)).isInstanceOf(DamagedReadException.class);
         assertThat(LogFixture.readAll(reopened, 2)).containsExactly("2=c");
         reopened.close();
     }

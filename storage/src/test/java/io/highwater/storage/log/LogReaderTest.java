@@ -2,11 +2,13 @@ package io.highwater.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.storage.damage.KnownDamage;
 import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.producer.ProducerStates;
 import io.highwater.storage.segment.OpenSegments;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,9 +39,9 @@ class LogReaderTest {
                 files,
                 LeaderEpochHistory.open(directory),
                 ProducerStates.open(directory, 1_000),
-                new LoadedLog(segments, startWhenTheReadBegan, 9, 9));
+                new LoadedLog(segments, startWhenTheReadBegan, 9, 9, KnownDamage.open(directory, List.of())));
 
-        assertThat(new LogReader(state).read(3, 1_000, 9, true)).isNull();
+        assertThat(new LogReader(state).read(3, 1_000, 9, true, false)).isNull();
 
         segments.active().close();
     }

@@ -4,6 +4,7 @@ import static io.highwater.storage.log.LogFixture.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.storage.damage.DamagedReadException;
 import io.highwater.storage.segment.LogSlice;
 import io.highwater.storage.segment.SegmentLease;
 import java.io.File;
@@ -150,10 +151,12 @@ class OpenSegmentsTest {
     }
 
     @Test
-    void aFileThatWasCutWhileItWasClosedIsNotMapped() throws IOException {
+    void aFileThatWasCutWhileItWasClosedIsRefused() throws IOException {
         Files.write(directory.resolve("00000000000000000003.log"), new byte[1]);
 
-        assertThatThrownBy(() -> read(3, true)).hasMessageContainingAll("3.log", "something else has cut");
+        assertThatThrownBy(() -> read(3, true))
+                .isInstanceOf(DamagedReadException.class)
+                .hasMessageContaining("3.log");
     }
 
     @Test

@@ -69,6 +69,11 @@ class RandomLogTest {
             try {
                 log = act(fixture, log);
                 compare(log, "step " + step);
+                if (step % 10 == 0) {
+                    assertThat(DamagedLog.scrub(log))
+                            .as("damage at step %d", step)
+                            .isEmpty();
+                }
             } catch (RuntimeException e) {
                 throw new AssertionError("step " + step, e);
             }

@@ -1,0 +1,189 @@
+package io.highwater.storage.damage;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The known damage of one log, and the losses that were accepted. Any thread. Changes are made in memory, so they may
+ * happen under the partition's lock; {@link #store} writes them. Hot: {@link #isEmpty}.
+ */
+public final class KnownDamage {
+    /** The file in the partition's directory. */
+    public static final String FILE_NAME = ".highwater-damage";
+
+    private static final Logger log = LoggerFactory.getLogger(KnownDamage.class);
+
+    private final Path directory;
+    private final Object fileMonitor = new Object();
+
+    /** Guarded by this, for writing. */
+    private volatile DamageFile now;
+
+    /** Null if the file is unreadable. Guarded by {@link #fileMonitor}, for writing. */
+    private volatile @Nullable DamageFile stored;
+
+    private KnownDamage(Path directory, @Nullable DamageFile stored) {
+        this.directory = directory;
+        this.stored = stored;
+        this.now = stored == null ? DamageFile.EMPTY : stored;
+    }
+
+    /** Reads what a partition's directory with these files has stored. An unreadable file counts as empty: checks find the damage again. */
+    public static KnownDamage open(Path directory, Collection<String> names) {
+        Path file = directory.resolve(FILE_NAME);
+        try {
+            return new KnownDamage(directory, names.contains(FILE_NAME) ? DamageFile.read(file) : DamageFile.EMPTY);
+        } catch (IOException e) {
+            log.warn("Cannot read {}; damage has to be found again: {}", file, e.toString());
+            return new KnownDamage(directory, null);
+        }
+    }
+
+    /** Whether no damage is known. Accepted losses do not count. */
+    public boolean isEmpty() {
+        return now.found().isEmpty();
+    }
+
+    /** The known damage, ascending by first offset. */
+    public List<Damage> list() {
+        return now.found();
+    }
+
+    /** The accepted losses, ascending. */
+    public List<Damage> accepted() {
+        return now.accepted();
+    }
+
+    /** The first damage with offsets at or behind {@code offset}; null if there is none. */
+    public @Nullable Damage from(long offset) {
+        for (Damage damage : now.found()) {
+            if (damage.endOffset() > offset && !damage.isEmpty()) {
+                return damage;
+            }
+        }
+        return null;
+    }
+
+    /** Whether an offset is known to be lost, accepted or not. */
+    public boolean covers(long offset) {
+        return Stream.concat(list().stream(), accepted().stream())
+                .anyMatch(damage -> damage.kind() == Damage.Kind.RECORDS && damage.contains(offset));
+    }
+
+    /** The parts of a finding whose loss was not accepted. */
+    public List<Damage> notAccepted(Damage damage) {
+        return without(damage, now.accepted());
+    }
+
+    /** Adds the parts of a finding that are neither known nor accepted, and returns them. */
+    public synchronized List<Damage> add(Damage damage) {
+        List<Damage> added = notAccepted(damage).stream()
+                .flatMap(part -> without(part, now.found()).stream())
+                .toList();
+        set(sorted(now.found(), added), now.accepted());
+        return added;
+    }
+
+    /** It is repaired. Also removes what retention or a truncation has left of it. */
+    public synchronized void remove(Damage damage) {
+        set(
+                now.found().stream()
+                        .flatMap(known -> without(known, List.of(damage)).stream())
+                        .toList(),
+                now.accepted());
+    }
+
+    /** Its records are given up: readers skip them, and checks do not report them. */
+    public synchronized void accept(Damage damage) {
+        set(now.found(), sorted(now.accepted(), notAccepted(damage)));
+        remove(damage);
+    }
+
+    /** The log now reaches from {@code start} to {@code end} (exclusive). */
+    public synchronized void keepWithin(long start, long end) {
+        set(within(now.found(), start, end), within(now.accepted(), start, end));
+    }
+
+    /** Compaction, here or on a leader, may have removed offsets below it. */
+    public long gapsBelow() {
+        return now.gapsBelow();
+    }
+
+    /** Raises {@link #gapsBelow}. */
+    public synchronized void allowGapsBelow(long offset) {
+        now = new DamageFile(now.found(), now.accepted(), Math.max(offset, now.gapsBelow()), now.txnIndexes());
+    }
+
+    /** The segments that had a transaction index at the last clean close. Nothing else shows quickly that one is lost. */
+    public List<Long> txnIndexes() {
+        return now.txnIndexes();
+    }
+
+    /** Sets {@link #txnIndexes}. */
+    public synchronized void expectTxnIndexes(List<Long> baseOffsets) {
+        now = new DamageFile(now.found(), now.accepted(), now.gapsBelow(), baseOffsets);
+    }
+
+    /** Whether the file is up to date. */
+    public boolean isStored() {
+        return now.equals(stored);
+    }
+
+    /** Writes the file if it is out of date, and waits for the disk. Only while the directory is this log's. */
+    public void store() throws IOException {
+        synchronized (fileMonitor) {
+            DamageFile wanted = now;
+            if (!wanted.equals(stored)) {
+                wanted.write(directory.resolve(FILE_NAME));
+                stored = wanted;
+            }
+        }
+    }
+
+    private void set(List<Damage> found, List<Damage> accepted) {
+        if (!found.equals(now.found()) || !accepted.equals(now.accepted())) {
+            now = new DamageFile(found, accepted, now.gapsBelow(), now.txnIndexes());
+        }
+    }
+
+    private static List<Damage> sorted(List<Damage> some, List<Damage> more) {
+        return Stream.concat(some.stream(), more.stream())
+                .sorted(Comparator.comparingLong(Damage::firstOffset))
+                .toList();
+    }
+
+    private static List<Damage> within(List<Damage> all, long start, long end) {
+        return all.stream()
+                .flatMap(damage -> Stream.ofNullable(damage.within(start, end)))
+                .toList();
+    }
+
+    /** @param others ascending */
+    private static List<Damage> without(Damage damage, List<Damage> others) {
+        if (damage.kind() == Damage.Kind.INDEX || damage.isEmpty()) {
+            boolean isAmong = others.stream()
+                    .anyMatch(other -> other.kind() == damage.kind()
+                            && other.isEmpty() == damage.isEmpty()
+                            && other.segmentBaseOffset() == damage.segmentBaseOffset());
+            return isAmong ? List.of() : List.of(damage);
+        }
+        List<Damage> parts = new ArrayList<>();
+        long from = damage.firstOffset();
+        for (Damage other : others) {
+            if (other.kind() == Damage.Kind.RECORDS && !other.isEmpty()) {
+                parts.addAll(within(List.of(damage), from, other.firstOffset()));
+                from = Math.max(from, other.endOffset());
+            }
+        }
+        parts.addAll(within(List.of(damage), from, damage.endOffset()));
+        return parts;
+    }
+}

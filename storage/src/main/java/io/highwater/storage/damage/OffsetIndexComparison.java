@@ -1,0 +1,54 @@
+package io.highwater.storage.damage;
+
+import io.highwater.storage.segment.SegmentFiles;
+import java.io.IOException;
+
+/**
+ * Each entry must point at a batch, and name its first or last offset. Older Kafkas index several batches at once, so it
+ * may also name that of a later batch before the next entry.
+ */
+final class OffsetIndexComparison extends IndexComparison {
+    private static final int ENTRY_BYTES = 8;
+
+    /** Whether a batch began at the position of the current entry. */
+    private boolean isAtBatch;
+
+    OffsetIndexComparison(SegmentFacts segment) throws IOException {
+        super(segment, SegmentFiles.OFFSET_INDEX, ENTRY_BYTES);
+    }
+
+    @Override
+    long offsetAt(int position) {
+        return segment.baseOffset() + entries.getInt(position);
+    }
+
+    @Override
+    void compare(StoredBatch batch) {
+        if (!exists()) {
+            wrongEntry();
+        }
+        if (!hasEntry()) {
+            return;
+        }
+        isAtBatch |= entries.getInt(entries.position() + Integer.BYTES) == batch.position();
+        long offset = entryOffset();
+        if (offset >= batch.endOffset()) {
+            return;
+        }
+        if (!isAtBatch
+                || (offset != batch.firstOffset()
+                        && offset != batch.endOffset() - 1
+                        && batch.type() != StoredBatch.Type.LEGACY)) {
+            wrongEntry();
+        }
+        isAtBatch = false;
+        nextEntry();
+    }
+
+    @Override
+    void onEnd() {
+        if (isAtBatch) {
+            wrongEntry();
+        }
+    }
+}

@@ -1,0 +1,252 @@
+package io.highwater.storage.damage;
+
+import io.highwater.storage.epoch.LeaderEpoch;
+import io.highwater.storage.segment.SegmentLease;
+import java.io.IOException;
+import java.util.List;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Goes through a segment, and tells its trustworthy batches from its damaged ranges. Behind bad bytes it finds the next
+ * good batch again. For one walk on one thread.
+ *
+ * <p>The checksum covers neither the offset nor the epoch of a batch. So a batch that does not continue the one before
+ * it, or contradicts the history of epochs, is doubted until the next one agrees with it. A gap between good batches is
+ * no damage: compaction leaves those, and in a log without gaps a wrong offset always overlaps a neighbour. Offsets that
+ * are missing at the end are for {@link SegmentCheck} to judge.
+ */
+public final class SegmentWalk {
+    /** The end of a segment that has no successor, and whose log is not open. */
+    public static final long UNKNOWN_END = Long.MAX_VALUE;
+
+    private final SegmentBytes bytes;
+    private final long baseOffset;
+    private final long endOffset;
+    private final List<LeaderEpoch> epochs;
+
+    /** The end of the last trusted batch. */
+    private long trustedOffset;
+
+    /** Its epoch if the history has another one, else -1. */
+    private int unlistedEpoch = -1;
+
+    private @Nullable StoredBatch doubted;
+
+    /** The first thing that was wrong since the last trusted batch. */
+    private @Nullable String cause;
+
+    /** Gets batches and damage in the order of the file. */
+    public interface Visitor {
+        /** A batch that can be trusted. */
+        void onBatch(StoredBatch batch) throws IOException;
+
+        /** All offsets between two such batches, or one and an end of the segment, where bytes are bad. */
+        default void onDamage(Damage damage) throws IOException {}
+
+        /** Ends the walk soon. */
+        default boolean isDone() {
+            return false;
+        }
+    }
+
+    /**
+     * Prepares a walk.
+     *
+     * @param endOffset the base offset of the next segment, the end of the log, or {@link #UNKNOWN_END}
+     * @param epochs the history of the log, as far as it is known
+     */
+    public SegmentWalk(SegmentBytes bytes, long baseOffset, long endOffset, List<LeaderEpoch> epochs) {
+        this.bytes = bytes;
+        this.baseOffset = baseOffset;
+        this.endOffset = endOffset;
+        this.epochs = epochs;
+        this.trustedOffset = baseOffset;
+    }
+
+    /** A walk over what a segment of an open log holds now. */
+    public static SegmentWalk of(SegmentLease segment, List<LeaderEpoch> epochs) {
+        int sizeBytes = segment.sizeBytes(); // first: an append in between only raises the end
+        return new SegmentWalk(SegmentBytes.of(segment, sizeBytes), segment.baseOffset(), segment.endOffset(), epochs);
+    }
+
+    /** The records of a batch of this walk, in memory of their own. */
+    public RecordBatch decode(StoredBatch batch) throws IOException {
+        return bytes.decode(batch.position(), batch.sizeBytes());
+    }
+
+    /** Walks the whole segment. */
+    public void run(Visitor visitor) throws IOException {
+        runFrom(0, visitor);
+    }
+
+    /** Walks from a batch on. Damage before the first trusted batch begins at the segment's base offset. */
+    public void runFrom(int firstPosition, Visitor visitor) throws IOException {
+        int position = firstPosition;
+        while (position < bytes.sizeBytes()) {
+            if (visitor.isDone()) {
+                return;
+            }
+            StoredBatch batch = bytes.batchAt(position);
+            if (batch != null) {
+                judge(batch, visitor);
+                position = batch.endPosition();
+                continue;
+            }
+            settle(null, visitor);
+            if (bytes.isTruncatedAt(position) || (trustedOffset == endOffset && bytes.isZeroFrom(position))) {
+                break;
+            }
+            note(
+                    bytes.sizeAt(position) < 0
+                            ? "no batch begins at byte " + position
+                            : "the batch at byte " + position + " has a wrong checksum");
+            position = nextBatchBehind(position);
+        }
+        settle(null, visitor);
+        reportUpTo(endOffset, visitor);
+    }
+
+    private void judge(StoredBatch batch, Visitor visitor) throws IOException {
+        StoredBatch before = doubted;
+        long room = batch.firstOffset() - trustedOffset;
+        if (!isInRange(batch) || (before != null && room < before.offsetCount())) {
+            settle(null, visitor);
+            noteOffset(batch);
+            return;
+        }
+        if (before != null && batch.firstOffset() < before.endOffset()) {
+            doubted = null;
+            noteOffset(before);
+            if (room > before.offsetCount()) {
+                return; // among gaps, either of the two may have moved
+            }
+        }
+        settle(batch, visitor);
+        if (batch.firstOffset() == trustedOffset && hasKnownEpoch(batch)) {
+            trust(batch, visitor);
+        } else {
+            doubted = batch;
+        }
+    }
+
+    /** Decides about the doubted batch, whose offsets nothing contradicts. */
+    private void settle(@Nullable StoredBatch next, Visitor visitor) throws IOException {
+        StoredBatch batch = doubted;
+        if (batch == null) {
+            return;
+        }
+        doubted = null;
+        if (hasKnownEpoch(batch)
+                || (next != null && next.leaderEpoch() == batch.leaderEpoch() && !hasKnownEpoch(next))) {
+            trust(batch, visitor); // if two batches agree against the history, that is wrong
+        } else {
+            note("the batch at byte " + batch.position() + " has the leader epoch " + batch.leaderEpoch() + ", not "
+                    + epochOf(batch));
+        }
+    }
+
+    private void trust(StoredBatch batch, Visitor visitor) throws IOException {
+        reportUpTo(batch.firstOffset(), visitor);
+        trustedOffset = batch.endOffset();
+        unlistedEpoch = batch.leaderEpoch() == epochOf(batch) ? -1 : batch.leaderEpoch();
+        visitor.onBatch(batch);
+    }
+
+    private void reportUpTo(long offset, Visitor visitor) throws IOException {
+        if (cause != null) {
+            visitor.onDamage(new Damage(Damage.Kind.RECORDS, baseOffset, trustedOffset, offset, cause));
+            cause = null;
+        }
+    }
+
+    private void noteOffset(StoredBatch batch) {
+        note("the batch at byte " + batch.position() + " has the offset " + batch.firstOffset()
+                + ", which is out of order");
+    }
+
+    private void note(String what) {
+        if (cause == null) {
+            cause = what;
+        }
+    }
+
+    private boolean isInRange(StoredBatch batch) {
+        return batch.firstOffset() >= trustedOffset
+                && batch.firstOffset() < batch.endOffset()
+                && batch.endOffset() <= endOffset;
+    }
+
+    private boolean hasKnownEpoch(StoredBatch batch) {
+        int epoch = batch.leaderEpoch();
+        int expected = epochOf(batch);
+        return epoch == expected || expected == -1 || epoch == -1 || epoch == unlistedEpoch;
+    }
+
+    /** What the history says; -1 if it begins later. */
+    private int epochOf(StoredBatch batch) {
+        int low = 0;
+        int high = epochs.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (epochs.get(middle).startOffset() < batch.endOffset()) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low == 0 ? -1 : epochs.get(low - 1).epoch();
+    }
+
+    /** The position of the next valid batch, or the end of the file. */
+    private int nextBatchBehind(int bad) throws IOException {
+        int size = bytes.sizeAt(bad);
+        int declaredEnd =
+                size > 0 && (bad + size == bytes.sizeBytes() || candidateAt(bad + size) != null) ? bad + size : -1;
+        for (int position = bad + 1; position < bytes.sizeBytes(); position++) {
+            if (position == declaredEnd) {
+                return position;
+            }
+            StoredBatch batch = candidateAt(position);
+            if (batch != null && (declaredEnd < 0 ? isFollowedByHeader(batch) : leadsTo(declaredEnd, batch))) {
+                return position;
+            }
+        }
+        return bytes.sizeBytes();
+    }
+
+    /** Asks the cheap questions first, so that few checksums are computed. */
+    private @Nullable StoredBatch candidateAt(int position) throws IOException {
+        int size = isNearOffset(bytes.offsetAt(position)) ? bytes.sizeAt(position) : -1;
+        if (size < 0) {
+            return null;
+        }
+        // Any small number before some zeros looks like an old header.
+        boolean isLikely = bytes.magicAt(position) == RecordBatch.MAGIC_VALUE_V2
+                || position + size == bytes.sizeBytes()
+                || isNearOffset(bytes.offsetAt(position + size));
+        return isLikely ? bytes.batchAt(position) : null;
+    }
+
+    private boolean isNearOffset(long offset) {
+        return offset > trustedOffset && offset < endOffset && offset - baseOffset <= Integer.MAX_VALUE;
+    }
+
+    /** A record's value may be a batch too. Behind that comes the rest of its record. */
+    private boolean isFollowedByHeader(StoredBatch batch) throws IOException {
+        long next = bytes.offsetAt(batch.endPosition());
+        return batch.endPosition() == bytes.sizeBytes()
+                || (next >= batch.endOffset() && isNearOffset(next))
+                || bytes.isTruncatedAt(batch.endPosition())
+                || batch.endOffset() == endOffset;
+    }
+
+    /** A wrong length may end at a later batch by chance. Then the batches in between lead there too. */
+    private boolean leadsTo(int target, StoredBatch batch) throws IOException {
+        int position = batch.endPosition();
+        while (position < target && bytes.sizeAt(position) > 0) {
+            position += bytes.sizeAt(position);
+        }
+        return position == target;
+    }
+}

@@ -1,0 +1,48 @@
+package io.highwater.storage.damage;
+
+import io.highwater.storage.segment.SegmentFiles;
+import java.io.IOException;
+
+/** Each entry must have the largest timestamp up to its batch. That of a closed segment is in the last entry. */
+final class TimeIndexComparison extends IndexComparison {
+    private static final int ENTRY_BYTES = 12;
+
+    private final boolean mayBeEmpty;
+    private long largestMs = -1;
+    private long indexedMs = -1;
+
+    /** The Kafkas that wrote such batches had other rules, or no time index. */
+    private boolean hasLegacyBatches;
+
+    /** @param mayBeEmpty whether {@code segment.index.bytes} may have left no room for an entry */
+    TimeIndexComparison(SegmentFacts segment, boolean mayBeEmpty) throws IOException {
+        super(segment, SegmentFiles.TIME_INDEX, ENTRY_BYTES);
+        this.mayBeEmpty = mayBeEmpty;
+    }
+
+    @Override
+    long offsetAt(int position) {
+        return segment.baseOffset() + entries.getInt(position + Long.BYTES);
+    }
+
+    @Override
+    void compare(StoredBatch batch) {
+        hasLegacyBatches |= batch.type() == StoredBatch.Type.LEGACY;
+        largestMs = Math.max(largestMs, batch.maxTimestampMs());
+        while (hasEntry() && entryOffset() < batch.endOffset()) {
+            indexedMs = entries.getLong(entries.position());
+            if (!hasLegacyBatches && (indexedMs != largestMs || entryOffset() < batch.firstOffset())) {
+                wrongEntry();
+            }
+            nextEntry();
+        }
+    }
+
+    @Override
+    void onEnd() {
+        boolean mayLackIt = exists() && (segment.active() || (mayBeEmpty && isEmpty()));
+        if (largestMs > Math.max(0, indexedMs) && !hasLegacyBatches && !mayLackIt) {
+            fail("lacks the largest timestamp", segment.baseOffset());
+        }
+    }
+}

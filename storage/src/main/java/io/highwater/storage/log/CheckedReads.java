@@ -1,0 +1,111 @@
+package io.highwater.storage.log;
+
+import io.highwater.storage.damage.CheckedRange;
+import io.highwater.storage.damage.Damage;
+import io.highwater.storage.damage.DamagedReadException;
+import io.highwater.storage.segment.LogSlice;
+import io.highwater.storage.segment.SegmentLease;
+import io.highwater.storage.segment.TimestampedOffset;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.errors.CorruptRecordException;
+import org.jspecify.annotations.Nullable;
+
+/** Reads that check every batch, and the refusals of reads that meet damage. For threads that may wait for the disk. */
+final class CheckedReads {
+    private final LogState state;
+
+    CheckedReads(LogState state) {
+        this.state = state;
+    }
+
+    /** Where known damage ends a read; refuses one that begins in it. Any thread. */
+    long boundBeforeDamage(long fetchOffset, long upperBound) {
+        Damage next = state.damage.from(fetchOffset);
+        if (next != null && next.contains(fetchOffset)) {
+            throw refusal(next);
+        }
+        return next == null ? upperBound : Math.min(upperBound, next.firstOffset());
+    }
+
+    /** As {@link SegmentLease#read}. */
+    @Nullable
+    LogSlice read(SegmentLease segment, long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch)
+            throws IOException {
+        if (!minOneBatch && (maxBytes == 0 || !segment.mayOpen())) {
+            return LogSlice.empty(fetchOffset, segment.baseOffset(), -1);
+        }
+        // The batch before the first one is needed to judge that.
+        int position = Math.max(0, segment.positionBefore(fetchOffset - 1));
+        CheckedRange range = walk(segment, position, fetchOffset, maxBytes, upperBound);
+        if (range.isRefused() && position > 0 && segment.isDamaged()) {
+            range = walk(segment, 0, fetchOffset, maxBytes, upperBound);
+        }
+        String flaw = range.flaw();
+        if (range.isRefused()) {
+            throw new CorruptRecordException(flaw);
+        }
+        if (flaw != null) {
+            state.checks.watcher().onReadFailed(Math.max(fetchOffset, segment.baseOffset()), flaw);
+        }
+        return range.position() < 0
+                ? null
+                : segment.checkedSlice(fetchOffset, range.position(), range.sizeBytes(minOneBatch));
+    }
+
+    /** The segment has nothing from an offset on: refuses to go on with the next one if that skips records. Any thread. */
+    void checkMaySkip(SegmentLease segment, long fetchOffset, long upperBound) {
+        long from = Math.max(fetchOffset, segment.baseOffset());
+        if (from < upperBound
+                && !state.checks
+                        .facts(segment.baseOffset(), segment.endOffset(), segment.sizeBytes(), false)
+                        .mayEndAt(from)
+                && !state.damage.covers(from)) {
+            throw new CorruptRecordException("the offsets up to " + (segment.endOffset() - 1) + " are missing");
+        }
+    }
+
+    /** As {@link SegmentLease#find}, among the good batches of a damaged segment. */
+    @Nullable
+    TimestampedOffset find(SegmentLease segment, long timestampMs, long startOffset) throws IOException {
+        List<TimestampedOffset> found = new ArrayList<>();
+        int maxRecordBytes = state.settings.messages().maxDecompressedBytes();
+        SegmentBatches.anyGoodMatch(state.checks.walk(segment), startOffset, Long.MAX_VALUE, batch -> {
+            TimestampedOffset first = TimestampedOffset.firstIn(batch, timestampMs, startOffset, maxRecordBytes);
+            return first != null && found.add(first);
+        });
+        return found.isEmpty() ? null : found.get(0);
+    }
+
+    /** Refuses the result of a search by time if the right one may be damaged: no older record lies between the two. */
+    void checkSearch(@Nullable TimestampedOffset found) {
+        long offset = found == null ? state.logEndOffset : found.offset();
+        for (Damage damage : state.damage.list()) {
+            if (!damage.isEmpty()
+                    && offset >= damage.firstOffset()
+                    && (offset <= damage.endOffset() || damage.kind() == Damage.Kind.INDEX)) {
+                throw refusal(damage);
+            }
+        }
+    }
+
+    /** Asks for a check of the segment, and returns what to throw. Any thread. */
+    DamagedReadException failed(SegmentLease segment, long offset, Throwable cause) {
+        long at = Math.max(offset, segment.baseOffset());
+        state.checks.watcher().onReadFailed(at, cause.toString());
+        return new DamagedReadException(
+                "offset " + at + " of " + state.topicPartition + " cannot be read: " + cause.getMessage());
+    }
+
+    DamagedReadException refusal(Damage damage) {
+        return new DamagedReadException(state.topicPartition + " has " + damage);
+    }
+
+    private CheckedRange walk(SegmentLease segment, int position, long fetchOffset, int maxBytes, long upperBound)
+            throws IOException {
+        CheckedRange range = new CheckedRange(state.damage, fetchOffset, maxBytes, upperBound, position == 0);
+        state.checks.walk(segment).runFrom(position, range);
+        return range;
+    }
+}

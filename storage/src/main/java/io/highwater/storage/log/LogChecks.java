@@ -1,0 +1,204 @@
+package io.highwater.storage.log;
+
+import io.highwater.storage.damage.Damage;
+import io.highwater.storage.damage.DamageWatcher;
+import io.highwater.storage.damage.KnownDamage;
+import io.highwater.storage.damage.SegmentCheck;
+import io.highwater.storage.damage.SegmentFacts;
+import io.highwater.storage.damage.SegmentReader;
+import io.highwater.storage.damage.SegmentWalk;
+import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentLease;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks the segments of an open log, and adds the findings to its known damage. A check opens the files by their paths,
+ * so it needs no lease and leaves the cache of open segments alone; its result is dropped if the segment has changed
+ * meanwhile. Any thread, without the partition's lock.
+ */
+public final class LogChecks {
+    private static final Logger log = LoggerFactory.getLogger(LogChecks.class);
+
+    /** How often a check looks whether an append, a truncation or a swap has ended, a millisecond apart. */
+    private static final int MAX_LOOKS = 20;
+
+    private final LogState state;
+    private final FetchedGaps gaps;
+    private volatile DamageWatcher watcher = DamageWatcher.NONE;
+
+    /** Guarded by this, for writing. */
+    private volatile boolean truncating;
+
+    LogChecks(LogState state) {
+        this.state = state;
+        this.gaps = new FetchedGaps(state);
+    }
+
+    /** Sets the watcher, unless there is one. It gets the damage that is known already, too. */
+    public void watch(DamageWatcher newWatcher) {
+        synchronized (this) {
+            if (watcher != DamageWatcher.NONE) {
+                return;
+            }
+            watcher = newWatcher;
+        }
+        state.damage.list().forEach(newWatcher::onFound);
+    }
+
+    /**
+     * Owner. Refuses fetched records for now if they skip offsets that the leader should have; null if they may be appended.
+     *
+     * @param nowMs monotonic clock
+     */
+    public @Nullable AppendResult doubt(FetchedRecords fetched, long leaderHighWatermark, long nowMs) {
+        return gaps.doubt(fetched, leaderHighWatermark, nowMs);
+    }
+
+    /** A walk over a segment of this log. */
+    public SegmentWalk walk(SegmentLease segment) {
+        return SegmentWalk.of(segment, state.epochs.entries());
+    }
+
+    /**
+     * Checks the segment with an offset, or the first one. Skips one that is being truncated or replaced. Waits for the
+     * disk.
+     *
+     * @return {@link #segmentBehind}
+     */
+    public long check(long offset, SegmentReader reader) throws IOException {
+        long wanted = Math.max(offset, state.logStartOffset);
+        for (int look = 0; look < MAX_LOOKS && !tryToCheck(wanted, reader); look++) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+        return segmentBehind(wanted);
+    }
+
+    /** The base offset of the segment behind the one that {@link #check} takes; {@link Long#MAX_VALUE} if there is none. */
+    public long segmentBehind(long offset) {
+        Segment next = state.segments.higher(Math.max(offset, state.logStartOffset));
+        return next == null ? Long.MAX_VALUE : next.baseOffset();
+    }
+
+    private boolean tryToCheck(long offset, SegmentReader reader) throws IOException {
+        int truncations = state.truncations();
+        boolean wasTruncating = truncating;
+        Segment segment = state.segments.floor(offset);
+        if (segment == null || state.whyUnusable() != null) {
+            return true;
+        }
+        boolean active = segment == state.segments.active();
+        int sizeBytes = segment.sizeBytes();
+        long endOffset = segment.endOffset();
+        // An append publishes the end of the log last, after the epochs and the transaction index.
+        if (wasTruncating
+                || sizeBytes != segment.sizeBytes()
+                || endOffset > state.logEndOffset
+                || !segment.condition().hasFinalNames()) {
+            return false;
+        }
+        if (endOffset > segment.baseOffset()) {
+            SegmentCheck.Result result =
+                    SegmentCheck.run(facts(segment.baseOffset(), endOffset, sizeBytes, active), reader);
+            List<Damage> added = add(segment, truncations, result);
+            storeSoon();
+            added.forEach(watcher::onFound);
+        }
+        return true;
+    }
+
+    private synchronized List<Damage> add(Segment segment, int truncations, SegmentCheck.Result result) {
+        if (truncating
+                || truncations != state.truncations()
+                || state.whyUnusable() != null
+                || state.segments.floor(segment.baseOffset()) != segment) {
+            return List.of();
+        }
+        if (result.showsCompaction() && gapsBelow() < segment.endOffset()) {
+            state.damage.allowGapsBelow(state.logEndOffset);
+        }
+        List<Damage> added = new ArrayList<>();
+        for (Damage damage : result.damage()) {
+            if (damage.kind() == Damage.Kind.RECORDS) {
+                segment.condition().markDamaged();
+            }
+            Damage harm = damage.within(state.logStartOffset, Long.MAX_VALUE);
+            if (harm != null) {
+                added.addAll(state.damage.add(harm));
+            }
+        }
+        return added;
+    }
+
+    SegmentFacts facts(long baseOffset, long endOffset, int sizeBytes, boolean active) {
+        return new SegmentFacts(
+                state.files.directory(),
+                baseOffset,
+                endOffset,
+                sizeBytes,
+                active,
+                state.logStartOffset,
+                gapsBelow(),
+                state.epochs.entries());
+    }
+
+    /** Compaction may have removed offsets below it. */
+    long gapsBelow() {
+        boolean compacted = state.settings.compaction().compact() || state.firstDirtyOffset > state.logStartOffset;
+        return compacted ? Long.MAX_VALUE : state.damage.gapsBelow();
+    }
+
+    DamageWatcher watcher() {
+        return watcher;
+    }
+
+    /** Owner. No check counts until {@link #onTruncated}. */
+    synchronized void beforeTruncation() {
+        truncating = true;
+    }
+
+    /** Owner; also after a recovery. Stores at once, or after a crash the damage would be that of new records. */
+    void onTruncated() {
+        state.damage.keepWithin(state.logStartOffset, state.logEndOffset);
+        store();
+        synchronized (this) {
+            truncating = false;
+        }
+    }
+
+    /** Owner. */
+    synchronized void onLogStartRaised() {
+        state.damage.keepWithin(state.logStartOffset, Long.MAX_VALUE);
+        storeSoon();
+    }
+
+    /** Owner. */
+    void beforeClose() {
+        state.damage.expectTxnIndexes(state.segments.all().stream()
+                .filter(segment -> segment.condition().hasAborted())
+                .map(Segment::baseOffset)
+                .toList());
+        store();
+    }
+
+    void storeSoon() {
+        if (!state.damage.isStored()) {
+            state.files.tasks().soon("store the known damage of " + state.topicPartition, this::store);
+        }
+    }
+
+    /** A full disk must not fail the log: the next check tries again. */
+    private void store() {
+        try {
+            state.damage.store();
+        } catch (IOException e) {
+            log.warn("{}: cannot write {}: {}", state.topicPartition, KnownDamage.FILE_NAME, e.toString());
+        }
+    }
+}

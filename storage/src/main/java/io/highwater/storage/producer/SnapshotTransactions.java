@@ -1,0 +1,30 @@
+package io.highwater.storage.producer;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Reads the open transactions from a producer snapshot, without a log. */
+public final class SnapshotTransactions {
+    private SnapshotTransactions() {}
+
+    /** The snapshot of the state below {@code offset}. */
+    public static Path file(Path directory, long offset) {
+        return directory.resolve(String.format(Locale.ROOT, "%020d.snapshot", offset));
+    }
+
+    /** The first offsets of the transactions that are open at an offset, by producer id; none without a valid snapshot. */
+    public static Map<Long, Long> openAt(Path directory, long offset) throws IOException {
+        try {
+            return ProducerSnapshot.read(file(directory, offset)).stream()
+                    .filter(ProducerState::hasOpenTransaction)
+                    .collect(Collectors.toMap(
+                            producer -> producer.producerId, producer -> producer.transactionFirstOffset));
+        } catch (NoSuchFileException | ProducerSnapshot.CorruptSnapshotException e) {
+            return Map.of();
+        }
+    }
+}
