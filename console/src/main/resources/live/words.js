@@ -81,6 +81,7 @@ const KINDS = {
   FENCED: ['fenced', 'trouble'],
   LATE_TRANSACTION: ['transaction hangs', 'trouble'],
   STORAGE_FAILED: ['disk failed', 'trouble'],
+  DAMAGE_FOUND: ['damage found', 'trouble'],
   REMOVED: ['removed', 'leaders'],
 };
 

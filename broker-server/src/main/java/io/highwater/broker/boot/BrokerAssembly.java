@@ -32,6 +32,7 @@ import io.highwater.broker.metrics.FetchSessionMetrics;
 import io.highwater.broker.metrics.FetcherMetrics;
 import io.highwater.broker.metrics.GroupMetrics;
 import io.highwater.broker.metrics.QuotaMetrics;
+import io.highwater.broker.metrics.ScrubMetrics;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionServices;
 import io.highwater.broker.partition.RoleListener;
@@ -43,6 +44,8 @@ import io.highwater.broker.replicas.ArrivingReplica;
 import io.highwater.broker.replicas.DirectoryView;
 import io.highwater.broker.replicas.ImageMembership;
 import io.highwater.broker.replicas.Partitions;
+import io.highwater.broker.scrub.DamageEventLog;
+import io.highwater.broker.scrub.Scrubber;
 import io.highwater.broker.time.Clock;
 import io.highwater.broker.time.DeadlineWheel;
 import io.highwater.broker.txn.CoordinatorClient;
@@ -123,6 +126,11 @@ final class BrokerAssembly {
         node.metrics().add(new QuotaMetrics(node.network().clientRates()::used));
 
         Coordinators coordinators = new Coordinators();
+        Scrubber scrubber = new Scrubber(
+                () -> config.current().getLong("highwater.scrub.interval.ms"),
+                () -> config.current().getLong("highwater.scrub.bytes.per.second"),
+                Clock.SYSTEM);
+        scrubber.addListener(new DamageEventLog(status.journal()));
         PartitionEventLog eventLog = new PartitionEventLog(
                 status.journal(), status.isrHistory(), node.metrics().replicas());
         partitions = new Partitions(
@@ -136,7 +144,7 @@ final class BrokerAssembly {
                         new BatchValidator(),
                         new ImageMembership(controlPlane::image),
                         new ControllerLink(controlPlane, () -> config.current().getLong("log.dir.failure.timeout.ms")),
-                        RoleListener.all(List.of(fetchers, coordinators)),
+                        RoleListener.all(List.of(scrubber, fetchers, coordinators)),
                         node.testHooks().events().apply(eventLog),
                         node.metrics()),
                 cause -> stopRequest.byFault("no log directory can be used any more: " + cause, null));
@@ -165,6 +173,9 @@ final class BrokerAssembly {
         partitions.loaded().onSuccess(loaded -> cleaner.start());
         steps.done("the log cleaner", cleaner::close);
         node.metrics().add(new CleanerMetrics(cleaner::sample));
+        partitions.loaded().onSuccess(loaded -> scrubber.start(partitions::directories));
+        steps.done("the scrubber", scrubber::close);
+        node.metrics().add(new ScrubMetrics(() -> scrubber.sample(partitions.hosted())));
 
         PeerRequests questions = peerRequests("txn-partitions");
         steps.done("questions to transaction coordinators", questions::close);

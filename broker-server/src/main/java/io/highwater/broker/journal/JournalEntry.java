@@ -49,6 +49,8 @@ public record JournalEntry(
         LATE_TRANSACTION,
         /** Its disk cannot store records. */
         STORAGE_FAILED,
+        /** Some of its records, or an index, are damaged. */
+        DAMAGE_FOUND,
         /** It was removed from this broker. */
         REMOVED
     }

@@ -221,8 +221,11 @@ public final class FollowerSide {
             if (!isToAppend(role)) {
                 return Completions.NOTHING;
             }
+            AppendResult doubted = log.checks().doubt(fetched, answer.highWatermark(), nowMs);
             if (fetched.isEmpty()) {
                 result = AppendResult.NOTHING;
+            } else if (doubted != null) {
+                result = doubted;
             } else if (tasks.directory().refusesRecords()) {
                 result = AppendResult.diskFailed(new IOException("no space left on device but for the metadata"));
             } else {

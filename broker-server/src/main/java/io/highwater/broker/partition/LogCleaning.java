@@ -9,6 +9,7 @@ import io.highwater.storage.compaction.CleaningAbortedException;
 import io.highwater.storage.compaction.CleaningPace;
 import io.highwater.storage.compaction.CleaningResult;
 import io.highwater.storage.compaction.DirtyRange;
+import io.highwater.storage.damage.SegmentReader;
 import io.highwater.storage.log.LogCompaction;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.log.PartitionLog;
@@ -16,9 +17,11 @@ import io.highwater.storage.producer.LastBatch;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -43,11 +46,10 @@ public final class LogCleaning implements CleanableLog {
         this.tasks = tasks;
     }
 
-    /**
-     * Whether a pass has failed because of what is in the log. It is not compacted any more before it is opened again.
-     */
+    /** Whether the log has known damage, or a pass has failed because of what is in it; that lasts until it is opened again. */
     public boolean isUncleanable() {
-        return uncleanable;
+        return uncleanable
+                || (log.settings().compaction().compact() && !log.damage().isEmpty());
     }
 
     /**
@@ -56,7 +58,7 @@ public final class LogCleaning implements CleanableLog {
      * @throws RuntimeException if it never can: the log {@link #isUncleanable}
      */
     public @Nullable DirtyRange dirtyRange() {
-        if (!log.settings().compaction().compact() || uncleanable || isEnding()) {
+        if (!log.settings().compaction().compact() || isUncleanable() || isEnding()) {
             return null;
         }
         try (LogCompaction compaction = log.compaction()) {
@@ -87,10 +89,10 @@ public final class LogCleaning implements CleanableLog {
             long nowMs = clock.wallMs();
             DirtyRange range = DirtyRange.of(this, compaction, nowMs);
             flush(range);
+
             // After a crash, an older high watermark would hide the records that have replaced those below it.
             tasks.directory().checkpointHighWatermarks();
-            CleaningResult result =
-                    Cleaner.clean(settings, this, compaction, range, bytes -> takeTurn(pace, bytes), nowMs);
+            CleaningResult result = checkAndClean(settings, compaction, range, pace, nowMs);
             tasks.directory().checkpointFirstDirtyOffsets();
             return result;
         } catch (IOException e) {
@@ -123,6 +125,41 @@ public final class LogCleaning implements CleanableLog {
         if (log.firstDirtyOffset() == 0) {
             // If the first pass ends early, no cleaner offset would tell a recovery that its gaps are no losses.
             tasks.directory().checkpointRecoveryPoints();
+        }
+    }
+
+    private CleaningResult checkAndClean(
+            CleanerSettings settings, LogCompaction compaction, DirtyRange range, CleaningPace pace, long nowMs)
+            throws IOException, CleaningAbortedException {
+        check(range, pace);
+        log.damage().allowGapsBelow(range.endOffset());
+        log.damage().store();
+        try {
+            return Cleaner.clean(settings, this, compaction, range, bytes -> takeTurn(pace, bytes), nowMs);
+        } catch (CorruptRecordException e) {
+            check(range, pace);
+            throw e;
+        }
+    }
+
+    /** A pass would hide damage: it writes new indexes, and its gaps look like missing records. */
+    private void check(DirtyRange range, CleaningPace pace) throws IOException, CleaningAbortedException {
+        SegmentReader reader = SegmentReader.throughCache(bytes -> {
+            try {
+                takeTurn(pace, bytes);
+            } catch (CleaningAbortedException e) {
+                throw new InterruptedIOException(e.getMessage());
+            }
+        });
+        try {
+            for (long offset = log.logStartOffset(); offset < range.endOffset(); ) {
+                offset = log.checks().check(offset, reader);
+            }
+        } catch (InterruptedIOException e) {
+            throw new CleaningAbortedException(String.valueOf(e.getMessage()));
+        }
+        if (!log.damage().isEmpty()) {
+            throw new CleaningAbortedException("the log is damaged");
         }
     }
 
@@ -170,7 +207,7 @@ public final class LogCleaning implements CleanableLog {
 
     @Override
     public boolean replace(LogCompaction compaction, List<SegmentLease> sources, Segment compacted) {
-        return lock.ask(role -> !role.isLogLent() && compaction.replace(sources, compacted));
+        return lock.ask(role -> !role.isLogLent() && log.damage().isEmpty() && compaction.replace(sources, compacted));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.highwater.replication.EpochEnd;
 import io.highwater.replication.LeaderAnswer;
 import io.highwater.replication.Refusal;
 import io.highwater.replication.ReplicaLog;
+import io.highwater.storage.damage.DamagedReadException;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.BatchHeader;
@@ -12,7 +13,6 @@ import io.highwater.storage.segment.TimestampedOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -72,7 +72,7 @@ public final class PartitionReads {
                     aborted,
                     answer.diverging(),
                     FetchOutcome.NO_OTHER);
-        } catch (IOException | KafkaStorageException | CorruptRecordException e) {
+        } catch (IOException | KafkaStorageException e) {
             return FetchOutcome.refused(failed(e));
         }
     }
@@ -130,7 +130,7 @@ public final class PartitionReads {
         // Most partitions of most fetches have nothing new.
         return spec.fetchOffset() == bound && bound >= log.logStartOffset()
                 ? NOTHING
-                : log.read(spec.fetchOffset(), spec.maxBytes(), bound, spec.minOneBatch());
+                : log.serve(spec.fetchOffset(), spec.maxBytes(), bound, spec.minOneBatch());
     }
 
     /** Whether there are records from that offset on that are perhaps not in memory. */
@@ -164,7 +164,7 @@ public final class PartitionReads {
             // A response has records of one segment only, so if there is a later segment, waiting brings no more.
             boolean isAll = !slice.isEmpty() && slice.segmentBaseOffset() < log.segmentBaseOffset(bound);
             return isAll ? PLENTY : slice.sizeBytes();
-        } catch (IOException | KafkaStorageException | CorruptRecordException e) {
+        } catch (IOException | KafkaStorageException e) {
             return PLENTY;
         }
     }
@@ -198,7 +198,7 @@ public final class PartitionReads {
                 return outcome(found);
             }
             return behind ? OffsetOutcome.refused(Errors.OFFSET_NOT_AVAILABLE) : OffsetOutcome.NOTHING;
-        } catch (IOException | KafkaStorageException | CorruptRecordException e) {
+        } catch (IOException | KafkaStorageException e) {
             return OffsetOutcome.refused(failed(e));
         }
     }
@@ -222,7 +222,7 @@ public final class PartitionReads {
     }
 
     /**
-     * Records from {@code offset} on up to the log end (not only the committed ones), copied to the heap: for loading a
+     * Records from {@code offset} on up to the log end (not only the committed ones), checked and copied: for loading a
      * coordinator's state, not for serving. Empty at the log end; at least one whole batch otherwise. Blocks for the
      * disk.
      *
@@ -234,7 +234,7 @@ public final class PartitionReads {
             throw error.exception();
         }
         try {
-            LogSlice slice = log.read(offset, maxBytes, log.logEndOffset(), true);
+            LogSlice slice = log.readChecked(offset, maxBytes);
             if (slice == null) {
                 throw Errors.OFFSET_OUT_OF_RANGE.exception();
             }
@@ -245,7 +245,7 @@ public final class PartitionReads {
             } finally {
                 slice.release();
             }
-        } catch (IOException | KafkaStorageException | CorruptRecordException e) {
+        } catch (IOException | KafkaStorageException e) {
             throw failed(e).exception(e.getMessage());
         }
     }
@@ -268,7 +268,9 @@ public final class PartitionReads {
     }
 
     private Errors failed(Exception cause) {
-        directory.failed(log, cause);
-        return cause instanceof CorruptRecordException ? Errors.CORRUPT_MESSAGE : Errors.KAFKA_STORAGE_ERROR;
+        if (!(cause instanceof DamagedReadException)) { // the log has reported that
+            directory.failed(log, cause);
+        }
+        return Errors.KAFKA_STORAGE_ERROR;
     }
 }

@@ -53,6 +53,17 @@ class FollowerSideTest {
     }
 
     @Test
+    void recordsBehindAHoleAreFetchedAgain() {
+        Partition partition = follower(Map.of());
+        bring(partition, records(1, "a"), 9, 0);
+
+        FetcherAction outcome = bring(partition, records(5, 1, "b"), 9, 0).await();
+
+        assertThat(outcome).isEqualTo(FetcherAction.BACK_OFF);
+        assertThat(partition.logEndOffset()).isEqualTo(1);
+    }
+
+    @Test
     void aReaderOfAFollowerIsToldWhenMoreIsCommitted() {
         Partition partition = follower(Map.of());
         bring(partition, records(1, "a"), 0, 0);

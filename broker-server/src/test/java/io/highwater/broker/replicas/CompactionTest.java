@@ -12,6 +12,7 @@ import io.highwater.storage.compaction.CleanerSettings;
 import io.highwater.storage.compaction.CleaningAbortedException;
 import io.highwater.storage.compaction.CleaningPace;
 import io.highwater.storage.compaction.DirtyRange;
+import io.highwater.storage.damage.KnownDamage;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.validation.ValidationBudget;
 import java.io.IOException;
@@ -176,11 +177,12 @@ class CompactionTest {
         }
     }
 
-    /** The event happens after the first buffer was read, and ends the compaction. */
+    /** The event happens after the check for damage, and ends the compaction. */
     private static void cleanUntil(TestNode node, Event event) {
+        KnownDamage damage = hosted(node).log().damage();
         AtomicBoolean happened = new AtomicBoolean();
         assertThatThrownBy(() -> hosted(node).cleaning().clean(SETTINGS, bytes -> {
-                    if (happened.compareAndSet(false, true)) {
+                    if (damage.gapsBelow() > 0 && happened.compareAndSet(false, true)) {
                         happen(event);
                     }
                 }))
