@@ -12,15 +12,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fails a history in which a broker logs an exception of a log, a log directory or the cleaner. No history damages a
- * disk, and clients would not notice such a failure while other replicas work, or if a restart ends it.
+ * Fails a history in which a broker finds damage, or logs an exception of a log, a log directory or the cleaner. No
+ * history damages a disk, and clients would not notice such a failure while other replicas work, or if a restart ends
+ * it.
  */
 final class LoggedFailures extends AppenderBase<ILoggingEvent> implements AutoCloseable {
-    private static final List<String> PACKAGES = List.of(
+    private static final String SCRUB = "io.highwater.broker.scrub";
+private static final List<String> PACKAGES = List.of(
             "io.highwater.storage",
             "io.highwater.broker.replicas",
             "io.highwater.broker.partition",
-            "io.highwater.broker.cleaner");
+            "io.highwater.broker.cleaner", SCRUB);
 
     private final AtomicReference<@Nullable AssertionError> first = new AtomicReference<>();
 
@@ -54,8 +56,7 @@ final class LoggedFailures extends AppenderBase<ILoggingEvent> implements AutoCl
                     null,
                     new AssertionError(
                             "a broker has logged: %s (%s)".formatted(event.getFormattedMessage(), cause.getThrowable()),
-                            cause.getThrowable()));
-        }
+                            cause.getThrowable())); } else if (event.getLevel().isGreaterOrEqual(Level.ERROR) && event.getLoggerName().startsWith(SCRUB)) { first.compareAndSet(null, new AssertionError("a broker has logged: " + event.getFormattedMessage())); }
     }
 
     @Override

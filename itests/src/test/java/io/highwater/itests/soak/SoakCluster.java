@@ -1,5 +1,6 @@
 package io.highwater.itests.soak;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.itests.Ports;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ public final class SoakCluster implements AutoCloseable {
 
     /** As above, with one or two log directories on each node. */
     SoakCluster(Path directory, int logDirectories) {
-        this(directory, true, logDirectories, "", SoakNode.THIS_BUILD);
+        this(directory, true, logDirectories, "highwater.scrub.interval.ms=1000", SoakNode.THIS_BUILD);
     }
 
     /** A cluster without relays, so that connections to a dead process are refused, as in production. */
@@ -120,7 +121,10 @@ public final class SoakCluster implements AutoCloseable {
         }
     }
 
-    /** Cuts one direction: nothing that {@code from} sends reaches {@code to}. */
+    /** No fault damages a file, so each finding is a false one. */
+void assertNoDamageFound() { assertThat(nodes.stream().flatMap(node -> node.console().lines())).filteredOn(line -> line.contains("Found damaged") || line.contains("Cannot check the segment")).isEmpty(); }
+
+/** Cuts one direction: nothing that {@code from} sends reaches {@code to}. */
     void cut(int from, int to) {
         cuts.cut(new Link(from, to));
     }
