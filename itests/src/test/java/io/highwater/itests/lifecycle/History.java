@@ -37,7 +37,10 @@ record History(int brokers, Map<String, String> settings, List<Step> steps) {
             "65536",
             "log.retention.check.interval.ms",
             "50",
-            "highwater.scrub.interval.ms", "200", "min.insync.replicas", "2");
+            "highwater.scrub.interval.ms",
+            "200",
+            "min.insync.replicas",
+            "2");
 
     /** Settings for a single broker. */
     private static final Map<String, String> ALONE = Map.of(

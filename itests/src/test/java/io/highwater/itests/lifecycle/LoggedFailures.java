@@ -18,11 +18,12 @@ import org.slf4j.LoggerFactory;
  */
 final class LoggedFailures extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     private static final String SCRUB = "io.highwater.broker.scrub";
-private static final List<String> PACKAGES = List.of(
+    private static final List<String> PACKAGES = List.of(
             "io.highwater.storage",
             "io.highwater.broker.replicas",
             "io.highwater.broker.partition",
-            "io.highwater.broker.cleaner", SCRUB);
+            "io.highwater.broker.cleaner",
+            SCRUB);
 
     private final AtomicReference<@Nullable AssertionError> first = new AtomicReference<>();
 
@@ -56,7 +57,11 @@ private static final List<String> PACKAGES = List.of(
                     null,
                     new AssertionError(
                             "a broker has logged: %s (%s)".formatted(event.getFormattedMessage(), cause.getThrowable()),
-                            cause.getThrowable())); } else if (event.getLevel().isGreaterOrEqual(Level.ERROR) && event.getLoggerName().startsWith(SCRUB)) { first.compareAndSet(null, new AssertionError("a broker has logged: " + event.getFormattedMessage())); }
+                            cause.getThrowable()));
+        } else if (event.getLevel().isGreaterOrEqual(Level.ERROR)
+                && event.getLoggerName().startsWith(SCRUB)) {
+            first.compareAndSet(null, new AssertionError("a broker has logged: " + event.getFormattedMessage()));
+        }
     }
 
     @Override

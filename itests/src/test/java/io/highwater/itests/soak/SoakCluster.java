@@ -1,6 +1,7 @@
 package io.highwater.itests.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.highwater.itests.Ports;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -122,9 +123,13 @@ public final class SoakCluster implements AutoCloseable {
     }
 
     /** No fault damages a file, so each finding is a false one. */
-void assertNoDamageFound() { assertThat(nodes.stream().flatMap(node -> node.console().lines())).filteredOn(line -> line.contains("Found damaged") || line.contains("Cannot check the segment")).isEmpty(); }
+    void assertNoDamageFound() {
+        assertThat(nodes.stream().flatMap(node -> node.console().lines()))
+                .filteredOn(line -> line.contains("Found damaged") || line.contains("Cannot check the segment"))
+                .isEmpty();
+    }
 
-/** Cuts one direction: nothing that {@code from} sends reaches {@code to}. */
+    /** Cuts one direction: nothing that {@code from} sends reaches {@code to}. */
     void cut(int from, int to) {
         cuts.cut(new Link(from, to));
     }

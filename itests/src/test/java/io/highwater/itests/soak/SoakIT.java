@@ -60,7 +60,8 @@ class SoakIT {
                             differing))
                     .as("lost, duplicated, reordered, phantoms, logs that differ; %s", findings)
                     .containsOnly(0L);
-            cluster.assertNoDamageFound(); assertThat(changes.lost()).as("lost in a recreated topic").isZero();
+            cluster.assertNoDamageFound();
+            assertThat(changes.lost()).as("lost in a recreated topic").isZero();
             assertThat(findings.failed()).as("sends that failed").isZero();
             assertThat(findings.acknowledged()).isEqualTo(findings.sent()).isEqualTo(findings.stored());
             assertThat(findings.seen()).as("read along").isPositive();

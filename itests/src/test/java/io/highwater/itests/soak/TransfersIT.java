@@ -71,7 +71,8 @@ class TransfersIT {
             for (Thread thread : threads) {
                 thread.join(Conditions.TIMEOUT.toMillis());
             }
-            cluster.assertNoDamageFound(); System.out.println("transfers committed: " + committed() + ", aborted: "
+            cluster.assertNoDamageFound();
+            System.out.println("transfers committed: " + committed() + ", aborted: "
                     + tellers.stream().map(teller -> teller.aborted.size()).toList());
         }
     }
