@@ -3,6 +3,7 @@ package io.highwater.broker.api;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
 import io.highwater.controlplane.access.ClientRequest;
+import java.util.function.Consumer;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
@@ -22,6 +23,8 @@ import org.apache.kafka.common.requests.FetchRequest;
  * @param client the client that has sent it
  * @param arrivalNanos {@link System#nanoTime()} when its last byte was read
  * @param onDoneWithRecords see {@link #doneWithRecords()}
+ * @param whenFollowed takes one idempotent action, and runs it on any thread once the connection's next request waits
+ *     for this one
  */
 public record ApiRequest(
         ApiKeys api,
@@ -30,10 +33,23 @@ public record ApiRequest(
         int sizeBytes,
         Client client,
         long arrivalNanos,
-        Runnable onDoneWithRecords)
+        Runnable onDoneWithRecords,
+        Consumer<Runnable> whenFollowed)
         implements ClientRequest {
     /** From this version on, only brokers send AddPartitionsToTxn. */
     private static final int VERIFIES_FROM = 4;
+
+    /** A request that no other one follows. */
+    public ApiRequest(
+            ApiKeys api,
+            RequestHeaderData header,
+            ApiMessage body,
+            int sizeBytes,
+            Client client,
+            long arrivalNanos,
+            Runnable onDoneWithRecords) {
+        this(api, header, body, sizeBytes, client, arrivalNanos, onDoneWithRecords, action -> {});
+    }
 
     @Override
     public short version() {

@@ -36,6 +36,9 @@ final class InFlightRequest implements Runnable, Handler<AsyncResult<@Nullable A
     /** Null before the response is ready, and if there is none. Event loop only. */
     private @Nullable ApiMessage answer;
 
+    private volatile boolean isFollowed;
+    private volatile @Nullable Runnable followedAction;
+
     /** @param frame released by this object; null if the body does not refer to it */
     InFlightRequest(Connection connection, Request request, long arrivalNanos, @Nullable ByteBuf frame) {
         this.connection = connection;
@@ -96,7 +99,24 @@ final class InFlightRequest implements Runnable, Handler<AsyncResult<@Nullable A
                 request.sizeBytes(),
                 connection.client(),
                 arrivalNanos,
-                this);
+                this,
+                this::whenFollowed);
+    }
+
+    /** The next request of the connection waits for this one. */
+    void onFollowed() {
+        isFollowed = true;
+        Runnable action = followedAction;
+        if (action != null) {
+            action.run();
+        }
+    }
+
+    private void whenFollowed(Runnable action) {
+        followedAction = action;
+        if (isFollowed) {
+            action.run();
+        }
     }
 
     @Override

@@ -13,13 +13,17 @@ import org.jspecify.annotations.Nullable;
 final class ResponseOrder {
     private final ArrayDeque<InFlightRequest> requests = new ArrayDeque<>();
 
-    /** Whether a request with this API key may begin now. */
+    /** Whether a request with this API key may begin now. If not, the one before it learns that. */
     boolean mayBegin(int apiKey) {
         InFlightRequest last = requests.peekLast();
-        return last == null
+        boolean mayBegin = last == null
                 || (apiKey == ApiKeys.PRODUCE.id
                         && last.api() == ApiKeys.PRODUCE
                         && requests.size() < Connection.MAX_IN_FLIGHT);
+        if (last != null && !mayBegin) {
+            last.onFollowed();
+        }
+        return mayBegin;
     }
 
     /** A request has arrived. */

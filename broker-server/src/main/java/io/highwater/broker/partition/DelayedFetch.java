@@ -83,6 +83,11 @@ public final class DelayedFetch extends Deadlines.Deadline {
         }
     }
 
+    /** Ends the wait, if it has not ended yet. Any thread, after {@link #park}. */
+    public void wake() {
+        answer(false);
+    }
+
     @Override
     protected void onPassed() {
         answer(!shortened.get());

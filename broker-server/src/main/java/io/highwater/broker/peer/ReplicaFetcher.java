@@ -77,6 +77,7 @@ final class ReplicaFetcher {
     private final LongAdder bytes = new LongAdder();
 
     private boolean fetching;
+    private boolean longPollEnded;
     private boolean fetchScheduled;
     private boolean closed;
     private @Nullable ScheduledFuture<?> timer;
@@ -100,8 +101,17 @@ final class ReplicaFetcher {
                 added.add(followed);
             }
             whenDone(followed, partition.followerSide().onNewLeaderEpoch(), Errors.NONE);
+            endLongPoll();
             scheduleFetch();
         });
+    }
+
+    /** Otherwise writes to a new leader would wait for up to {@code replica.fetch.wait.max.ms}. */
+    private void endLongPoll() {
+        if (fetching && !longPollEnded && connection != null) {
+            longPollEnded = true;
+            connection.endLongPoll();
+        }
     }
 
     /** Stops fetching the partition. Completes when the disk work for its last response has ended. Any thread. */
@@ -246,6 +256,7 @@ final class ReplicaFetcher {
         }
         session.write(request, wanted);
         fetching = true;
+        longPollEnded = false;
         leader.send(ApiKeys.FETCH, version, request, new PeerConnection.Answer() {
             @Override
             public void received(ApiMessage body) {

@@ -267,6 +267,10 @@ final class FetchOperation {
             }
         }
         delayed.park(body.maxWaitMs());
+        if (FetchRequest.isValidBrokerId(replicaId)) {
+            // This is how a follower says that it wants to fetch more partitions.
+            request.whenFollowed().accept(delayed::wake);
+        }
     }
 
     /** Records that are not in memory would block the event loop when they are sent. A disk worker loads them first. */
