@@ -82,6 +82,8 @@ const KINDS = {
   LATE_TRANSACTION: ['transaction hangs', 'trouble'],
   STORAGE_FAILED: ['disk failed', 'trouble'],
   DAMAGE_FOUND: ['damage found', 'trouble'],
+  REPAIRED: ['repaired', 'trouble'],
+  UNREPAIRED: ['not repaired', 'trouble'],
   REMOVED: ['removed', 'leaders'],
 };
 

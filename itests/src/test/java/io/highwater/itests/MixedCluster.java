@@ -48,7 +48,7 @@ final class MixedCluster implements AutoCloseable {
     private final Admin admin;
 
     /** Starts the brokers and returns when all are unfenced. */
-    MixedCluster(Path directory, List<Kind> kinds) throws IOException {
+    MixedCluster(Path directory, List<Kind> kinds, String... moreSettings) throws IOException {
         this.directory = directory;
         this.kinds = kinds;
         this.processes = ids().mapToObj(id -> new NodeProcess(directory(id))).toList();
@@ -57,7 +57,7 @@ final class MixedCluster implements AutoCloseable {
         this.controllerPort = free.get(kinds.size());
         for (int id : ids().toArray()) {
             Files.createDirectories(directory(id));
-            Files.writeString(settings(id), settingsOf(id));
+            Files.writeString(settings(id), settingsOf(id) + String.join("\n", moreSettings));
         }
         this.admin = Admin.create(Map.of("bootstrap.servers", servers(), "reconnect.backoff.max.ms", "100"));
         try {
@@ -234,7 +234,7 @@ final class MixedCluster implements AutoCloseable {
         return directory.resolve("node-" + id);
     }
 
-    private Path data(int id) {
+    Path data(int id) {
         return directory(id).resolve("data");
     }
 

@@ -34,12 +34,16 @@ import io.highwater.broker.metrics.GroupMetrics;
 import io.highwater.broker.metrics.QuotaMetrics;
 import io.highwater.broker.metrics.ScrubMetrics;
 import io.highwater.broker.partition.Partition;
+import io.highwater.broker.partition.PartitionEvents;
 import io.highwater.broker.partition.PartitionServices;
 import io.highwater.broker.partition.RoleListener;
 import io.highwater.broker.peer.PeerConnector;
 import io.highwater.broker.peer.PeerRequests;
 import io.highwater.broker.peer.ReplicaFetchers;
 import io.highwater.broker.quota.ReplicationThrottle;
+import io.highwater.broker.repair.RepairEvents;
+import io.highwater.broker.repair.RepairServices;
+import io.highwater.broker.repair.Repairs;
 import io.highwater.broker.replicas.ArrivingReplica;
 import io.highwater.broker.replicas.DirectoryView;
 import io.highwater.broker.replicas.ImageMembership;
@@ -133,6 +137,7 @@ final class BrokerAssembly {
         scrubber.addListener(new DamageEventLog(status.journal()));
         PartitionEventLog eventLog = new PartitionEventLog(
                 status.journal(), status.isrHistory(), node.metrics().replicas());
+        PartitionEvents events = node.testHooks().events().apply(eventLog);
         partitions = new Partitions(
                 config,
                 controlPlane::image,
@@ -145,7 +150,7 @@ final class BrokerAssembly {
                         new ImageMembership(controlPlane::image),
                         new ControllerLink(controlPlane, () -> config.current().getLong("log.dir.failure.timeout.ms")),
                         RoleListener.all(List.of(scrubber, fetchers, coordinators)),
-                        node.testHooks().events().apply(eventLog),
+                        events,
                         node.metrics()),
                 cause -> stopRequest.byFault("no log directory can be used any more: " + cause, null));
         node.metrics().replicas().watch(partitions::states, partitions::offlineCount);
@@ -174,6 +179,8 @@ final class BrokerAssembly {
         steps.done("the log cleaner", cleaner::close);
         node.metrics().add(new CleanerMetrics(cleaner::sample));
         partitions.loaded().onSuccess(loaded -> scrubber.start(partitions::directories));
+        Repairs repairs = repairs(events, coordinators, steps);
+        scrubber.addListener((partition, damage) -> repairs.onDamage(partition));
         steps.done("the scrubber", scrubber::close);
         node.metrics().add(new ScrubMetrics(() -> scrubber.sample(partitions.hosted())));
 
@@ -280,6 +287,23 @@ final class BrokerAssembly {
     /** Completes when the partitions have followed all metadata that this broker has seen so far. */
     Future<Void> partitionsApplied() {
         return partitions.applied();
+    }
+
+    private Repairs repairs(PartitionEvents events, Coordinators coordinators, StartSteps steps) {
+        PeerRequests reads = peerRequests("repair");
+        steps.done("reads for repairs", reads::close);
+        RepairEvents counted = new RepairEvents(events);
+        node.metrics().addMeters(counted);
+        Repairs repairs = new Repairs(new RepairServices(
+                config,
+                node.controlPlane()::image,
+                partitions,
+                reads,
+                counted,
+                coordinators::onRepaired,
+                Clock.SYSTEM));
+        steps.done("repairs", repairs::close);
+        return repairs;
     }
 
     private PeerRequests peerRequests(String purpose) {

@@ -189,6 +189,18 @@ final class PartitionEventLog implements PartitionEvents {
     }
 
     @Override
+    public void onRepaired(TopicPartition partition, String text) {
+        journal.add(Kind.REPAIRED, partition, -1, text);
+        LOG.info("[{}] {}", partition, text);
+    }
+
+    @Override
+    public void onUnrepaired(TopicPartition partition, String text, boolean lost) {
+        journal.add(Kind.UNREPAIRED, partition, -1, text);
+        (lost ? LOG.atError() : LOG.atWarn()).log("[{}] {}", partition, text);
+    }
+
+    @Override
     public void onRemoved(TopicPartition partition) {
         metrics.isrChanges().forget(partition);
         journal.add(Kind.REMOVED, partition, -1, "Removed from this broker");

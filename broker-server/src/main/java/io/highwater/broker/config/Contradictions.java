@@ -29,6 +29,17 @@ final class Contradictions {
         contradictions.log();
         contradictions.replication();
         contradictions.groups();
+        contradictions.acceptedLosses();
+    }
+
+    private void acceptedLosses() {
+        for (String entry : config.getList(AcceptedLoss.SETTING)) {
+            require(
+                    AcceptedLoss.parse(entry).isPresent(),
+                    AcceptedLoss.SETTING,
+                    AcceptedLoss.SETTING + " has " + entry
+                            + ", which is not TOPIC-PARTITION:FIRST-LAST:TOPIC_ID as the broker's log names it");
+        }
     }
 
     private void node() {

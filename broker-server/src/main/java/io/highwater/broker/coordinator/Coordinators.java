@@ -61,6 +61,19 @@ public final class Coordinators implements RoleListener, ImageListener {
         }
     }
 
+    /** A replica has no damage any more. If a coordinator leads it, its state is loaded again, which may have failed. */
+    public void onRepaired(Partition partition) {
+        TopicPartition name = partition.topicPartition();
+        Coordinator<?> coordinator = byStateTopic.get(name.topic());
+        synchronized (leading) {
+            RoleView role = partition.role();
+            if (coordinator != null && leading.get(name) == partition && role.leading()) {
+                coordinator.onResignation(name.partition(), OptionalInt.empty());
+                coordinator.onElections(Map.of(name.partition(), role.leaderEpoch()));
+            }
+        }
+    }
+
     @Override
     public void onRolesGiven() {
         synchronized (leading) {

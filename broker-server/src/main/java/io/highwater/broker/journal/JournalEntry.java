@@ -51,6 +51,10 @@ public record JournalEntry(
         STORAGE_FAILED,
         /** Some of its records, or an index, are damaged. */
         DAMAGE_FOUND,
+        /** A damaged segment was written anew. */
+        REPAIRED,
+        /** Its damage cannot be repaired now, or only with a loss. */
+        UNREPAIRED,
         /** It was removed from this broker. */
         REMOVED
     }

@@ -109,6 +109,11 @@ public final class LogCleaning implements CleanableLog {
         }
     }
 
+    /** The repair of the log, which takes turns with its compaction. */
+    public LogRepairing repairing() {
+        return new LogRepairing(log, lock, this, clock, tasks);
+    }
+
     /** Whether the log is about to be closed, so that a pass has to end. */
     public boolean isEnding() {
         return tasks.isEnded() || state.gone() != Errors.NONE;

@@ -64,6 +64,12 @@ public interface PartitionEvents {
      */
     default void onStorageFailure(TopicPartition partition, Throwable cause, boolean offline) {}
 
+    /** A damaged segment was written anew. */
+    default void onRepaired(TopicPartition partition, String text) {}
+
+    /** Damage cannot be repaired now; {@code lost} if no replica has the records. */
+    default void onUnrepaired(TopicPartition partition, String text, boolean lost) {}
+
     /** This replica was removed from this broker. */
     default void onRemoved(TopicPartition partition) {}
 }

@@ -9,6 +9,7 @@ import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,14 +20,16 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to other brokers: questions about transactions, and their markers. There is one connection to
- * each broker, made when it is first needed. Nothing is sent twice: the caller decides what a failure means. Any
+ * Sends requests to other brokers: questions about transactions, their markers, and reads for repairs. There is one
+ * connection to each broker, made when it is first needed. Nothing is sent twice: the caller decides what a failure means. Any
  * thread.
  *
  * <p>A broker handles the requests of a connection one at a time. So one is in flight, and those that come meanwhile go
@@ -36,7 +39,9 @@ public final class PeerRequests implements AutoCloseable {
     /** More than this do not wait for one broker: it is gone or stands still. */
     static final int MAX_WAITING = 10_000;
 
+    /** Or as much as the largest request, whose batch a repair may have to fetch. */
     private static final int MAX_ANSWER_BYTES = 16 << 20;
+
     private static final short API_VERSIONS_VERSION = 3;
 
     private final VertxInternal vertx;
@@ -56,8 +61,10 @@ public final class PeerRequests implements AutoCloseable {
         this.vertx = (VertxInternal) vertx;
         this.peers = peers;
         int timeoutMs = config.getInt("request.timeout.ms");
-        this.limits =
-                new PeerConnection.Limits("broker-" + config.nodeId() + "-" + purpose, MAX_ANSWER_BYTES, timeoutMs);
+        this.limits = new PeerConnection.Limits(
+                "broker-" + config.nodeId() + "-" + purpose,
+                Math.max(MAX_ANSWER_BYTES, config.getInt("socket.request.max.bytes")),
+                timeoutMs);
         this.client = vertx.createNetClient(
                 new NetClientOptions().setTcpNoDelay(true).setConnectTimeout(Math.max(1, timeoutMs)));
     }
@@ -82,6 +89,15 @@ public final class PeerRequests implements AutoCloseable {
         closed = true;
         links.values().forEach(link -> link.context.runOnContext(nothing -> link.failed(new IOException("closed"))));
         var unused = client.close();
+    }
+
+    /** They are slices of a frame, which is released before the caller may have seen them. */
+    private static void copyRecords(FetchResponseData.PartitionData partition) {
+        if (partition.records() instanceof MemoryRecords records) {
+            partition.setRecords(MemoryRecords.readableRecords(ByteBuffer.allocate(records.sizeInBytes())
+                    .put(records.buffer())
+                    .flip()));
+        }
     }
 
     private record Waiting(ApiKeys api, ApiMessage body, Promise<ApiMessage> answer) {
@@ -147,6 +163,9 @@ public final class PeerRequests implements AutoCloseable {
             open.send(first.api(), version, batch.body(), new PeerConnection.Answer() {
                 @Override
                 public void received(ApiMessage response) {
+                    if (response instanceof FetchResponseData fetched) {
+                        fetched.responses().forEach(topic -> topic.partitions().forEach(PeerRequests::copyRecords));
+                    }
                     sent.forEach(request -> request.answer().complete(response));
                     isBusy = false;
                     sendNext();

@@ -6,6 +6,7 @@ import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionServices;
 import io.highwater.broker.recopy.RecopyOutcome;
+import io.highwater.broker.recopy.RecopyRules;
 import io.highwater.broker.time.Deadlines;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageChange;
@@ -317,6 +318,14 @@ public final class Partitions implements ImageListener, AutoCloseable {
     public @Nullable AsideFiles asideOf(Partition partition) {
         DataDirectory directory = directories.of(partition);
         return directory == null ? null : directory.aside();
+    }
+
+    /** If this replica leads and another one is in sync, that one leads instead. This one then joins the ISR again. */
+    public void handOverLeadership(Partition partition) {
+        PartitionView view = map.view(partition);
+        if (view != null && RecopyRules.hasSource(view, shared.partitions().nodeId())) {
+            shared.placement().handOverLeadership(view);
+        }
     }
 
     /** The log directories. */

@@ -208,7 +208,8 @@ public final class SegmentBytes {
         return position - start;
     }
 
-    private ByteBuffer copy(int position, int length) throws IOException {
+    /** A copy of some bytes, for example of a batch. */
+    public ByteBuffer copy(int position, int length) throws IOException {
         ByteBuffer copy = ByteBuffer.allocate(length);
         forEachPiece(position, position + length, copy::put);
         return copy.flip();

@@ -103,10 +103,15 @@ public final class LogCompaction implements AutoCloseable {
      * @return false if the log has changed too much since the snapshot; then discard the new segment
      */
     public boolean replace(List<SegmentLease> group, Segment compacted) {
+        return state.settings.compaction().compact() && swap(group, compacted);
+    }
+
+    /** Owner. As {@link #replace}, whatever the topic's policy: for a repair. */
+    public boolean swap(List<SegmentLease> group, Segment compacted) {
         int first = leases.indexOf(group.get(0));
         List<Segment> sources = segments.subList(first, first + group.size());
         compacted.endsAt(sources.get(sources.size() - 1).endOffset());
-        if (isOutdated() || !state.settings.compaction().compact() || !state.segments.replace(sources, compacted)) {
+        if (isOutdated() || !state.segments.replace(sources, compacted)) {
             return false;
         }
         segmentsToDelete.add(sources, compacted);

@@ -1,6 +1,7 @@
 package io.highwater.storage.log;
 
 import io.highwater.storage.damage.KnownDamage;
+import io.highwater.storage.epoch.LeaderEpoch;
 import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.epoch.LeaderEpochHistory.EpochEndOffset;
 import io.highwater.storage.producer.ActiveProducer;
@@ -229,6 +230,13 @@ public final class PartitionLog implements AutoCloseable {
         }
     }
 
+    /** Owner, in {@link WritePreparation#run}. Rolls if that segment is the active one; returns whether it has. */
+    public boolean tryRollBehind(long baseOffset, long nowMs) throws IOException {
+        return state.segments.active().baseOffset() == baseOffset
+                && state.logEndOffset > baseOffset
+                && writer.tryRoll(nowMs);
+    }
+
     // ---- read ----
 
     /**
@@ -300,6 +308,16 @@ public final class PartitionLog implements AutoCloseable {
     /** Where an epoch ended: the largest epoch up to the one asked for, and its end; see {@link LeaderEpochHistory}. */
     public EpochEndOffset endOffsetForEpoch(int leaderEpoch) {
         return state.epochs.endOffsetFor(leaderEpoch, state.logEndOffset);
+    }
+
+    /** The history of leader epochs, ascending. */
+    public List<LeaderEpoch> epochs() {
+        return state.epochs.entries();
+    }
+
+    /** The leader epoch in which an offset was written; -1 if the history begins later. */
+    public int epochAt(long offset) {
+        return state.epochs.epochAt(offset);
     }
 
     /** The log start offset; timestamp -1. */

@@ -5,7 +5,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the open transactions from a producer snapshot, without a log. */
 public final class SnapshotTransactions {
@@ -18,13 +20,18 @@ public final class SnapshotTransactions {
 
     /** The first offsets of the transactions that are open at an offset, by producer id; none without a valid snapshot. */
     public static Map<Long, Long> openAt(Path directory, long offset) throws IOException {
+        return Objects.requireNonNullElse(read(directory, offset), Map.of());
+    }
+
+    /** As {@link #openAt}; null without a valid snapshot. */
+    public static @Nullable Map<Long, Long> read(Path directory, long offset) throws IOException {
         try {
             return ProducerSnapshot.read(file(directory, offset)).stream()
                     .filter(ProducerState::hasOpenTransaction)
                     .collect(Collectors.toMap(
                             producer -> producer.producerId, producer -> producer.transactionFirstOffset));
         } catch (NoSuchFileException | ProducerSnapshot.CorruptSnapshotException e) {
-            return Map.of();
+            return null;
         }
     }
 }

@@ -1,0 +1,86 @@
+package io.highwater.broker.partition;
+
+import io.highwater.broker.time.Clock;
+import io.highwater.storage.log.LogCompaction;
+import io.highwater.storage.log.PartitionLog;
+import io.highwater.storage.repair.RepairAbortedException;
+import io.highwater.storage.repair.RepairableLog;
+import io.highwater.storage.repair.SegmentRepair;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
+
+/** The repair of a replica's segments. Like a compaction, it runs beside appends and reads. For the thread of repairs. */
+public final class LogRepairing implements RepairableLog {
+    private final PartitionLog log;
+    private final PartitionLock lock;
+    private final LogCleaning cleaning;
+    private final Clock clock;
+    private final DirectoryTasks tasks;
+
+    LogRepairing(PartitionLog log, PartitionLock lock, LogCleaning cleaning, Clock clock, DirectoryTasks tasks) {
+        this.log = log;
+        this.lock = lock;
+        this.cleaning = cleaning;
+        this.clock = clock;
+        this.tasks = tasks;
+    }
+
+    /** What is done with a damaged segment. */
+    public interface Work {
+        /** The segment is closed and flushed, and no compaction runs. */
+        void run(SegmentRepair segment) throws IOException;
+    }
+
+    /** Works on the segment with this base offset. */
+    public void with(long baseOffset, Work work) throws IOException {
+        tasks.beginCompaction();
+        try {
+            checkNotEnding();
+            log.preparation().run(() -> asOwner(() -> rollBehind(baseOffset)));
+            if (log.segmentBaseOffset(log.recoveryPoint()) <= baseOffset) {
+                log.flush();
+                tasks.directory().checkpointRecoveryPoints(); // or a recovery would cut the log at the damage
+            }
+            try (LogCompaction leases = log.compaction()) {
+                if (leases == null) {
+                    throw new RepairAbortedException("segments are being deleted");
+                }
+                work.run(new SegmentRepair(log, this, leases, baseOffset));
+            }
+        } catch (IOException e) {
+            if (log.isBroken()) {
+                tasks.directory().failed(log, e);
+            }
+            throw e;
+        } finally {
+            tasks.endCompaction();
+        }
+    }
+
+    private boolean rollBehind(long baseOffset) {
+        try {
+            return log.tryRollBehind(baseOffset, clock.wallMs());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void checkNotEnding() throws RepairAbortedException {
+        if (cleaning.isEnding()) {
+            throw new RepairAbortedException("the log is being closed");
+        }
+    }
+
+    @Override
+    public void keepAside(Path file) throws IOException {
+        tasks.directory().aside().keep(log.topicPartition(), "the loss of damaged records was accepted", file);
+    }
+
+    @Override
+    public boolean asOwner(BooleanSupplier change) {
+        return lock.ask(role -> !role.isLogLent() && change.getAsBoolean());
+    }
+}

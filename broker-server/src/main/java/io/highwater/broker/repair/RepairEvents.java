@@ -1,0 +1,72 @@
+package io.highwater.broker.repair;
+
+import io.highwater.broker.partition.Partition;
+import io.highwater.broker.partition.PartitionEvents;
+import io.highwater.storage.repair.Hole;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Reports what repairs do, and counts it. Any thread. */
+public final class RepairEvents implements MeterBinder {
+
+    private final PartitionEvents events;
+    private final LongAdder segments = new LongAdder();
+    private final LongAdder givenUp = new LongAdder();
+    private final Map<Partition, Long> lostOffsets = new ConcurrentHashMap<>();
+
+    public RepairEvents(PartitionEvents events) {
+        this.events = events;
+    }
+
+    void onRewritten(Partition partition, long baseOffset, List<Hole> holes, PeerCopies copies) {
+        segments.increment();
+        givenUp.add(offsetsIn(copies.givenUp()));
+        String text = "Repaired segment " + baseOffset
+                + (copies.sources().isEmpty()
+                        ? " from its own records"
+                        : ": offsets " + holes + " from brokers " + copies.sources())
+                + (copies.givenUp().isEmpty()
+                        ? ""
+                        : "; the loss of offsets " + copies.givenUp() + " was accepted, and readers skip them");
+        events.onRepaired(partition.topicPartition(), text);
+    }
+
+    void onUnrepaired(Partition partition, String text, List<Hole> lost) {
+        lostOffsets.put(partition, offsetsIn(lost));
+        events.onUnrepaired(partition.topicPartition(), text, !lost.isEmpty());
+    }
+
+    void onEnded(Partition partition) {
+        lostOffsets.remove(partition);
+    }
+
+    @Override
+    public void bindTo(MeterRegistry registry) {
+        FunctionCounter.builder("highwater.repair.segments", segments, LongAdder::sum)
+                .description("Damaged segments that were written anew")
+                .register(registry);
+        FunctionCounter.builder("highwater.repair.accepted.offsets", givenUp, LongAdder::sum)
+                .description("Offsets given up by an operator")
+                .register(registry);
+        Gauge.builder(
+                        "highwater.repair.lost.offsets",
+                        lostOffsets,
+                        lost -> lost.values().stream()
+                                .mapToDouble(Long::doubleValue)
+                                .sum())
+                .description("Damaged offsets without a good copy")
+                .register(registry);
+    }
+
+    private static long offsetsIn(List<Hole> holes) {
+        return holes.stream()
+                .mapToLong(hole -> hole.endOffset() - hole.firstOffset())
+                .sum();
+    }
+}

@@ -1,0 +1,206 @@
+package io.highwater.itests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.highwater.storage.dir.AsideFiles;
+import io.highwater.testkit.HighwaterTestCluster;
+import io.highwater.testkit.TestBroker;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Damage that no single replica can repair. Each test has its own topic, with one record in each batch. */
+class RepairIT {
+    private static final int RECORDS = 20;
+    private static final Pattern COMMAND = Pattern.compile("--add-config '(\\S+)=\\[(\\S+)]'");
+
+    private static HighwaterTestCluster cluster;
+
+    @BeforeAll
+    static void start() {
+        cluster = HighwaterTestCluster.builder()
+                .brokers(3)
+                .config("highwater.scrub.interval.ms", "100")
+                .config("offsets.topic.replication.factor", "1")
+                .config("offsets.topic.num.partitions", "1")
+                .start();
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void replicasThatAreAllDamagedRepairEachOther() throws Exception {
+        List<String> written = write("all", List.of(1, 2, 3));
+        byte[] whole = Files.readAllBytes(segment(1, "all"));
+
+        damage(1, "all", 2, 12);
+        damage(2, "all", 0, 7);
+        damage(3, "all", 7, RECORDS);
+
+        for (int id : List.of(1, 2, 3)) {
+            eventually().untilAsserted(() -> assertThat(segment(id, "all")).hasBinaryContent(whole));
+        }
+        assertThat(Clients.readValues(cluster.bootstrapServers(), "all")).isEqualTo(written);
+    }
+
+    @Test
+    @Tag("long")
+    void onlyWhatNoReplicaHasIsNamedAndGivenUp() throws Exception {
+        List<String> written = new ArrayList<>(write("lost", List.of(1, 2)));
+        cluster.broker(2).stop();
+        damage(2, "lost", 8, 15);
+        damage(1, "lost", 3, 10);
+        byte[] damaged = Files.readAllBytes(segment(1, "lost"));
+        assertThat(awaitEvent("lost", "Waits for a good copy")).contains("offsets [3-9]", "broker 2 does not answer");
+        cluster.broker(2).start();
+
+        String report = awaitEvent("lost", "No replica has a good copy of offsets [8-9]");
+        assertThat(segment(1, "lost")).hasBinaryContent(damaged);
+        accept(report);
+
+        written.subList(8, 10).clear();
+        assertThat(Clients.readValues(cluster.bootstrapServers(), "lost")).isEqualTo(written);
+        eventually().untilAsserted(() -> assertThat(segment(1, "lost")).hasSameBinaryContentAs(segment(2, "lost")));
+    }
+
+    @Test
+    void abortedRecordsStayHiddenWhenTheirMarkerIsGivenUpAndTheBytesAreKept() throws Exception {
+        cluster.createTopic("aborted", List.of(List.of(3)), Map.of());
+        try (var producer = Clients.producer(cluster.bootstrapServers(), Map.of("transactional.id", "writer"))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("aborted", "hidden")).get();
+            producer.abortTransaction();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("aborted", "seen")).get();
+            producer.commitTransaction();
+        }
+        eventually()
+                .until(
+                        () -> Clients.readCommittedValues(cluster.bootstrapServers(), "aborted"),
+                        List.of("seen")::equals);
+        damage(3, "aborted", 1, 2);
+        byte[] damaged = Files.readAllBytes(segment(3, "aborted"));
+
+        accept(awaitEvent("aborted", "No replica has a good copy of offsets [1-1]"));
+
+        assertThat(Clients.readCommittedValues(cluster.bootstrapServers(), "aborted"))
+                .containsExactly("seen");
+        try (Stream<Path> kept = Files.walk(cluster.broker(3).directory().resolve(AsideFiles.DIRECTORY_NAME))) {
+            assertThat(kept).anySatisfy(file -> assertThat(file).isRegularFile().hasBinaryContent(damaged));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aCoordinatorLoadsOnceTheLossIsAccepted() throws Exception {
+        TopicPartition consumed = new TopicPartition("consumed", 0);
+        cluster.createTopic("consumed", 1);
+        for (String group : List.of("first", "second")) {
+            Clients.admin(cluster)
+                    .alterConsumerGroupOffsets(group, Map.of(consumed, new OffsetAndMetadata(7)))
+                    .all()
+                    .get();
+        }
+        TestBroker coordinator = cluster.leaderOf("__consumer_offsets", 0);
+        coordinator.stop();
+        damage(coordinator.id(), "__consumer_offsets", 0, 1);
+        coordinator.start();
+
+        accept(awaitEvent("__consumer_offsets", "No replica has a good copy"));
+
+        assertThat(Clients.admin(cluster)
+                        .listConsumerGroupOffsets("second")
+                        .partitionsToOffsetAndMetadata()
+                        .get())
+                .containsEntry(consumed, new OffsetAndMetadata(7));
+    }
+
+    @Test
+    void aMistypedLossIsRefused() {
+        assertThatThrownBy(() -> accept("--add-config 'highwater.accepted.losses=[orders-0:5]'"))
+                .hasMessageContaining("orders-0:5")
+                .hasMessageContaining("TOPIC-PARTITION:FIRST-LAST:TOPIC_ID");
+    }
+
+    private static List<String> write(String topic, List<Integer> replicas) throws Exception {
+        cluster.createTopic(topic, List.of(replicas), Map.of());
+        List<String> values =
+                IntStream.range(0, RECORDS).mapToObj(Integer::toString).toList();
+        try (var producer = Clients.producer(cluster.bootstrapServers(), Map.of())) {
+            for (String value : values) {
+                producer.send(new ProducerRecord<>(topic, value)).get();
+            }
+        }
+        return values;
+    }
+
+    /** Flips the last byte of the batches from {@code first} to {@code end} (exclusive), in one write. */
+    private static void damage(int brokerId, String topic, int first, int end) throws IOException {
+        byte[] bytes = Files.readAllBytes(segment(brokerId, topic));
+        for (int batch = 0, at = 0; batch < end; batch++) {
+            at += 12 + ByteBuffer.wrap(bytes).getInt(at + 8);
+            if (batch >= first) {
+                bytes[at - 1] ^= 1;
+            }
+        }
+        Files.write(segment(brokerId, topic), bytes, StandardOpenOption.WRITE);
+    }
+
+    private static String awaitEvent(String topic, String text) {
+        return eventually()
+                .until(
+                        () -> cluster.lastEvents().stream()
+                                .filter(event -> event.contains(topic + "-0") && event.contains(text))
+                                .findAny(),
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
+    /** Does what the command in the report does. */
+    private static void accept(String report) throws Exception {
+        Matcher command = COMMAND.matcher(report);
+        assertThat(command.find()).as(report).isTrue();
+        Clients.admin(cluster)
+                .incrementalAlterConfigs(Map.of(
+                        new ConfigResource(ConfigResource.Type.BROKER, ""),
+                        List.of(new AlterConfigOp(
+                                new ConfigEntry(command.group(1), command.group(2)), AlterConfigOp.OpType.SET))))
+                .all()
+                .get();
+    }
+
+    private static Path segment(int brokerId, String topic) {
+        return cluster.broker(brokerId).directory().resolve(topic + "-0").resolve("0".repeat(20) + ".log");
+    }
+
+    private static ConditionFactory eventually() {
+        return MixedCluster.eventually().atMost(Duration.ofMinutes(1)).ignoreExceptions();
+    }
+}

@@ -1,0 +1,215 @@
+package io.highwater.storage.repair;
+
+import io.highwater.storage.damage.Damage;
+import io.highwater.storage.damage.SegmentBytes;
+import io.highwater.storage.damage.SegmentWalk;
+import io.highwater.storage.damage.StoredBatch;
+import io.highwater.storage.epoch.LeaderEpoch;
+import io.highwater.storage.log.LogCompaction;
+import io.highwater.storage.log.PartitionLog;
+import io.highwater.storage.producer.SnapshotTransactions;
+import io.highwater.storage.segment.AbortedTxn;
+import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentFiles;
+import io.highwater.storage.segment.SegmentLease;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Replaces one closed segment by a whole one with new indexes. It is written beside the old one and swapped in like a
+ * compacted segment, so a crash leaves either of the two. The damage stays known until the swap is on disk.
+ */
+public final class SegmentRepair {
+    private final PartitionLog log;
+    private final RepairableLog owner;
+    private final LogCompaction leases;
+    private final List<SegmentLease> segments;
+    private final List<LeaderEpoch> epochs;
+    private final List<Damage> known;
+    private final int index;
+
+    private interface Step<T> {
+        void accept(T value) throws IOException;
+    }
+
+    /** @param baseOffset as the {@link Damage} names its segment */
+    public SegmentRepair(PartitionLog log, RepairableLog owner, LogCompaction leases, long baseOffset)
+            throws RepairAbortedException {
+        this.log = log;
+        this.owner = owner;
+        this.leases = leases;
+        this.segments = leases.segments();
+        this.epochs = log.epochs();
+        this.known = log.damage().list().stream()
+                .filter(damage -> damage.segmentBaseOffset() == baseOffset)
+                .toList();
+        this.index = (int) segments.stream()
+                .skip(1)
+                .filter(segment -> segment.baseOffset() <= baseOffset)
+                .count();
+        if (index == segments.size() - 1) {
+            throw new RepairAbortedException("the segment is still being written");
+        }
+    }
+
+    /** What the segment lacks; nothing if only an index is damaged. Reads all of it. */
+    public List<Hole> holes() throws IOException {
+        List<Hole> holes = new ArrayList<>();
+        forEachPart(batch -> {}, holes::add);
+        return holes;
+    }
+
+    /**
+     * Writes the segment anew, with its holes filled from {@code source}.
+     *
+     * @return false if the log's state of transactions lacks the restored batches, because a recovery had to skip them
+     */
+    public boolean rewrite(BatchSource source, long nowMs) throws IOException {
+        SegmentLease damaged = segments.get(index);
+        long maxBytes = damaged.isEmpty() ? log.settings().segment().bytes() : damaged.sizeBytes();
+        if (!leases.hasRoomFor(maxBytes)) {
+            throw new RepairAbortedException("the disk has no room for " + maxBytes + " bytes more");
+        }
+        Segment target = leases.create(damaged.baseOffset(), nowMs);
+        boolean isReplaced = false;
+        boolean isStateRight;
+        try {
+            SegmentBytes bytes = SegmentBytes.of(damaged, damaged.sizeBytes());
+            Filling filling = new Filling(target);
+            forEachPart(
+                    batch -> filling.append(bytes.copy(batch.position(), batch.sizeBytes())),
+                    hole -> source.fill(hole, filling));
+            AbortSearch transactions = followTransactions(target);
+            isStateRight = !filling.hasRestored || filling.hasLoss || agreesWithNextSnapshot(transactions);
+            for (AbortedTxn aborted : transactions.aborted()) {
+                target.addAborted(aborted);
+            }
+            target.finish(damaged.modifiedMs());
+            Path file = SegmentFiles.file(log.directory(), damaged.baseOffset(), SegmentFiles.LOG);
+            if (filling.hasLoss && file.toFile().length() > 0) {
+                owner.keepAside(file);
+            }
+            isReplaced = owner.asOwner(() -> leases.swap(List.of(damaged), target));
+        } finally {
+            if (!isReplaced) {
+                target.discard();
+            }
+        }
+        if (!isReplaced) {
+            throw new RepairAbortedException("the log has changed meanwhile");
+        }
+        leases.close(); // first, or the old files would be opened for these leases
+        leases.deleteReplaced();
+        known.forEach(log.damage()::remove);
+        log.damage().store();
+        return isStateRight;
+    }
+
+    private boolean agreesWithNextSnapshot(AbortSearch transactions) throws IOException {
+        Map<Long, Long> open = SnapshotTransactions.read(
+                log.directory(), segments.get(index + 1).baseOffset());
+        return open == null || !transactions.hasTransactions() || open.equals(transactions.open());
+    }
+
+    /** Goes through the good batches and the holes between them. Other gaps are the work of compaction. */
+    private void forEachPart(Step<StoredBatch> onGood, Step<Hole> onHole) throws IOException {
+        List<Damage> found = new ArrayList<>(known);
+        var parts = new SegmentWalk.Visitor() {
+            long next = segments.get(index).baseOffset();
+
+            @Override
+            public void onDamage(Damage damage) {
+                found.add(damage);
+            }
+
+            @Override
+            public void onBatch(StoredBatch batch) throws IOException {
+                owner.checkNotEnding();
+                skipTo(batch.firstOffset());
+                onGood.accept(batch);
+                next = batch.endOffset();
+            }
+
+            void skipTo(long offset) throws IOException {
+                if (Math.max(next, log.logStartOffset()) < offset
+                        && found.stream()
+                                .anyMatch(damage ->
+                                        damage.kind() == Damage.Kind.RECORDS && damage.within(next, offset) != null)) {
+                    onHole.accept(new Hole(next, offset));
+                }
+            }
+        };
+        walk(segments.get(index), index, parts);
+        parts.skipTo(segments.get(index + 1).baseOffset());
+    }
+
+    /** Reads the new segment. Its transactions may have begun earlier, back to the last snapshot of producers. */
+    private AbortSearch followTransactions(Segment target) throws IOException {
+        try (SegmentLease written = Objects.requireNonNull(target.lease())) {
+            AbortSearch search = new AbortSearch(Map.of(), target.baseOffset());
+            walk(written, index, search);
+            if (!search.hasTransactions()) {
+                return search;
+            }
+            int first = index + 1;
+            Map<Long, Long> open = null;
+            while (open == null && first > 0) {
+                open = SnapshotTransactions.read(
+                        log.directory(), segments.get(--first).baseOffset());
+            }
+            search = new AbortSearch(open == null ? Map.of() : open, target.baseOffset());
+            for (int at = first; at <= index; at++) {
+                owner.checkNotEnding();
+                walk(at == index ? written : segments.get(at), at, search);
+            }
+            return search;
+        }
+    }
+
+    private void walk(SegmentLease segment, int at, SegmentWalk.Visitor visitor) throws IOException {
+        long endOffset = segments.get(at + 1).baseOffset();
+        new SegmentWalk(SegmentBytes.of(segment, segment.sizeBytes()), segment.baseOffset(), endOffset, epochs)
+                .run(visitor);
+    }
+
+    private final class Filling implements BatchSource.Target {
+        private final Segment target;
+        private boolean hasRestored;
+        private boolean hasLoss;
+
+        Filling(Segment target) {
+            this.target = target;
+        }
+
+        @Override
+        public void onBatches(ByteBuffer batches) throws IOException {
+            hasRestored = true;
+            append(batches);
+        }
+
+        void append(ByteBuffer batches) throws IOException {
+            if (batches.remaining() > Integer.MAX_VALUE - target.sizeBytes()) {
+                throw new IOException("the missing records do not fit into one segment");
+            }
+            target.append(batches);
+        }
+
+        @Override
+        public void onLoss(Hole lost) throws IOException {
+            hasLoss = true;
+            List<AbortedTxn> aborted = new ArrayList<>();
+            if (Files.exists(SegmentFiles.file(log.directory(), target.baseOffset(), SegmentFiles.TXN_INDEX))) {
+                segments.get(index).collectAborted(lost.firstOffset(), Long.MAX_VALUE, aborted);
+            }
+            for (ByteBuffer batch : LossBatches.of(lost, epochs, aborted)) {
+                append(batch);
+            }
+        }
+    }
+}
