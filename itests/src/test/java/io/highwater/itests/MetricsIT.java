@@ -53,6 +53,9 @@ class MetricsIT {
     private static final String PARTITION = "kafka_cluster_partition_";
     private static final String MANAGER = "kafka_server_replicamanager_";
 
+    /** The timestamp of records that a group has not read: an hour ago. */
+    private final long writtenMs = System.currentTimeMillis() - 3_600_000;
+
     private HighwaterTestCluster cluster;
 
     /** Some tests have a cluster of their own. */
@@ -148,7 +151,7 @@ class MetricsIT {
         cluster.createTopic(topic, List.of(List.of(1, 2, 3), List.of(2, 3, 1)), Map.of());
         try (KafkaProducer<String, String> producer = Clients.producer(cluster.bootstrapServers(), Map.of())) {
             for (int i = 0; i < 10; i++) {
-                var unused = producer.send(new ProducerRecord<>(topic, i % 2, null, "a record"));
+                var unused = producer.send(new ProducerRecord<>(topic, i % 2, writtenMs, null, "a record"));
             }
         }
         commit("readers", Map.of(new TopicPartition(topic, 0), 2L, new TopicPartition(topic, 1), 9L));
@@ -162,7 +165,7 @@ class MetricsIT {
                     .containsExactly(0.0);
             assertThat(valuesOf(lagOf("highwater_consumergroup_lag_seconds", topic, 0)))
                     .singleElement()
-                    .satisfies(seconds -> assertThat(seconds).isBetween(0.0, 600.0));
+                    .matches(this::isAgeOfRecords);
             assertThat(valuesOf(lagOf("highwater_consumergroup_lag_seconds", topic, 1)))
                     .containsExactly(0.0);
         });
@@ -257,7 +260,7 @@ class MetricsIT {
         cluster.createTopic(topic, List.of(List.of(1), List.of(2), List.of(3)), Map.of());
         try (KafkaProducer<String, String> producer = Clients.producer(cluster.bootstrapServers(), Map.of())) {
             for (int i = 0; i < 6; i++) {
-                var unused = producer.send(new ProducerRecord<>(topic, i % 3, null, "a record"));
+                var unused = producer.send(new ProducerRecord<>(topic, i % 3, writtenMs, null, "a record"));
             }
         }
         Map<TopicPartition, Long> committed = new HashMap<>();
@@ -274,7 +277,7 @@ class MetricsIT {
                         .containsExactly(partition == 2 ? 0.0 : 2.0);
                 assertThat(valuesOf(lagOf("highwater_consumergroup_lag_seconds", topic, partition)))
                         .singleElement()
-                        .satisfies(seconds -> assertThat(seconds).isBetween(0.0, 600.0));
+                        .matches(partition == 2 ? seconds -> seconds == 0 : this::isAgeOfRecords);
             }
             assertThat(valuesOf("kafka_consumergroup_lag_sum{consumergroup=\"readers\",topic=\"" + topic + "\"}"))
                     .containsExactly(4.0);
@@ -425,5 +428,9 @@ class MetricsIT {
 
     private Scrape scrape(int broker) {
         return Scrape.of(cluster.broker(broker));
+    }
+
+    private boolean isAgeOfRecords(double seconds) {
+        return seconds >= 3_600 && seconds <= (System.currentTimeMillis() - writtenMs) / 1000.0;
     }
 }

@@ -104,7 +104,7 @@ class SeparateRolesIT {
         settings.put("highwater.cluster.id", clusterId);
         settings.put("highwater.http.port", "-1");
         settings.put("controller.quorum.election.timeout.ms", "300");
-        settings.put("controller.quorum.fetch.timeout.ms", "4000");
+        settings.put("controller.quorum.fetch.timeout.ms", "1000");
         BrokerConfig config = BrokerConfig.of(settings);
         Broker.format(config);
         Broker started = Broker.start(config, "a test", new StopRequest());

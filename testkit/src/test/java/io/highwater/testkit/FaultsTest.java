@@ -2,6 +2,7 @@ package io.highwater.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.List;
@@ -75,14 +76,23 @@ class FaultsTest {
     }
 
     @Test
-    void aDelayedRequestTakesAtLeastThatLong() {
+    void aDelayedRequestWaitsUntilItsDelayOrTheFaultEnds() throws Exception {
         cluster.createTopic(topic, List.of(List.of(3)), Map.of());
-        cluster.broker(3).requests("PRODUCE").fromClients().delay(Duration.ofMillis(300));
+        RequestSelection next =
+                cluster.broker(3).requests("PRODUCE").fromClients().first(1);
+        Fault forAnHour = next.delay(Duration.ofHours(1));
 
-        long startNanos = System.nanoTime();
-        TestClients.write(cluster, topic, "a");
+        try (KafkaProducer<String, String> producer = TestClients.producer(cluster, Map.of())) {
+            Future<RecordMetadata> first = producer.send(new ProducerRecord<>(topic, "late"));
+            await().until(() -> forAnHour.hits() == 1);
+            Fault briefly = next.delay(Duration.ofMillis(300));
+            TestClients.write(cluster, topic, "overtakes");
 
-        assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(Duration.ofMillis(300));
+            assertThat(briefly.hits()).isEqualTo(1);
+            assertThat(first).isNotDone();
+            cluster.endFaults();
+            assertThat(first.get().offset()).isEqualTo(1);
+        }
     }
 
     @Test

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
  * Prints the time of each phase, in ms from the start. The first line is for a cold JVM only if no other test has run
  * in it.
  */
-@Tag("measure")
 class FirstRecordTest {
     private static final int WARM = 5;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -30,6 +29,12 @@ class FirstRecordTest {
     private static final long WARM_LIMIT_MS = 5_000;
 
     @Test
+    void defaultClientsWriteAndReadAsSoonAsAClusterHasStarted() throws Exception {
+        StartPhases unused = phases(); // asserts what is read
+    }
+
+    @Test
+    @Tag("measure")
     void theFirstRecordOfAClusterIsConsumedSoon() throws Exception {
         System.out.printf("first record of a cluster, cold: %s%n", phases());
         long best = Long.MAX_VALUE;
