@@ -49,16 +49,19 @@ class FirstAcksIT {
         try (SoakCluster cluster = SoakCluster.direct(directory, NO_TIMEOUTS);
                 Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
                 AckStream acks = start(cluster, admin)) {
-            int controller = controller(admin);
-            int killed = role == Killed.LEADER_AND_CONTROLLER ? controller : other(Set.of(controller), 0);
-            leadBy(admin, role == Killed.FOLLOWER ? controller : killed);
-            acks.awaitMore(100);
+            killAndAwaitWrites(role, cluster, admin, acks);
+        }
+    }
 
-            node(cluster, killed).kill();
-
-            Conditions.awaitIsr(admin, PARTITION.topic(), SoakCluster.SIZE - 1);
-            acks.awaitOtherLeader(killed);
-            acks.awaitMore(100);
+    @Test
+    @Tag("long")
+    void withDefaultSettingsWritesContinueAndEachKilledBrokerRejoins(@TempDir Path directory) throws Exception {
+        try (SoakCluster cluster = SoakCluster.direct(directory);
+                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+                AckStream acks = start(cluster, admin)) {
+            for (Killed role : Killed.values()) {
+                revive(cluster, admin, killAndAwaitWrites(role, cluster, admin, acks));
+            }
         }
     }
 
@@ -128,6 +131,22 @@ class FirstAcksIT {
             report("leader and active controller", waits);
             assertThat(waits).isNotEmpty();
         }
+    }
+
+    /** Returns the id of the killed broker. */
+    private static int killAndAwaitWrites(Killed role, SoakCluster cluster, Admin admin, AckStream acks)
+            throws Exception {
+        int controller = controller(admin);
+        int killed = role == Killed.LEADER_AND_CONTROLLER ? controller : other(Set.of(controller), 0);
+        leadBy(admin, role == Killed.FOLLOWER ? controller : killed);
+        acks.awaitMore(100);
+
+        node(cluster, killed).kill();
+
+        Conditions.awaitIsr(admin, PARTITION.topic(), SoakCluster.SIZE - 1);
+        acks.awaitOtherLeader(killed);
+        acks.awaitMore(100);
+        return killed;
     }
 
     /** Kills the leader, prints a timeline and returns the longest time without an acknowledgement. */

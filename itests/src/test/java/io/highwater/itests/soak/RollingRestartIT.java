@@ -35,6 +35,12 @@ class RollingRestartIT {
     }
 
     @Test
+    @Tag("long")
+    void noSendFailsWithDefaultSettings(@TempDir Path directory) throws Exception {
+        restartAll(directory, LOW_RATE, "");
+    }
+
+    @Test
     @Tag("measure")
     void noPartitionIsLeaderlessForASecond(@TempDir Path directory) throws Exception {
         LeaderlessTimer watch = restartAll(directory, MEASURED_RATE, "");
