@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ForkJoinPool;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -137,6 +138,8 @@ class StopTest {
                 .map(Thread::getName)
                 .filter(name -> !name.startsWith("metrics-meter-tick-thread"))
                 .filter(name -> !name.startsWith("awaitility"))
+                .filter(name -> !name.startsWith("ForkJoinPool.commonPool")
+                        || !ForkJoinPool.commonPool().isQuiescent())
                 .filter(name -> !name.startsWith("test-listener"))
                 .collect(Collectors.toCollection(TreeSet::new));
     }

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -21,12 +22,14 @@ final class ProcessResources {
 
     private ProcessResources() {}
 
-    /** Names of all live threads, except that of Awaitility. */
+    /** Names of all live threads, except Awaitility's, and the JDK's common pool while it has no task. */
     static List<String> threads() {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(Thread::isAlive)
                 .map(Thread::getName)
                 .filter(name -> !name.startsWith("awaitility"))
+                .filter(name -> !name.startsWith("ForkJoinPool.commonPool")
+                        || !ForkJoinPool.commonPool().isQuiescent())
                 .sorted()
                 .toList();
     }
