@@ -12,6 +12,8 @@ import io.highwater.replication.LeaderAnswer;
 import io.highwater.storage.dir.AsideFiles;
 import io.highwater.storage.dir.FileTree;
 import io.highwater.storage.dir.PartitionMetadata;
+import io.highwater.storage.log.LogTail;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -85,6 +87,41 @@ class GoodCopyTest {
         assertThat(hosted().logEndOffset()).isEqualTo(offset);
         assertThat(valuesAside())
                 .isEqualTo(offset == 3 ? List.of() : List.of("0", "1", "2", "3").subList(offset, 4));
+    }
+
+    @Test
+    void whatIsKeptEndsAtItsLimit(@TempDir Path folder) throws IOException {
+        boolean isWhole = new LogTail(hosted().log(), 0).writeTo(folder, 100);
+
+        assertThat(isWhole).isFalse();
+        assertThat(folder.toFile().listFiles()).extracting(File::length).containsExactly(100L);
+    }
+
+    @Test
+    void theOldLogReturnsIfOnlyThisReplicaIsEligibleAfterTheLeadersCrash() {
+        copyAnew();
+        decide(2, List.of(2), LOST);
+        List<Integer> none = List.of();
+
+        node.change(new PartitionView(
+                "orders",
+                topicId,
+                0,
+                -1,
+                9,
+                9,
+                List.of(1, 2),
+                none,
+                List.of(1),
+                List.of(2),
+                none,
+                none,
+                List.of(LOST, Uuid.randomUuid()),
+                false));
+        node.awaitWork();
+
+        assertThat(hosted().logEndOffset()).isEqualTo(3);
+        assertThat(node.assigned).containsOnly(here);
     }
 
     @Test
