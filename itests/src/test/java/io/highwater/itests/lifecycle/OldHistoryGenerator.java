@@ -40,7 +40,7 @@ import java.util.stream.Stream;
  * Generates the history of an old cluster from a seed. Its counters begin just below their limits, and intervals of days
  * are shrunk to a second or less, so that retention, compaction, snapshots, logins and expiry all run at once.
  *
- * <p>As in Kafka, a replica that misses a tombstone or a marker for longer than {@code delete.retention.ms} differs from
+ * <p>As in Kafka, a replica whose copying takes longer than {@code delete.retention.ms} may differ from
  * the others for good, and a retry after {@code producer.id.expiration.ms} is stored twice. Histories avoid both by
  * being of one of two kinds:
  *
