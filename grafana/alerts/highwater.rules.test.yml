@@ -203,6 +203,17 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="HwStuck",alertstate="firing",job="hw",instance="b3",topic="a",partition="1",severity="page"}', value: 1}
 
+  - name: a write that is under way at each scrape is not stuck, also with one scrape a minute
+    interval: 1m
+    input_series:
+      - {series: 'kafka_cluster_partition_replicascount{job="hw",instance="b1",topic="orders",partition="0"}', values: '3x5'}
+      - {series: 'kafka_log_log_logendoffset{job="hw",instance="b1",topic="orders",partition="0"}', values: '1+100x5'}
+      - {series: 'kafka_log_log_highwatermark{job="hw",instance="b1",topic="orders",partition="0"}', values: '0+100x5'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="HwStuck"}
+        eval_time: 2m45s
+        exp_samples: []
+
   - name: a follower falls behind and catches up
     interval: 15s
     input_series:

@@ -79,7 +79,7 @@ groups:
           description: "Some of their replicas are not in sync."
           runbook: "/api/isr-changes says who was removed, when and why. fenced or disconnected: the broker died or cannot be reached. lagging: see FollowerLagGrowing. If all leaders removed the same broker, that broker has the problem. If one leader removed all its followers, check the leader's network and disk."
       - alert: HwStuck
-        expr: (kafka_log_log_logendoffset - kafka_log_log_highwatermark) > 0 and changes(kafka_log_log_highwatermark[1m]) == 0 and on (job, instance, topic, partition) kafka_cluster_partition_replicascount > 0
+        expr: (kafka_log_log_logendoffset - kafka_log_log_highwatermark) > 0 and kafka_log_log_logendoffset offset 1m > kafka_log_log_highwatermark and changes(kafka_log_log_highwatermark[1m]) == 0 and on (job, instance, topic, partition) kafka_cluster_partition_replicascount > 0
         for: 10s
         labels: {severity: page}
         annotations:
