@@ -317,7 +317,7 @@ public final class Broker {
                 () -> "the metadata log to be read from offset %d to %d"
                         .formatted(node.controlPlane().image().offset(), lifecycle.brokerEpoch()),
                 lifecycle.caughtUp());
-        readiness.setNotReady("it is opening its logs");
+        readiness.setNotReady(() -> "it is opening its logs: " + broker.loadProgress());
         waits.starting(() -> "the logs to open", broker.loaded().toCompletionStage());
         BrokerListeners listeners = new BrokerListeners(
                 node, node.withTestHooks(broker.clientRouter(), status.interceptor()), waits, status::onListeners);

@@ -278,6 +278,10 @@ final class BrokerAssembly {
         return partitions.loaded();
     }
 
+    String loadProgress() {
+        return partitions.loadProgress();
+    }
+
     /** The replica on this broker, or null. */
     @Nullable
     Partition partition(TopicPartition partition) {

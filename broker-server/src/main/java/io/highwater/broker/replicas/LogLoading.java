@@ -47,12 +47,12 @@ final class LogLoading {
     private final int nodeId;
     private final ClusterImage image;
     private final Clock clock;
-    private final AtomicInteger opened = new AtomicInteger();
-    private final AtomicInteger total = new AtomicInteger();
+    private final LoadProgress progress;
     private final AtomicInteger kept = new AtomicInteger();
     private volatile long loggedAtMs;
 
-    LogLoading(ReplicaServices shared, ReplicaStore store, ClusterImage image) {
+    LogLoading(ReplicaServices shared, ReplicaStore store, ClusterImage image, LoadProgress progress) {
+        this.progress = progress;
         this.store = store;
         this.placement = shared.placement();
         this.nodeId = shared.partitions().nodeId();
@@ -145,12 +145,17 @@ final class LogLoading {
             ExecutorService pool,
             List<Future<@Nullable Partition>> pending) {
 
+        progress.onFound(
+                (int) found.stream().filter(one -> one.kind() == Kind.LIVE).count());
         for (PartitionDirectory one : found) {
             switch (one.kind()) {
-                case LIVE -> {
-                    total.incrementAndGet();
-                    pending.add(pool.submit(() -> load(directory, one, checkpoints)));
-                }
+                case LIVE ->
+                    pending.add(pool.submit(() -> {
+                        Partition partition = load(directory, one, checkpoints);
+                        progress.onDone(one.partition());
+                        logProgress(one.partition());
+                        return partition;
+                    }));
                 case DELETED -> store.deleteLater(one.path(), AT_ONCE_MS);
                 case STRAY -> LOG.info("{} is kept, but not used: it is not in the metadata", one.path());
                 case FUTURE -> {
@@ -194,7 +199,7 @@ final class LogLoading {
             store.host(partition);
             // The previous process may have ended after a move, before it could tell the controller.
             placement.report(view, directory);
-            logOpened(directory, found);
+
             return partition;
         } catch (IOException e) {
             LOG.warn("{} was not opened: {}", found.path(), e.toString());
@@ -267,31 +272,16 @@ final class LogLoading {
                 strayed.getFileName());
     }
 
-    private void logOpened(DataDirectory directory, PartitionDirectory last) {
-        int done = opened.incrementAndGet();
-        if (isTimeToLog()) {
-            LOG.info("{} of {} logs opened, the last one {} in {}", done, total.get(), last.partition(), directory);
-        }
-    }
-
     private void logRecovering(TopicPartition partition, int segment, int segments) {
-        if (isTimeToLog()) {
-            LOG.info(
-                    "{} of {} logs opened; {}: {} of {} segments recovered",
-                    opened.get(),
-                    total.get(),
-                    partition,
-                    segment,
-                    segments);
-        }
+        progress.onSegment(partition, segment, segments);
+        logProgress(partition);
     }
 
-    private boolean isTimeToLog() {
+    private void logProgress(TopicPartition last) {
         long nowMs = clock.monotonicMs();
-        if (nowMs - loggedAtMs < LOG_EVERY_MS) {
-            return false;
+        if (nowMs - loggedAtMs >= LOG_EVERY_MS) {
+            loggedAtMs = nowMs;
+            LOG.info("{}; now at {}", progress.describe(), last);
         }
-        loggedAtMs = nowMs;
-        return true;
     }
 }

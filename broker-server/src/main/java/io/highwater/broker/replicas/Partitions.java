@@ -56,6 +56,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
     private final ReplicaMoves moves;
     private final ImageApplier images;
     private final PeriodicTasks periodicTasks;
+    private final LoadProgress loadProgress = new LoadProgress();
     private final Promise<Void> loaded = Promise.promise();
     private final ExecutorService applier = Executors.newSingleThreadExecutor(task -> {
         Thread thread = new Thread(task, "highwater-partitions");
@@ -158,6 +159,11 @@ public final class Partitions implements ImageListener, AutoCloseable {
         return loaded.future();
     }
 
+    /** How far it is until {@link #loaded}, in words. */
+    public String loadProgress() {
+        return loadProgress.describe();
+    }
+
     /** Completes when every image that this has been given so far is applied. Fails if it is closed. */
     public Future<Void> applied() {
         Promise<Void> promise = Promise.promise();
@@ -221,7 +227,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
     }
 
     private void openLogs(ClusterImage image) {
-        new LogLoading(shared, store, image)
+        new LogLoading(shared, store, image, loadProgress)
                 .load(directories.all(), config.current().getInt("num.recovery.threads.per.data.dir"));
         periodicTasks.start(config.current(), this::retryFailed);
     }

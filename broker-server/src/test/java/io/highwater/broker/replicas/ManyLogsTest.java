@@ -2,6 +2,7 @@ package io.highwater.broker.replicas;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.controlplane.TopicView;
 import io.highwater.storage.dir.OffsetCheckpoint;
 import io.highwater.storage.log.LogSettings;
 import java.nio.file.Path;
@@ -45,5 +46,29 @@ class ManyLogsTest {
 
             assertThat(file.read()).containsOnlyKeys(kept);
         }
+    }
+
+    @Test
+    void aStartCountsItsLogsAndRecoveredSegments() throws Exception {
+        TopicView orders;
+        try (TestNode node = new TestNode(data)) {
+            orders = node.create("orders", 3);
+            node.partitions.abandon();
+        }
+
+        try (TestNode node = new TestNode(Map.of("orders", orders), data)) {
+            assertThat(node.partitions.loadProgress()).isEqualTo("3 of 3 logs loaded, 3 segments recovered");
+        }
+    }
+
+    @Test
+    void theRecoveryOfOneLongLogShowsProgress() {
+        LoadProgress progress = new LoadProgress();
+        progress.onFound(1);
+
+        progress.onSegment(new TopicPartition("orders", 0), 1, 9);
+        progress.onSegment(new TopicPartition("orders", 0), 2, 9);
+
+        assertThat(progress.describe()).isEqualTo("0 of 1 logs loaded, 2 segments recovered, at least 7 to go");
     }
 }
