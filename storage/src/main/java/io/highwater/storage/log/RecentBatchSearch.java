@@ -90,7 +90,7 @@ final class RecentBatchSearch {
             if (lease == null) {
                 return; // a compaction has just replaced it
             }
-            long start = position == 0 ? segment.baseOffset() : segment.indexedOffsetFrom(position);
+            long start = position == 0 ? segment.baseOffset() : lease.indexedOffsetFrom(position);
             if (start >= 0) {
                 SegmentBatches.forEach(
                         segment, Math.max(start, state.logStartOffset), state.logEndOffset, batches::onBatch);

@@ -88,7 +88,7 @@ public final class LogSlice {
      */
     public FileChannel channel() {
         try {
-            return leased().channel();
+            return leased().logFile().channel();
         } catch (IOException e) {
             throw new IllegalStateException("the read has opened the file of " + this, e);
         }

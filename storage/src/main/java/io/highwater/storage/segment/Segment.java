@@ -2,7 +2,6 @@ package io.highwater.storage.segment;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -302,11 +301,6 @@ public final class Segment {
         return largest >= 0 ? largest : logFile.modifiedMs();
     }
 
-    /** An offset of the first batch at or behind {@code position} that has an index entry; -1 if none has one. */
-    public long indexedOffsetFrom(int position) throws IOException {
-        return handles.get(() -> indexes.offsets().ceilingOffset(position));
-    }
-
     /** Seals and flushes a segment that was filled from others, and gives its file their time. */
     public void finish(long modifiedMs) throws IOException {
         handles.run(() -> {
@@ -364,8 +358,8 @@ public final class Segment {
         return handles;
     }
 
-    FileChannel channel() throws IOException {
-        return logFile.channel();
+    SegmentIndexer indexer() {
+        return indexer;
     }
 
     HotTail hotTail() {
@@ -383,21 +377,6 @@ public final class Segment {
     SegmentIndexes indexes() {
         return indexes;
     }
-
-    /** For {@link SegmentRecovery}: resets the end and the indexes, which are then rebuilt from the batches. */
-    void resetForRecovery() throws IOException {
-        space.createIndexes();
-        indexer.reset();
-        positions.publish(SegmentTail.empty(baseOffset));
-    }
-
-    /** For {@link SegmentRecovery}: adds a valid batch of the file to the indexes. */
-    void recovered(ByteBuffer batch) throws IOException {
-        indexes.reserve(1);
-        positions.publish(indexer.add(batch, positions.tail()));
-    }
-
-    // ---- private ----
 
     private void afterRelease(boolean wasLast) {
         try {

@@ -134,7 +134,7 @@ public final class SegmentLease implements AutoCloseable {
 
     /** Writes up to {@code maxBytes} from a position on to {@code target}; returns how many. */
     public long transferTo(long position, long maxBytes, FileChannel target) throws IOException {
-        return handles().get(() -> segment.channel().transferTo(position, maxBytes, target));
+        return handles().get(() -> segment.logFile().channel().transferTo(position, maxBytes, target));
     }
 
     /** The first record from {@code startOffset} on with this timestamp or a later one; null if there is none. */
@@ -172,8 +172,12 @@ public final class SegmentLease implements AutoCloseable {
      * segment is one.
      */
     public long offsetBehind(LogSlice slice) throws IOException {
-        return handles()
-                .get(() -> segment.indexes().offsets().ceilingOffset((long) slice.position() + slice.sizeBytes()));
+        return indexedOffsetFrom((long) slice.position() + slice.sizeBytes());
+    }
+
+    /** An offset of the first batch at or behind {@code position} that has an index entry; -1 if none has one. */
+    public long indexedOffsetFrom(long position) throws IOException {
+        return handles().get(() -> segment.indexes().offsets().ceilingOffset(position));
     }
 
     /** Size of the offset index's entries in bytes. */

@@ -37,7 +37,7 @@ public final class SegmentRecovery {
 
     private SegmentRecovery(Segment segment) throws IOException {
         this.segment = segment;
-        this.channel = segment.channel();
+        this.channel = segment.logFile().channel();
         this.length = segment.logFile().end();
         this.nextOffset = segment.baseOffset();
     }
@@ -120,7 +120,7 @@ public final class SegmentRecovery {
     }
 
     private Cut run(Map<Integer, Integer> kept, BatchVisitor visitor) throws IOException {
-        segment.resetForRecovery();
+        resetIndexes();
         int position = 0;
         while (position < length) {
             if (!kept.isEmpty() && kept.containsKey(position)) {
@@ -135,7 +135,7 @@ public final class SegmentRecovery {
             if (!segment.fits(batch.lastOffset())) {
                 throw new OverflowedSegmentException(segment, batch.lastOffset());
             }
-            segment.recovered(bytesOf(batch, position));
+            index(bytesOf(batch, position));
             visitor.onBatch(batch);
             position += batch.sizeInBytes();
         }
@@ -146,6 +146,18 @@ public final class SegmentRecovery {
         segment.seal();
         segment.trimIndexes();
         return cut;
+    }
+
+    private void resetIndexes() throws IOException {
+        segment.space().createIndexes();
+        segment.indexer().reset();
+        segment.positions().publish(SegmentTail.empty(segment.baseOffset()));
+    }
+
+    private void index(ByteBuffer batch) throws IOException {
+        segment.indexes().reserve(1);
+        SegmentPositions positions = segment.positions();
+        positions.publish(segment.indexer().add(batch, positions.tail()));
     }
 
     private @Nullable RecordBatch batchAt(int position) throws IOException {
