@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects from a walk the good batches with which a fetch is answered. They end before the first bad byte. */
 public final class CheckedRange implements SegmentWalk.Visitor {
-    private final KnownDamage known;
+
     private final long fetchOffset;
     private final int maxBytes;
     private final long upperBound;
@@ -20,8 +20,8 @@ public final class CheckedRange implements SegmentWalk.Visitor {
      *
      * @param fromStart whether it begins at the segment's start, not where an index says
      */
-    public CheckedRange(KnownDamage known, long fetchOffset, int maxBytes, long upperBound, boolean fromStart) {
-        this.known = known;
+    public CheckedRange(long fetchOffset, int maxBytes, long upperBound, boolean fromStart) {
+
         this.fetchOffset = fetchOffset;
         this.maxBytes = maxBytes;
         this.upperBound = upperBound;
@@ -44,7 +44,7 @@ public final class CheckedRange implements SegmentWalk.Visitor {
     @Override
     public void onDamage(Damage damage) {
         Damage ahead = damage.within(fetchOffset, upperBound);
-        if (!done && ahead != null && !known.notAccepted(ahead).isEmpty()) {
+        if (!done && ahead != null && !ahead.isEmpty()) {
             flaw = damage.cause();
         }
         done |= first != null || flaw != null;

@@ -12,16 +12,14 @@ import java.util.List;
  * What a partition's directory stores about damage. Most logs have nothing to store, and no file. Kafka ignores it.
  *
  * @param found ascending by first offset
- * @param accepted losses that are no finding any more, ascending
  * @param gapsBelow compaction may have removed offsets below it, whatever the topic's policy is now
  * @param txnIndexes base offsets of the segments that had aborted transactions at the last clean close
  */
-record DamageFile(List<Damage> found, List<Damage> accepted, long gapsBelow, List<Long> txnIndexes) {
-    static final DamageFile EMPTY = new DamageFile(List.of(), List.of(), 0, List.of());
+record DamageFile(List<Damage> found, long gapsBelow, List<Long> txnIndexes) {
+    static final DamageFile EMPTY = new DamageFile(List.of(), 0, List.of());
 
     static DamageFile read(Path file) throws IOException {
         List<Damage> found = new ArrayList<>();
-        List<Damage> accepted = new ArrayList<>();
         List<Long> txnIndexes = new ArrayList<>();
         long gapsBelow = 0;
         for (String line : CheckpointFormat.readLines(file)) {
@@ -29,7 +27,6 @@ record DamageFile(List<Damage> found, List<Damage> accepted, long gapsBelow, Lis
             try {
                 switch (words[0]) {
                     case "found" -> found.add(parse(words));
-                    case "accepted" -> accepted.add(parse(words));
                     case "gaps-below" -> gapsBelow = Long.parseLong(words[1]);
                     case "txnindex" -> txnIndexes.add(Long.parseLong(words[1]));
                     default -> throw CheckpointFormat.badLine(file, line);
@@ -38,13 +35,12 @@ record DamageFile(List<Damage> found, List<Damage> accepted, long gapsBelow, Lis
                 throw CheckpointFormat.badLine(file, line);
             }
         }
-        return new DamageFile(List.copyOf(found), List.copyOf(accepted), gapsBelow, List.copyOf(txnIndexes));
+        return new DamageFile(List.copyOf(found), gapsBelow, List.copyOf(txnIndexes));
     }
 
     void write(Path file) throws IOException {
         List<String> lines = new ArrayList<>();
         found.forEach(damage -> lines.add("found " + format(damage)));
-        accepted.forEach(damage -> lines.add("accepted " + format(damage)));
         if (gapsBelow > 0) {
             lines.add("gaps-below " + gapsBelow);
         }

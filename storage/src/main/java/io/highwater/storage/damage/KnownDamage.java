@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The known damage of one log, and the losses that were accepted. Any thread. Changes are made in memory, so they may
- * happen under the partition's lock; {@link #store} writes them. Hot: {@link #isEmpty}.
+ * The known damage of one log. Any thread. Changes are made in memory, so they may happen under
+ * the partition's lock; {@link #store} writes them. Hot: {@link #isEmpty}.
  */
 public final class KnownDamage {
     /** The file in the partition's directory. */
@@ -47,7 +47,7 @@ public final class KnownDamage {
         }
     }
 
-    /** Whether no damage is known. Accepted losses do not count. */
+    /** Whether no damage is known.  */
     public boolean isEmpty() {
         return now.found().isEmpty();
     }
@@ -55,11 +55,6 @@ public final class KnownDamage {
     /** The known damage, ascending by first offset. */
     public List<Damage> list() {
         return now.found();
-    }
-
-    /** The accepted losses, ascending. */
-    public List<Damage> accepted() {
-        return now.accepted();
     }
 
     /** The first damage with offsets at or behind {@code offset}; null if there is none. */
@@ -72,44 +67,28 @@ public final class KnownDamage {
         return null;
     }
 
-    /** Whether an offset is known to be lost, accepted or not. */
+    /** Whether an offset is known to be lost. */
     public boolean covers(long offset) {
-        return Stream.concat(list().stream(), accepted().stream())
-                .anyMatch(damage -> damage.kind() == Damage.Kind.RECORDS && damage.contains(offset));
+        return list().stream().anyMatch(damage -> damage.kind() == Damage.Kind.RECORDS && damage.contains(offset));
     }
 
-    /** The parts of a finding whose loss was not accepted. */
-    public List<Damage> notAccepted(Damage damage) {
-        return without(damage, now.accepted());
-    }
-
-    /** Adds the parts of a finding that are neither known nor accepted, and returns them. */
+    /** Adds the parts of a finding that are not known, and returns them. */
     public synchronized List<Damage> add(Damage damage) {
-        List<Damage> added = notAccepted(damage).stream()
-                .flatMap(part -> without(part, now.found()).stream())
-                .toList();
-        set(sorted(now.found(), added), now.accepted());
+        List<Damage> added = without(damage, now.found());
+        set(sorted(now.found(), added));
         return added;
     }
 
     /** It is repaired. Also removes what retention or a truncation has left of it. */
     public synchronized void remove(Damage damage) {
-        set(
-                now.found().stream()
-                        .flatMap(known -> without(known, List.of(damage)).stream())
-                        .toList(),
-                now.accepted());
-    }
-
-    /** Its records are given up: readers skip them, and checks do not report them. */
-    public synchronized void accept(Damage damage) {
-        set(now.found(), sorted(now.accepted(), notAccepted(damage)));
-        remove(damage);
+        set(now.found().stream()
+                .flatMap(known -> without(known, List.of(damage)).stream())
+                .toList());
     }
 
     /** The log now reaches from {@code start} to {@code end} (exclusive). */
     public synchronized void keepWithin(long start, long end) {
-        set(within(now.found(), start, end), within(now.accepted(), start, end));
+        set(within(now.found(), start, end));
     }
 
     /** Compaction, here or on a leader, may have removed offsets below it. */
@@ -119,7 +98,7 @@ public final class KnownDamage {
 
     /** Raises {@link #gapsBelow}. */
     public synchronized void allowGapsBelow(long offset) {
-        now = new DamageFile(now.found(), now.accepted(), Math.max(offset, now.gapsBelow()), now.txnIndexes());
+        now = new DamageFile(now.found(), Math.max(offset, now.gapsBelow()), now.txnIndexes());
     }
 
     /** The segments that had a transaction index at the last clean close. Nothing else shows quickly that one is lost. */
@@ -129,7 +108,7 @@ public final class KnownDamage {
 
     /** Sets {@link #txnIndexes}. */
     public synchronized void expectTxnIndexes(List<Long> baseOffsets) {
-        now = new DamageFile(now.found(), now.accepted(), now.gapsBelow(), baseOffsets);
+        now = new DamageFile(now.found(), now.gapsBelow(), baseOffsets);
     }
 
     /** Whether the file is up to date. */
@@ -148,9 +127,9 @@ public final class KnownDamage {
         }
     }
 
-    private void set(List<Damage> found, List<Damage> accepted) {
-        if (!found.equals(now.found()) || !accepted.equals(now.accepted())) {
-            now = new DamageFile(found, accepted, now.gapsBelow(), now.txnIndexes());
+    private void set(List<Damage> found) {
+        if (!found.equals(now.found())) {
+            now = new DamageFile(found, now.gapsBelow(), now.txnIndexes());
         }
     }
 

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  */
 public record StoppedLogCheck(
         Path directory, long logStartOffset, long recoveryPoint, boolean compacted, boolean cleanShutdown) {
-    /** The damage in the order of the segments, without accepted losses. */
+    /** The damage in the order of the segments. */
     public List<Damage> run(SegmentReader reader) throws IOException {
         List<String> names;
         try (Stream<Path> files = Files.list(directory)) {
@@ -60,7 +60,7 @@ public record StoppedLogCheck(
             for (Damage damage : result.damage()) {
                 Damage harm = damage.within(logStartOffset, isFlushed ? end : recoveryPoint);
                 if (harm != null && (harm.kind() == Damage.Kind.RECORDS || (isFlushed && !isSwapping))) {
-                    found.addAll(known.notAccepted(harm));
+                    found.add(harm);
                 }
             }
         }

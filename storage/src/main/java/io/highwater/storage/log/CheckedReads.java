@@ -60,8 +60,7 @@ final class CheckedReads {
         if (from < upperBound
                 && !state.checks
                         .facts(segment.baseOffset(), segment.endOffset(), segment.sizeBytes(), false)
-                        .mayEndAt(from)
-                && !state.damage.covers(from)) {
+                        .mayEndAt(from)) {
             throw new CorruptRecordException("the offsets up to " + (segment.endOffset() - 1) + " are missing");
         }
     }
@@ -104,7 +103,7 @@ final class CheckedReads {
 
     private CheckedRange walk(SegmentLease segment, int position, long fetchOffset, int maxBytes, long upperBound)
             throws IOException {
-        CheckedRange range = new CheckedRange(state.damage, fetchOffset, maxBytes, upperBound, position == 0);
+        CheckedRange range = new CheckedRange(fetchOffset, maxBytes, upperBound, position == 0);
         state.checks.walk(segment).runFrom(position, range);
         return range;
     }

@@ -108,7 +108,7 @@ final class DamageAtStart {
                 findsBadBatches(Objects.requireNonNull(segments.floor(base)), next.baseOffset());
             }
         }
-        Stream.concat(known.list().stream(), known.accepted().stream())
+        known.list().stream()
                 .filter(damage -> damage.kind() == Damage.Kind.RECORDS)
                 .flatMap(damage -> Stream.ofNullable(segments.floor(damage.segmentBaseOffset())))
                 .forEach(segment -> segment.condition().markDamaged());

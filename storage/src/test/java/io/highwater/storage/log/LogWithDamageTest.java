@@ -140,21 +140,6 @@ class LogWithDamageTest {
     }
 
     @Test
-    void anAcceptedLossIsSkippedAndNotFoundAgain() throws IOException {
-        damaged.flip(24, 70, 1);
-        damaged.scrub();
-
-        damaged.log.damage().accept(damaged.log.damage().list().get(0));
-        damaged.restart(() -> {});
-
-        assertThat(damaged.scrub()).isEmpty();
-        assertThat(damaged.read(20)).endsWith(23L);
-        assertThat(damaged.read(24)).startsWith(26L);
-        damaged.flip(26, 70, 1);
-        assertThat(damaged.scrub()).containsExactly("RECORDS 26-28");
-    }
-
-    @Test
     void damageGoesWithItsRecords() throws IOException {
         damaged.cut(0, 0);
         damaged.flip(64, 70, 1);
