@@ -4,6 +4,7 @@ import io.highwater.replication.EpochEnd;
 import io.highwater.replication.LeaderAnswer;
 import io.highwater.replication.Refusal;
 import io.highwater.replication.ReplicaLog;
+import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.DamagedReadException;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.segment.AbortedTxn;
@@ -133,6 +134,12 @@ public final class PartitionReads {
                 : log.serve(spec.fetchOffset(), spec.maxBytes(), bound, spec.minOneBatch());
     }
 
+    /** Whether a read from that offset is refused until a repair. */
+    public boolean isDamagedAt(long fetchOffset) {
+        Damage next = log.damage().isEmpty() ? null : log.damage().from(fetchOffset);
+        return next != null && next.contains(fetchOffset);
+    }
+
     /** Whether there are records from that offset on that are perhaps not in memory. */
     public boolean isCold(long fetchOffset, Isolation isolation) {
         return fetchOffset < bound(isolation) && fetchOffset >= log.logStartOffset() && !log.isHot(fetchOffset);
@@ -148,6 +155,9 @@ public final class PartitionReads {
         }
         if (fetchOffset >= bound) {
             return fetchOffset > log.logEndOffset() ? PLENTY : 0;
+        }
+        if (isDamagedAt(fetchOffset)) {
+            return 0;
         }
         if (any) {
             return 1;

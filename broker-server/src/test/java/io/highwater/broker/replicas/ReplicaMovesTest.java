@@ -9,12 +9,16 @@ import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.RoleView;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
+import io.highwater.storage.damage.Damage;
+import io.highwater.storage.damage.SegmentReader;
 import io.highwater.storage.producer.VerificationGuards;
+import io.highwater.storage.segment.SegmentFiles;
 import io.highwater.storage.validation.ValidationBudget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +65,26 @@ class ReplicaMovesTest {
 
         try (TestNode node = new TestNode(topics, dir("a"), dir("b"))) {
             assertThat(values(node)).isEqualTo(values);
+        }
+    }
+
+    @Test
+    void knownDamageMovesAlong() throws Exception {
+        try (TestNode node = new TestNode(dir("a"), dir("b"))) {
+            node.configure("orders", Map.of("internal.segment.bytes", "4096"));
+            node.create("orders", 1, node.partitions.directories().get(0).id());
+            fill(node, 40);
+            Files.write(
+                    SegmentFiles.file(dir("a").resolve("orders-0"), 0, SegmentFiles.LOG),
+                    new byte[20],
+                    StandardOpenOption.WRITE);
+            hosted(node).log().checks().check(0, SegmentReader.throughCache(SegmentReader.Pace.FREE));
+            List<Damage> before = hosted(node).log().damage().list();
+
+            node.partitions.move(ORDERS, dir("b"));
+            awaitIn(node, 1);
+
+            assertThat(hosted(node).log().damage().list()).hasSize(1).isEqualTo(before);
         }
     }
 

@@ -195,7 +195,11 @@ final class FetchOperation {
             bytesRead += outcome.slice().sizeBytes();
             if (!isUnknown(lookup.error())) {
                 readable++;
-                urgent |= outcome.error() != Errors.NONE
+                // Java's consumer asks again without a pause, and damage lasts.
+                boolean isDamaged = outcome.error() == Errors.KAFKA_STORAGE_ERROR
+                        && partition != null
+                        && partition.reads().isDamagedAt(wanted.get(i).fetchOffset());
+                urgent |= (outcome.error() != Errors.NONE && !isDamaged)
                         || outcome.diverging() != null
                         || outcome.preferredReplica() != FetchOutcome.NO_OTHER;
             }

@@ -18,6 +18,7 @@ import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.replication.InSyncReplicasProposal;
+import io.highwater.storage.damage.Damage;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.validation.ValidationBudget;
 import io.highwater.wire.frame.LeasedRecords;
@@ -32,6 +33,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -129,6 +131,21 @@ class FetchHandlerTest {
         node.clock.advance(500);
 
         assertThat(values(answer.result(), 0)).containsExactly("a");
+    }
+
+    @Test
+    void knownDamageIsRefusedOnlyAfterTheWait() {
+        produce(0, "a");
+        Objects.requireNonNull(node.partitions.lookup("orders", 0).partition())
+                .log()
+                .damage()
+                .add(new Damage(Damage.Kind.RECORDS, 0, 0, 1, "a wrong checksum"));
+        Future<FetchResponseData> answer = fetch(request(500, 1, want(0, 0)));
+        assertThat(answer.isComplete()).isFalse();
+
+        node.clock.advance(500);
+
+        assertThat(part(answer.result(), 0).errorCode()).isEqualTo(Errors.KAFKA_STORAGE_ERROR.code());
     }
 
     @Test
