@@ -12,7 +12,6 @@ import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageChange;
 import io.highwater.controlplane.ImageListener;
 import io.highwater.controlplane.PartitionView;
-import io.highwater.storage.dir.AsideFiles;
 import io.highwater.storage.dir.CleanShutdown;
 import io.highwater.storage.dir.LogDirectory;
 import io.highwater.storage.segment.OpenSegments;
@@ -318,12 +317,6 @@ public final class Partitions implements ImageListener, AutoCloseable {
                 outcome.tryFail(e);
             }
         }));
-    }
-
-    /** Where bytes are kept that are removed from a replica's log; null if the log is closed. */
-    public @Nullable AsideFiles asideOf(Partition partition) {
-        DataDirectory directory = directories.of(partition);
-        return directory == null ? null : directory.aside();
     }
 
     /** If this replica leads and another one is in sync, that one leads instead. This one then joins the ISR again. */
