@@ -493,6 +493,20 @@ tests:
         eval_time: 16m
         exp_samples: []
 
+  - name: committed records are truncated before the first scrape
+    interval: 1m
+    input_series:
+      - {series: 'highwater_committed_truncations_total{job="hw",instance="b1"}', values: '1x70'}
+      - {series: 'highwater_committed_truncations_total{job="hw",instance="b2"}', values: '0x70'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="CommittedRecordsTruncated",alertstate="firing"}
+        eval_time: 1m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="CommittedRecordsTruncated",alertstate="firing",job="hw",instance="b1",severity="page"}', value: 1}
+      - expr: ALERTS{alertname="CommittedRecordsTruncated",alertstate="firing"}
+        eval_time: 62m
+        exp_samples: []
+
   - name: a transaction does not end until it is aborted
     interval: 15s
     input_series:

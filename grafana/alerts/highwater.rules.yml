@@ -44,6 +44,14 @@ groups:
           summary: "{{ $labels.job }} has {{ $value }} active controllers"
           description: "Without an active controller there are no elections, no new topics and no ISR changes. Two can be reported for one scrape interval after an election."
           runbook: "More than half of the controllers must run and reach each other: see kafka-metadata-quorum describe --status and the KRaft dashboard. Start the missing ones."
+      - alert: CommittedRecordsTruncated
+        # Not increase(): a replica truncates right after its start, before the first scrape.
+        expr: highwater_committed_truncations_total > 0 unless highwater_committed_truncations_total == highwater_committed_truncations_total offset 1h
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} has removed committed records that its leader lacks"
+          description: "Consumers no longer get them. They are kept aside within highwater.aside.max.bytes and highwater.aside.retention.ms."
+          runbook: "/api/events?kind=TRUNCATED names the offsets and the folder. Copy it elsewhere, read it with kafka-dump-log --print-data-log --files FILE, and produce again what is needed."
       - alert: UncleanLeaderElection
         expr: max by (job) (increase(kafka_controller_controllerstats_uncleanleaderelections_total[5m])) > 0
         labels: {severity: page}
