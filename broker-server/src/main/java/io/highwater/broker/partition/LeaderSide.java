@@ -364,9 +364,13 @@ public final class LeaderSide {
         lock.change(ReplicaRole::onTick);
     }
 
-    /** The connection on which that broker last fetched from this partition is gone. */
-    public void onFollowerDisconnected(int replicaId) {
-        lock.change((role, nowMs) -> role.onFollowerDisconnected(replicaId, nowMs));
+    /**
+     * The connection on which that broker last fetched from this partition is gone.
+     *
+     * @param oneOfMany whether it had so many partitions that only those with waiting records should act at once
+     */
+    public void onFollowerDisconnected(int replicaId, boolean oneOfMany) {
+        lock.change((role, nowMs) -> role.onFollowerDisconnected(replicaId, oneOfMany, nowMs));
     }
 
     /** The agreed in-sync replicas, as their leader knows them; none if another leads. */

@@ -93,7 +93,8 @@ public final class Partition {
      */
     public FetchOutcome fetch(FetchSpec spec) {
         FetchSpec.Follower replica = spec.follower();
-        if (replica == null) {
+        // A second read that finds no records needs no second check of the follower.
+        if (replica == null || (replica.reread() && spec.fetchOffset() == log.logEndOffset())) {
             return reads.fetch(spec);
         }
         int leaderEpoch = state.role().leaderEpoch();

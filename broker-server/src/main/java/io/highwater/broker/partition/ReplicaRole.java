@@ -37,6 +37,9 @@ final class ReplicaRole {
     /** Whether in-sync followers may have lost their connection and not fetched again. */
     private boolean hasDisconnected;
 
+    /** Whether disconnected followers are left to the regular tick until the next append. */
+    private boolean tickAwaitsAppend;
+
     /**
      * Whether a disk worker truncates or closes the log. Then nothing else may use it, and the role cannot change.
      */
@@ -163,6 +166,10 @@ final class ReplicaRole {
         } else {
             leads.onAppended(log.logEndOffset(), nowMs);
         }
+        if (tickAwaitsAppend) {
+            tickAwaitsAppend = false;
+            return settle(leads, List.of()).withTickChanged();
+        }
         return settle(leads, List.of());
     }
 
@@ -227,12 +234,13 @@ final class ReplicaRole {
     }
 
     /** See {@link LeaderReplica#onFollowerDisconnected}. */
-    Completions onFollowerDisconnected(int replicaId, long nowMs) {
+    Completions onFollowerDisconnected(int replicaId, boolean oneOfMany, long nowMs) {
         if (leader == null) {
             return Completions.NOTHING;
         }
         leader.onFollowerDisconnected(replicaId, nowMs);
         hasDisconnected = true;
+        tickAwaitsAppend = oneOfMany && published.highWatermark() == log.logEndOffset();
         return Completions.NOTHING.withTickChanged();
     }
 
@@ -246,7 +254,7 @@ final class ReplicaRole {
      * When {@link #onTick} must be called in addition to its regular calls; {@link Long#MAX_VALUE} if it need not be.
      */
     long nextTickMs() {
-        return leader == null ? Long.MAX_VALUE : leader.nextDeadlineMs();
+        return leader == null || tickAwaitsAppend ? Long.MAX_VALUE : leader.nextDeadlineMs();
     }
 
     Completions onAnswer(InSyncReplicasProposal proposal, InSyncReplicasAnswer answer, long nowMs) {

@@ -61,7 +61,11 @@ final class FollowedPartition {
     /** Reads the current position. Returns whether to fetch from {@code leaderId}, now or later. */
     boolean updatePosition(int leaderId) {
         FetchPosition now = partition.followerSide().next();
-        position = now != null && now.leaderId() == leaderId ? now : null;
+        if (now == null || now.leaderId() != leaderId) {
+            position = null;
+        } else if (!now.equals(position)) {
+            position = now; // only then: each new object in an old one is work for the collector
+        }
         return position != null;
     }
 

@@ -38,6 +38,7 @@ final class ReplicaFetcher {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaFetcher.class);
     private static final short REPLICA_STATE_SINCE_VERSION = 15;
     private static final int MAX_LOGGED_PARTITIONS = 10;
+    private static final int PARTITIONS_PER_GATHER_MS = 100;
 
     /** Time until a throttled partition is checked again. */
     private static final long THROTTLED_RETRY_MS = 100;
@@ -79,6 +80,10 @@ final class ReplicaFetcher {
     private boolean fetching;
     private boolean longPollEnded;
     private boolean fetchScheduled;
+
+    /** Whether a partition or a leader epoch has come since the last request. */
+    private boolean hasUnsent;
+
     private boolean closed;
     private @Nullable ScheduledFuture<?> timer;
 
@@ -101,14 +106,14 @@ final class ReplicaFetcher {
                 added.add(followed);
             }
             whenDone(followed, partition.followerSide().onNewLeaderEpoch(), Errors.NONE);
-            endLongPoll();
+            hasUnsent = true;
             scheduleFetch();
         });
     }
 
     /** Otherwise writes to a new leader would wait for up to {@code replica.fetch.wait.max.ms}. */
     private void endLongPoll() {
-        if (fetching && !longPollEnded && connection != null) {
+        if (hasUnsent && fetching && !longPollEnded && connection != null) {
             longPollEnded = true;
             connection.endLongPoll();
         }
@@ -163,11 +168,19 @@ final class ReplicaFetcher {
     private void scheduleFetch() {
         if (!fetchScheduled) {
             fetchScheduled = true;
-            loop.execute(() -> {
-                fetchScheduled = false;
-                fetchNextOrRetry();
-            });
+            var unused = loop.schedule(this::onChangesGathered, gatherMs(), TimeUnit.MILLISECONDS);
         }
+    }
+
+    private void onChangesGathered() {
+        fetchScheduled = false;
+        endLongPoll();
+        fetchNextOrRetry();
+    }
+
+    /** A fetch costs both brokers time for each partition, so with many of them one is not sent for each change. */
+    private long gatherMs() {
+        return partitions.size() / PARTITIONS_PER_GATHER_MS;
     }
 
     /** Like {@link #fetchNext}, but logs an error and tries again later; otherwise fetching would stop silently. */
@@ -218,7 +231,7 @@ final class ReplicaFetcher {
             connect();
         } else {
             // The request must end when the next waiting partition can be fetched.
-            fetch(connection, wanted, (int) Math.min(settings.waitMaxMs(), nextMs - nowMs));
+            fetch(connection, wanted, (int) Math.min(settings.waitMaxMs(), Math.max(gatherMs(), nextMs - nowMs)));
         }
     }
 
@@ -256,6 +269,7 @@ final class ReplicaFetcher {
         }
         session.write(request, wanted);
         fetching = true;
+        hasUnsent = false;
         longPollEnded = false;
         leader.send(ApiKeys.FETCH, version, request, new PeerConnection.Answer() {
             @Override

@@ -21,7 +21,9 @@ public final class WatchedLock extends ReentrantLock {
             super.lock();
             here.waitsForLock(false);
         }
-        holder = here;
+        if (holder != here) { // a write is work for the collector
+            holder = here;
+        }
         here.locked();
     }
 

@@ -698,11 +698,26 @@ class PartitionTest {
     }
 
     @Test
+    void oneOfManyIdlePartitionsProposesAFollowerAwayOnlyWhenItIsWritten() {
+        Partition partition = withTwoFollowers();
+        partition.fetch(PartitionRoom.replica(3, 0)).slice().release();
+
+        partition.leaderSide().onFollowerDisconnected(3, true);
+        room.clock.advance(PartitionRoom.GRACE_MS);
+        assertThat(room.proposals).isEmpty();
+        var unused = produce(partition, (short) 1, "a"); room.clock.advance(1);
+
+        assertThat(room.proposals)
+                .flatExtracting(proposal -> proposal.replicas())
+                .containsExactly(3);
+    }
+
+    @Test
     void aFollowerWhoseConnectionBrokeIsProposedAwayAfterItsGrace() {
         Partition partition = withTwoFollowers();
         partition.fetch(PartitionRoom.replica(3, 0)).slice().release();
 
-        partition.leaderSide().onFollowerDisconnected(3);
+        partition.leaderSide().onFollowerDisconnected(3, false);
         room.clock.advance(PartitionRoom.GRACE_MS - 1);
         assertThat(room.proposals).isEmpty();
         room.clock.advance(1);
@@ -717,7 +732,7 @@ class PartitionTest {
     void aSuspectIsProposedAwayOnceAnotherIsInSync() {
         Partition partition = room.partition(0, Map.of());
         partition.lead(new Leadership(0, 0, List.of(1, 2, 3), List.of(1, 3)));
-        partition.leaderSide().onFollowerDisconnected(3);
+        partition.leaderSide().onFollowerDisconnected(3, false);
         room.clock.advance(PartitionRoom.GRACE_MS);
         assertThat(room.proposals).as("never to be alone").isEmpty();
 
@@ -730,8 +745,8 @@ class PartitionTest {
     @Test
     void aSuspectIsProposedAwayOnceAnotherIsBack() {
         Partition partition = withTwoFollowers();
-        partition.leaderSide().onFollowerDisconnected(2);
-        partition.leaderSide().onFollowerDisconnected(3);
+        partition.leaderSide().onFollowerDisconnected(2, false);
+        partition.leaderSide().onFollowerDisconnected(3, false);
         room.clock.advance(PartitionRoom.GRACE_MS);
         assertThat(room.proposals).as("it may be the leader that is cut off").isEmpty();
 
@@ -746,7 +761,7 @@ class PartitionTest {
     @Test
     void aFollowerThatFetchesAgainWithinItsGraceStays() {
         Partition partition = withTwoFollowers();
-        partition.leaderSide().onFollowerDisconnected(3);
+        partition.leaderSide().onFollowerDisconnected(3, false);
         room.clock.advance(PartitionRoom.GRACE_MS - 1);
 
         partition.fetch(PartitionRoom.replica(3, 0)).slice().release();

@@ -14,6 +14,9 @@ import java.util.Set;
  * for followers with a session. Any thread.
  */
 final class FollowerWatch {
+    /** More proposals would hold up the controller while it fences the broker, which makes them needless. */
+    private static final int MAX_IDLE_PROPOSALS = 100;
+
     private final Partitions partitions;
 
     /** The sessions of each follower with an open connection, one for each of its fetchers. Guarded by this. */
@@ -26,7 +29,7 @@ final class FollowerWatch {
     /** The follower uses {@code session} on this client's connection. */
     void watch(FetchSession session, int replicaId, Client client) {
         if (session.moveTo(client) && add(session, replicaId, client)) {
-            client.closed().onComplete(closed -> lost(replicaId, client).forEach(wanted -> tell(wanted, replicaId)));
+            client.closed().onComplete(closed -> tell(lost(replicaId, client), replicaId));
         }
     }
 
@@ -58,12 +61,14 @@ final class FollowerWatch {
                 .toList();
     }
 
-    private void tell(RequestedPartition wanted, int replicaId) {
-        Partition partition = partitions
-                .lookup(wanted.topic(), wanted.topicId(), wanted.index())
-                .partition();
-        if (partition != null) {
-            partition.leaderSide().onFollowerDisconnected(replicaId);
+    private void tell(List<RequestedPartition> lost, int replicaId) {
+        for (RequestedPartition wanted : lost) {
+            Partition partition = partitions
+                    .lookup(wanted.topic(), wanted.topicId(), wanted.index())
+                    .partition();
+            if (partition != null) {
+                partition.leaderSide().onFollowerDisconnected(replicaId, lost.size() > MAX_IDLE_PROPOSALS);
+            }
         }
     }
 }
