@@ -19,6 +19,10 @@ public final class SegmentReader {
     /** Small enough for the processor's cache. */
     private static final int CACHED_BUFFER_BYTES = 128 << 10;
 
+    /** One for each thread, since only a collection frees direct memory. Reading into the heap takes twice as long. */
+    private static final ThreadLocal<ByteBuffer> CACHED_BUFFER =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(CACHED_BUFFER_BYTES));
+
     private static final @Nullable OpenOption DIRECT = directOption();
 
     private final ByteBuffer buffer;
@@ -41,9 +45,9 @@ public final class SegmentReader {
         this.direct = direct;
     }
 
-    /** Reads what consumers would get. */
+    /** Reads what consumers would get. For the calling thread. */
     public static SegmentReader throughCache(Pace pace) {
-        return new SegmentReader(ByteBuffer.allocate(CACHED_BUFFER_BYTES), pace, false);
+        return new SegmentReader(CACHED_BUFFER.get(), pace, false);
     }
 
     /** Reads what is on the device, and pushes nothing out of the page cache, where the file system allows it. Keep it: it has direct memory. */

@@ -32,10 +32,10 @@ public record StoppedLogCheck(
         }
         KnownDamage known = KnownDamage.open(directory, names);
         List<LeaderEpoch> epochs = epochs();
-        long firstEpochOffset =
-                cleanShutdown && !epochs.isEmpty() ? epochs.get(0).startOffset() : -1;
-        NavigableSet<Long> bases =
-                new TreeSet<>(MissingSegments.among(names, logStartOffset, recoveryPoint, firstEpochOffset));
+        long start =
+                Math.max(logStartOffset, epochs.isEmpty() ? 0 : epochs.get(0).startOffset());
+        NavigableSet<Long> bases = new TreeSet<>(
+                MissingSegments.among(directory, names, start, recoveryPoint, cleanShutdown && !epochs.isEmpty()));
         names.stream()
                 .filter(name -> name.endsWith(SegmentFiles.LOG))
                 .map(SegmentFiles::baseOffset)

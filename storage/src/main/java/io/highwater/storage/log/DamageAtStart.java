@@ -48,17 +48,18 @@ final class DamageAtStart {
     private final NavigableSet<Long> missing;
 
     /** @param names of the directory's files, with leftovers */
-    DamageAtStart(LogOpenOptions options, LeaderEpochHistory epochs, Set<String> names) {
+    DamageAtStart(LogOpenOptions options, LeaderEpochHistory epochs, Set<String> names) throws IOException {
         this.options = options;
         this.epochs = epochs;
         this.known = KnownDamage.open(options.directory(), names);
         this.flushedOffset = options.recoveryPoint();
         boolean isCurrent =
                 options.cleanShutdown() || options.settings().retention().fileDeleteDelayMs() >= MIN_DELETE_DELAY_MS;
-        long firstEpochOffset = isCurrent && !epochs.entries().isEmpty()
-                ? epochs.entries().get(0).startOffset()
-                : -1;
-        this.missing = MissingSegments.among(names, options.logStartOffset(), flushedOffset, firstEpochOffset);
+        List<LeaderEpoch> history = epochs.entries();
+        long start = Math.max(
+                options.logStartOffset(), history.isEmpty() ? 0 : history.get(0).startOffset());
+        this.missing = MissingSegments.among(
+                options.directory(), names, start, flushedOffset, isCurrent && !history.isEmpty());
     }
 
     KnownDamage known() {

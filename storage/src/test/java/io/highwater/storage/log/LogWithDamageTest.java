@@ -10,6 +10,7 @@ import io.highwater.storage.damage.DamagedReadException;
 import io.highwater.storage.damage.KnownDamage;
 import io.highwater.storage.segment.TimestampedOffset;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -62,6 +63,14 @@ class LogWithDamageTest {
         damaged.crash(0, () -> {});
         damaged.assertRefusesOnly(base, base + 20);
         assertThat(damaged.fixture.append(damaged.log, 5, "next").firstOffset()).isEqualTo(END);
+    }
+
+    @Test
+    void anIndexThatACompactionLeftBehindIsNoMissingSegment() throws IOException {
+        damaged.restart(() -> Files.createFile(damaged.file(30, ".index")));
+
+        damaged.assertRefusesOnly(0, 0);
+        assertThat(damaged.scrub()).isEmpty();
     }
 
     @Test
