@@ -1,5 +1,10 @@
 package io.highwater.itests;
 
+import io.highwater.storage.damage.SegmentCheck;
+import io.highwater.storage.damage.SegmentFacts;
+import io.highwater.storage.damage.SegmentReader;
+import io.highwater.storage.epoch.LeaderEpochHistory;
+import io.highwater.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -105,6 +110,39 @@ final class SeededDamage {
                     ? Files.notExists(withSuffix(file, ".index"))
                     : !logKey.equals(logKey());
         }
+    }
+
+    /**
+     * Whether the changed files are still a valid segment, which nothing can tell from the original: an index has fewer or
+     * other right entries, or a batch has moved within a gap of compaction. Never so for the records of other logs.
+     */
+    boolean isStillValid(boolean isCompacted) throws IOException {
+        Path log = withSuffix(file, ".log");
+        if ((file.equals(log) && !isCompacted) || isGone()) {
+            return false;
+        }
+        Path directory = file.getParent();
+        Path next = segments(directory).stream()
+                .filter(other -> other.compareTo(log) > 0)
+                .findFirst()
+                .orElse(log);
+        SegmentFacts facts = new SegmentFacts(
+                directory,
+                baseOffset(log),
+                baseOffset(next),
+                (int) log.toFile().length(),
+                false,
+                0,
+                isCompacted ? Long.MAX_VALUE : 0,
+                LeaderEpochHistory.open(directory).entries());
+        return SegmentCheck.run(facts, SegmentReader.throughCache(SegmentReader.Pace.FREE))
+                        .damage()
+                        .isEmpty()
+                && !isGone();
+    }
+
+    private static long baseOffset(Path segment) {
+        return SegmentFiles.baseOffset(segment.getFileName().toString());
     }
 
     /** Changes when the segment is replaced. */

@@ -24,10 +24,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Damages one or two of three replicas of each log under load, again and again. {@code -Dhighwater.damages=500} and
@@ -55,18 +54,28 @@ class SeededDamageIT {
     private final Map<String, Integer> seeded = new TreeMap<>();
     private final CountDownLatch ended = new CountDownLatch(1);
 
-    @ParameterizedTest
-    @EnumSource
-    void allIsFoundAndRepairedAndNothingIsLost(
-            MixedCluster.Kind peers, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path directory;
+
+    @Test
+    void allIsRepairedAndNothingIsLost() throws Exception {
+        run(MixedCluster.Kind.HIGHWATER);
+    }
+
+    @Test
+    void kafkaBrokersServeAsTheHealthyPeers() throws Exception {
+        run(MixedCluster.Kind.KAFKA);
+    }
+
+    private void run(MixedCluster.Kind peers) throws Exception {
         List<Integer> ours = peers == MixedCluster.Kind.HIGHWATER ? BROKERS : List.of(1);
         try (MixedCluster cluster = new MixedCluster(
                 directory,
                 List.of(MixedCluster.Kind.HIGHWATER, peers, peers),
-                "log.roll.ms=3000",
+                "log.roll.ms=5000",
                 "log.cleaner.backoff.ms=5000",
                 "replica.fetch.backoff.ms=100",
-                "highwater.scrub.interval.ms=1000",
+                "highwater.scrub.interval.ms=2000",
                 "highwater.scrub.bytes.per.second=1000000000")) {
             createTopics(cluster);
             Background<Void> load = new Background<>(() -> write(cluster.servers()));
@@ -110,7 +119,7 @@ class SeededDamageIT {
                 servers,
                 Map.of("transactional.id", "writer", "max.block.ms", "300000", "transaction.timeout.ms", "300000"))) {
             producer.initTransactions();
-            for (int number = 0; !ended.await(20, TimeUnit.MILLISECONDS); number++) {
+            for (int number = 0; !ended.await(100, TimeUnit.MILLISECONDS); number++) {
                 producer.beginTransaction();
                 for (String topic : WRITTEN) {
                     var unused = producer.send(new ProducerRecord<>(topic, "key" + number % KEYS, number + PADDING));
@@ -138,12 +147,15 @@ class SeededDamageIT {
             int leader = cluster.leader(topic);
             double place = random.nextDouble();
             for (int id : victims.subList(0, Math.min(ours.size(), 1 + random.nextInt(2)))) {
-                SeededDamage.in(replica(cluster, id, topic), random.nextBoolean() ? place : random.nextDouble(), random)
-                        .ifPresent(damage -> {
-                            damages.add(damage);
-                            Stream.of(damage.sort(), id == leader ? "leader" : "follower", topic.replaceAll("\\d", ""))
-                                    .forEach(sort -> seeded.merge(sort, 1, Integer::sum));
-                        });
+                SeededDamage damage = SeededDamage.in(
+                                replica(cluster, id, topic), random.nextBoolean() ? place : random.nextDouble(), random)
+                        .orElse(null);
+                if (damage != null && damage.isStillValid(!PLAIN.contains(topic))) {
+                    count("still valid after " + damage.sort());
+                } else if (damage != null) {
+                    damages.add(damage);
+                    count(damage.sort(), id == leader ? "leader" : "follower", topic.replaceAll("\\d", ""));
+                }
             }
         }
         if (kills && !damages.isEmpty()) {
@@ -153,7 +165,6 @@ class SeededDamageIT {
             cluster.start(id);
         }
         awaitGone(damages);
-        ALL.forEach(cluster::awaitAllInSync);
         for (String topic : ALL) {
             for (int id : ours) {
                 MixedCluster.eventually()
@@ -165,6 +176,10 @@ class SeededDamageIT {
             cluster.awaitAllInSync(topic);
         }
         return damages.size();
+    }
+
+    private void count(String... sorts) {
+        Stream.of(sorts).forEach(sort -> seeded.merge(sort, 1, Integer::sum));
     }
 
     private static void awaitGone(List<SeededDamage> damages) {

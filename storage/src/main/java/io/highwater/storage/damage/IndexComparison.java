@@ -23,6 +23,7 @@ abstract class IndexComparison {
     private final String kind;
     private final int entryBytes;
     private boolean exists = true;
+    private boolean endsInZeros;
     private @Nullable Damage flaw;
 
     IndexComparison(SegmentFacts segment, String kind, int entryBytes) throws IOException {
@@ -64,6 +65,10 @@ abstract class IndexComparison {
 
     final boolean exists() {
         return exists;
+    }
+
+    final boolean endsInZeros() {
+        return endsInZeros;
     }
 
     final boolean isEmpty() {
@@ -118,6 +123,7 @@ abstract class IndexComparison {
         }
         while (end > 0 && isZeroBefore(bytes, end)) {
             end -= entryBytes;
+            endsInZeros = true;
         }
         return ByteBuffer.wrap(bytes, 0, end);
     }

@@ -40,7 +40,7 @@ final class TimeIndexComparison extends IndexComparison {
 
     @Override
     void onEnd() {
-        boolean mayLackIt = exists() && (segment.active() || (mayBeEmpty && isEmpty()));
+        boolean mayLackIt = exists() && (segment.active() || (mayBeEmpty && isEmpty() && !endsInZeros()));
         if (largestMs > Math.max(0, indexedMs) && !hasLegacyBatches && !mayLackIt) {
             fail("lacks the largest timestamp", segment.baseOffset());
         }

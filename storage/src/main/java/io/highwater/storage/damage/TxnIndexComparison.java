@@ -5,6 +5,7 @@ import io.highwater.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,8 @@ final class TxnIndexComparison extends IndexComparison {
 
     /** By producer id: where the transactions began that were open at the segment's start. Read when needed. */
     private @Nullable Map<Long, Long> openAtStart;
+
+    private boolean hasSnapshot;
 
     /** By the entries so far, no later one begins below it. Readers rely on that. */
     private long stableOffset;
@@ -57,6 +60,14 @@ final class TxnIndexComparison extends IndexComparison {
         }
     }
 
+    /** Unlike the other indexes, it is never longer than its entries. */
+    @Override
+    void onEnd() {
+        if (endsInZeros() && !segment.active()) {
+            wrongEntry();
+        }
+    }
+
     private void compareAbort(StoredBatch marker, boolean isIndexed) throws IOException {
         long firstRecord = firstRecordOf(marker);
         if (isIndexed ? !fits(marker, firstRecord) : firstRecord < marker.firstOffset()) {
@@ -73,11 +84,22 @@ final class TxnIndexComparison extends IndexComparison {
         return entries.getShort(entries.position()) == 0
                 && field(PRODUCER_ID) == marker.producerId()
                 && field(LAST_OFFSET) == marker.firstOffset()
-                && field(FIRST_OFFSET) > ended.getOrDefault(marker.producerId(), -1L)
+                && field(FIRST_OFFSET) >= earliestStartOf(marker)
                 && field(FIRST_OFFSET) <= firstRecord
                 && field(LAST_STABLE_OFFSET) >= 0
                 && field(LAST_STABLE_OFFSET) <= marker.endOffset()
                 && stableOffset <= firstRecord;
+    }
+
+    /** An entry that began before it would hide committed records. Compaction can outdate a snapshot. */
+    private long earliestStartOf(StoredBatch marker) {
+        Long previous = ended.get(marker.producerId());
+        if (previous != null) {
+            return previous + 1;
+        }
+        return hasSnapshot && segment.gapsBelow() == 0
+                ? Objects.requireNonNull(openAtStart).getOrDefault(marker.producerId(), segment.baseOffset())
+                : 0;
     }
 
     /** The first record of its transaction that the log surely has; the marker itself if there is none. */
@@ -87,7 +109,9 @@ final class TxnIndexComparison extends IndexComparison {
             return here;
         }
         if (openAtStart == null) {
-            openAtStart = SnapshotTransactions.openAt(segment.directory(), segment.baseOffset());
+            Map<Long, Long> stored = SnapshotTransactions.read(segment.directory(), segment.baseOffset());
+            hasSnapshot = stored != null;
+            openAtStart = stored == null ? Map.of() : stored;
         }
         long before = openAtStart.getOrDefault(marker.producerId(), here);
         return before >= Math.max(segment.logStartOffset(), segment.gapsBelow()) ? before : here;

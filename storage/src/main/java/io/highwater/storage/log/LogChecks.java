@@ -10,6 +10,7 @@ import io.highwater.storage.damage.SegmentWalk;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -106,6 +107,13 @@ public final class LogChecks {
         if (endOffset > segment.baseOffset()) {
             SegmentCheck.Result result =
                     SegmentCheck.run(facts(segment.baseOffset(), endOffset, sizeBytes, active), reader);
+            Path shortened =
+                    result.damage().isEmpty() && !active ? segment.condition().shortenedIndex() : null;
+            if (shortened != null) {
+                long base = segment.baseOffset();
+                Damage cut = new Damage(Damage.Kind.INDEX, base, base, endOffset, shortened + " has lost entries");
+                result = new SegmentCheck.Result(List.of(cut), result.showsCompaction(), result.endOffset());
+            }
             List<Damage> added = add(segment, truncations, result);
             storeSoon();
             added.forEach(watcher::onFound);

@@ -5,7 +5,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -18,12 +17,7 @@ public final class SnapshotTransactions {
         return directory.resolve(String.format(Locale.ROOT, "%020d.snapshot", offset));
     }
 
-    /** The first offsets of the transactions that are open at an offset, by producer id; none without a valid snapshot. */
-    public static Map<Long, Long> openAt(Path directory, long offset) throws IOException {
-        return Objects.requireNonNullElse(read(directory, offset), Map.of());
-    }
-
-    /** As {@link #openAt}; null without a valid snapshot. */
+    /** The first offsets of the transactions that are open at an offset, by producer id; null without a valid snapshot. */
     public static @Nullable Map<Long, Long> read(Path directory, long offset) throws IOException {
         try {
             return ProducerSnapshot.read(file(directory, offset)).stream()

@@ -94,6 +94,11 @@ final class IndexFile {
         reservedBytes = roundUpToPage(entries * entrySize);
     }
 
+    /** The size of the entries that have been counted; 0 before the first use. */
+    long countedBytes() {
+        return (long) entries * entrySize;
+    }
+
     /** Number of entries; maps the file if necessary. */
     int entries() throws IOException {
         if (region == null) {

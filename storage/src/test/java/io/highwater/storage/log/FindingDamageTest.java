@@ -136,6 +136,32 @@ class FindingDamageTest {
     }
 
     @Test
+    void anAbortedTransactionThatBeginsTooEarlyIsFound() throws IOException {
+        abortAcrossSegments();
+
+        DamagedLog.flip(damaged.file(81, ".txnindex"), 17, 0x10);
+
+        assertThat(damaged.scrub()).containsExactly("INDEX 80-82");
+    }
+
+    @Test
+    void anIndexThatIsCutBetweenEntriesIsFound() throws IOException {
+        assertThat(damaged.read(30)).startsWith(30L);
+        Files.write(damaged.file(20, ".index"), new byte[0]);
+
+        assertThat(damaged.scrub()).containsExactly("INDEX 20-40");
+    }
+
+    @Test
+    void aZeroedTimeIndexOfASmallSegmentIsFound() throws IOException {
+        abortAcrossSegments();
+
+        Files.write(damaged.file(81, ".timeindex"), new byte[12]);
+
+        assertThat(damaged.scrub()).containsExactly("INDEX 81-82");
+    }
+
+    @Test
     void aStartBuildsALostTransactionIndexAgain() throws IOException {
         abortAcrossSegments();
         byte[] before = Files.readAllBytes(damaged.file(81, ".txnindex"));
