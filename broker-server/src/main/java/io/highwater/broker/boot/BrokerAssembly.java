@@ -297,7 +297,7 @@ final class BrokerAssembly {
         PeerRequests reads = peerRequests("repair");
         steps.done("reads for repairs", reads::close);
         RepairEvents counted = new RepairEvents(events);
-        node.metrics().addMeters(counted);
+        node.metrics().add(counted.metrics());
         Repairs repairs = new Repairs(new RepairServices(
                 config,
                 node.controlPlane()::image,

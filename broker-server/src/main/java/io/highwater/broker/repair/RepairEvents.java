@@ -1,19 +1,16 @@
 package io.highwater.broker.repair;
 
+import io.highwater.broker.metrics.RepairMetrics;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionEvents;
 import io.highwater.storage.repair.Hole;
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Reports what repairs do, and counts it. Any thread. */
-public final class RepairEvents implements MeterBinder {
+public final class RepairEvents {
 
     private final PartitionEvents events;
     private final LongAdder segments = new LongAdder();
@@ -45,23 +42,12 @@ public final class RepairEvents implements MeterBinder {
     void onEnded(Partition partition) {
         lostOffsets.remove(partition);
     }
-
-    @Override
-    public void bindTo(MeterRegistry registry) {
-        FunctionCounter.builder("highwater.repair.segments", segments, LongAdder::sum)
-                .description("Damaged segments that were written anew")
-                .register(registry);
-        FunctionCounter.builder("highwater.repair.accepted.offsets", givenUp, LongAdder::sum)
-                .description("Offsets given up by an operator")
-                .register(registry);
-        Gauge.builder(
-                        "highwater.repair.lost.offsets",
-                        lostOffsets,
-                        lost -> lost.values().stream()
-                                .mapToDouble(Long::doubleValue)
-                                .sum())
-                .description("Damaged offsets without a good copy")
-                .register(registry);
+    /** The counts as series. */
+    public RepairMetrics metrics() {
+        return new RepairMetrics(
+                segments::sum,
+                givenUp::sum,
+                () -> lostOffsets.values().stream().mapToLong(Long::longValue).sum());
     }
 
     private static long offsetsIn(List<Hole> holes) {
