@@ -705,7 +705,8 @@ class PartitionTest {
         partition.leaderSide().onFollowerDisconnected(3, true);
         room.clock.advance(PartitionRoom.GRACE_MS);
         assertThat(room.proposals).isEmpty();
-        var unused = produce(partition, (short) 1, "a"); room.clock.advance(1);
+        var unused = produce(partition, (short) 1, "a");
+        room.clock.advance(1);
 
         assertThat(room.proposals)
                 .flatExtracting(proposal -> proposal.replicas())

@@ -189,9 +189,13 @@ final class LogReader {
         if (!limits.delete() || limits.ms() < 0) {
             return;
         }
+        long surplusBytes = limits.bytes() < 0 ? -1 : segments.sizeBytes() - limits.bytes();
         for (Segment segment : segments.from(state.logStartOffset)) {
+            surplusBytes -= segment.sizeBytes();
             try (SegmentLease lease = segment.lease()) {
-                if (lease == null || lease.isEmpty() || nowMs - lease.lastUsedMs() <= limits.ms()) {
+                if (lease == null
+                        || lease.isEmpty()
+                        || (nowMs - lease.lastUsedMs() <= limits.ms() && surplusBytes < 0)) {
                     return;
                 }
             }

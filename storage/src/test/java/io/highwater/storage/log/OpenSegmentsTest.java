@@ -120,6 +120,20 @@ class OpenSegmentsTest {
     }
 
     @Test
+    void retentionBySizeFindsItsTimestampsReadBeforeTheLock() throws IOException {
+        log.close();
+        log = fixture.with("retention.bytes", 500).openClean();
+        log.prepareRetention(NOW);
+        File[] indexes =
+                Objects.requireNonNull(directory.toFile().listFiles((parent, name) -> name.endsWith(".timeindex")));
+        assertThat(indexes).allMatch(File::delete);
+
+        assertThat(log.retain(NOW, SEGMENTS)).isPositive();
+
+        assertThat(indexes).as("opening one would create it").noneMatch(File::exists);
+    }
+
+    @Test
     void aClosedSegmentIsNotForAnEventLoop() {
         assertThat(log.isHot(SEGMENTS - 1)).isTrue();
         becomeIdle();
