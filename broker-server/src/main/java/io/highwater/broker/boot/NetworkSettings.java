@@ -5,6 +5,7 @@ import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.config.SettingTable;
 import io.highwater.broker.metrics.Metrics;
+import io.highwater.broker.net.ConnectionCapacity;
 import io.highwater.broker.net.ConnectionLimits;
 import io.highwater.broker.net.ListenerSettings;
 import io.highwater.broker.net.MemoryBudget;
@@ -13,6 +14,7 @@ import io.highwater.broker.net.ReachedAddress;
 import io.highwater.broker.net.SocketSettings;
 import io.highwater.broker.quota.ClientRates;
 import io.highwater.broker.quota.QuotaWindows;
+import io.highwater.broker.replicas.OpenSegmentLimit;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.access.Authorizer;
 import java.net.InetAddress;
@@ -43,11 +45,21 @@ final class NetworkSettings {
                         config.getInt("socket.listen.backlog.size"),
                         config.getLong("connections.max.idle.ms")),
                 new MemoryBudget(memoryBytes > 0 ? memoryBytes : MemoryBudget.defaultLimitBytes()),
-                new ConnectionLimits(limits(config)),
+                new ConnectionLimits(limits(config), connectionCapacity(config)),
                 new ClientRates(quotaWindows(config)),
                 metrics.network(),
                 authorizer,
                 Clock.SYSTEM);
+    }
+
+    private static int connectionCapacity(BrokerConfig config) {
+        int segments = OpenSegmentLimit.of(config);
+        if (segments < config.getInt("highwater.log.max.open.segments")) {
+            LOG.warn(
+                    "highwater.log.max.open.segments is lowered to {}; raise ulimit -n and vm.max_map_count", segments);
+        }
+        return ConnectionCapacity.of(
+                OpenSegmentLimit.maxFiles(), segments, Runtime.getRuntime().maxMemory());
     }
 
     /** Applies changes of the connection limits. After an invalid change, the old limits remain. */

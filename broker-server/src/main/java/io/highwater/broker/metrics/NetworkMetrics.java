@@ -43,6 +43,7 @@ public final class NetworkMetrics implements SeriesSource, MeterBinder {
     private final LongAdder bytesOut = new LongAdder();
     private final LongAdder closedByUs = new LongAdder();
     private final LongAdder closedIdle = new LongAdder();
+    private final LongAdder evicted = new LongAdder();
     private final LongAdder refused = new LongAdder();
     private final LongAdder throttledByMemory = new LongAdder();
 
@@ -92,6 +93,11 @@ public final class NetworkMetrics implements SeriesSource, MeterBinder {
     /** A connection was refused because there are too many. */
     public void refused() {
         refused.increment();
+    }
+
+    /** A connection was closed to make room for a new one. */
+    public void evicted() {
+        evicted.increment();
     }
 
     /** The broker has closed a connection because of an error. */
@@ -255,6 +261,7 @@ public final class NetworkMetrics implements SeriesSource, MeterBinder {
                 "highwater.network.connections.refused",
                 "Connections closed unused because of max.connections.per.ip or the quota of their address",
                 refused);
+        counter(newRegistry, "highwater.network.connections.evicted", "Connections closed for new ones", evicted);
         counter(
                 newRegistry,
                 "highwater.network.connections.broken.off",

@@ -126,8 +126,15 @@ final class AcceptedConnection implements ConnectionQueue.QueuedConnection {
     }
 
     @Override
-    public void evict() {
-        LOG.warn("closed connection {} on {}: max.connections are open, and a broker needs one", this, listener);
+    public ConnectionCapacity.Source source() {
+        Connection installed = connection;
+        return new ConnectionCapacity.Source(remote.getAddress(), installed != null && installed.timeouts.hadRequest());
+    }
+
+    @Override
+    public void evict(String reason) {
+        network.connections().evictions().add(remote.getAddress(), this + " on " + listener, reason);
+        network.metrics().evicted();
         ChannelFuture unused = channel.close();
     }
 

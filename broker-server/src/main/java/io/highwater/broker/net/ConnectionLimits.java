@@ -1,6 +1,7 @@
 package io.highwater.broker.net;
 
 import io.highwater.broker.quota.AddressRates;
+import io.highwater.broker.security.RefusedClientLog;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.quota.RateBucket;
 import java.net.InetAddress;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConnectionLimits {
     private final Map<InetAddress, Integer> openByAddress = new ConcurrentHashMap<>();
-    private final OpenFileLimit files;
+    private final int capacity;
+    private final RefusedClientLog evictions = new RefusedClientLog(Connection.LOG, "closed connection");
     private final ConnectionQueue queue;
     private final AddressRates addressRates = new AddressRates();
     private volatile Limits limits;
@@ -69,9 +71,9 @@ public final class ConnectionLimits {
         static final OfListener NONE = new OfListener(Integer.MAX_VALUE, Integer.MAX_VALUE, false);
     }
 
-    /** Starts with these limits. */
-    public ConnectionLimits(Limits limits) {
-        this.files = OpenFileLimit.ofProcess();
+    /** Starts with these limits, and the node's {@link ConnectionCapacity}. */
+    public ConnectionLimits(Limits limits, int capacity) {
+        this.capacity = capacity;
         this.queue = new ConnectionQueue(limits, Clock.SYSTEM);
         this.limits = limits;
     }
@@ -106,11 +108,13 @@ public final class ConnectionLimits {
             closed(address);
             return "max.connections.per.ip=" + maxHere + " are open from this address";
         }
-        String refusal = files.accept();
-        if (refusal != null) {
-            closed(address);
-        }
-        return refusal;
+        queue.keepWithin(capacity);
+        return null;
+    }
+
+    /** Logs connections that are closed for others. */
+    RefusedClientLog evictions() {
+        return evictions;
     }
 
     /** A connection has closed. */

@@ -35,8 +35,11 @@ final class ConnectionQueue {
         /** When it was last used, {@link System#nanoTime()}. Need not be exact. */
         long lastUsedNanos();
 
-        /** Closes it, because a broker needs the room. */
-        void evict();
+        /** Where it comes from. */
+        ConnectionCapacity.Source source();
+
+        /** Closes it, because another one needs the room. */
+        void evict(String reason);
 
         /** Runs something later. */
         ScheduledExecutorService loop();
@@ -208,8 +211,24 @@ final class ConnectionQueue {
                 .max(Comparator.comparingLong(connection -> nowNanos - connection.lastUsedNanos()))
                 .ifPresent(idle -> {
                     listeners.forEach(queue -> queue.remove(idle));
-                    tasks.add(idle::evict);
+                    tasks.add(() -> idle.evict("max.connections are open, and a broker needs one"));
                 });
+    }
+
+    /** Closes some connections if there are more than the node's {@link ConnectionCapacity}. */
+    void keepWithin(int capacity) {
+        List<QueuedConnection> closing;
+        synchronized (this) {
+            if (open <= capacity) {
+                return;
+            }
+            closing = ConnectionCapacity.toClose(
+                    listeners.stream().flatMap(queue -> queue.admitted.stream()).toList(), System.nanoTime());
+            listeners.forEach(queue -> closing.forEach(queue::remove));
+        }
+        closing.forEach(
+                idle -> idle.evict("the node has room for " + capacity + " connections; raise ulimit -n or the heap"));
+        admitWaiting();
     }
 
     /** The number of admitted connections. */

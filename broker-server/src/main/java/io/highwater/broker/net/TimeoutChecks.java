@@ -21,6 +21,7 @@ final class TimeoutChecks {
     private @Nullable Future<?> nextIdleCheck;
     private @Nullable Future<?> nextUploadCheck;
     private boolean ended;
+    private boolean hadRequest;
 
     TimeoutChecks(
             Connection connection, FrameDecoder decoder, FrameMemory memory, SocketSettings sockets, Clock clock) {
@@ -64,6 +65,12 @@ final class TimeoutChecks {
     void onRequest(long nowNanos) {
         idleTimeouts.noteActivity(nowNanos);
         upload.received();
+        hadRequest = true;
+    }
+
+    /** Other threads may see an outdated value. */
+    boolean hadRequest() {
+        return hadRequest;
     }
 
     /** A part of a request has arrived: a client that sends the rest slowly must not make others wait. */

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** How many segments a broker keeps open at most. */
-final class OpenSegmentLimit {
+public final class OpenSegmentLimit {
     /** A segment needs one or two files, and connections need the rest. */
     private static final int FILES_PER_SEGMENT = 3;
 
@@ -18,15 +18,15 @@ final class OpenSegmentLimit {
     private static final int LINUX_MAX_MAPPINGS = 65_530;
 
     private OpenSegmentLimit() {}
-
-    static int of(BrokerConfig config) {
+    /** The setting can only lower what the limits of the process allow. */
+    public static int of(BrokerConfig config) {
         int wanted = config.getInt("highwater.log.max.open.segments");
-        return wanted > 0
-                ? wanted
-                : (int) Math.min(maxFiles() / FILES_PER_SEGMENT, maxMappings() / MAPPINGS_PER_SEGMENT);
+        int possible = (int) Math.min(maxFiles() / FILES_PER_SEGMENT, maxMappings() / MAPPINGS_PER_SEGMENT);
+        return wanted > 0 ? Math.min(wanted, possible) : possible;
     }
 
-    private static long maxFiles() {
+    /** {@code ulimit -n}. */
+    public static long maxFiles() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                         && system.getMaxFileDescriptorCount() > 0
                 ? system.getMaxFileDescriptorCount()

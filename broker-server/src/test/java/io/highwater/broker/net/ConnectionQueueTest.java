@@ -6,10 +6,13 @@ import static org.awaitility.Awaitility.await;
 import io.highwater.broker.net.ConnectionLimits.Limits;
 import io.highwater.broker.net.ConnectionLimits.OfListener;
 import io.highwater.broker.time.ManualClock;
+import java.net.InetAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +31,7 @@ class ConnectionQueueTest {
         private final long lastUsedNanos;
         private volatile boolean isAdmitted;
         private boolean isEvicted;
+        private boolean wasUsed = true;
 
         TestConnection(long lastUsedNanos) {
             this.lastUsedNanos = lastUsedNanos;
@@ -48,7 +52,12 @@ class ConnectionQueueTest {
         }
 
         @Override
-        public void evict() {
+        public ConnectionCapacity.Source source() {
+            return new ConnectionCapacity.Source(InetAddress.getLoopbackAddress(), wasUsed);
+        }
+
+        @Override
+        public void evict(String reason) {
             isEvicted = true;
         }
 
@@ -131,6 +140,29 @@ class ConnectionQueueTest {
 
         clock.advance(100);
         await().until(() -> queue.open() == 13);
+    }
+
+    @Test
+    void aboveTheCapacityTheOldestLeakedConnectionIsClosed() {
+        ConnectionQueue queue = queue(ANY, ANY, Map.of());
+        ConnectionQueue.ListenerQueue listener = queue.add("CLIENTS", () -> {});
+        List<TestConnection> oldestFirst =
+                LongStream.range(0, 5).mapToObj(TestConnection::new).toList();
+        oldestFirst.subList(1, 5).forEach(leaked -> leaked.wasUsed = false);
+        oldestFirst.forEach(listener::accepted);
+
+        queue.keepWithin(5);
+        queue.keepWithin(4);
+
+        assertThat(oldestFirst).filteredOn(each -> each.isEvicted).containsExactly(oldestFirst.get(1));
+        assertThat(queue.open()).isEqualTo(4);
+    }
+
+    @Test
+    void theCapacityLeavesFilesForSegmentsAndHeapForTheRest() {
+        assertThat(ConnectionCapacity.of(20_000, 6_666, 1L << 30)).isEqualTo(11_334);
+        assertThat(ConnectionCapacity.of(Long.MAX_VALUE, 13_106, 32 << 20)).isEqualTo(1_024);
+        assertThat(ConnectionCapacity.of(256, 85, 1L << 30)).isEqualTo(32);
     }
 
     @Test

@@ -52,7 +52,7 @@ final class NetworkFixture implements AutoCloseable {
     final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2));
     final Metrics metrics = new Metrics(1, Dialects.usual());
     final MemoryBudget memory = new MemoryBudget(LIMIT_BYTES);
-    final ConnectionLimits connections = new ConnectionLimits(ConnectionLimits.Limits.none());
+    final ConnectionLimits connections = new ConnectionLimits(ConnectionLimits.Limits.none(), Integer.MAX_VALUE);
     final ClientRates clientRates = new ClientRates(new QuotaWindows(2, 1));
     final LogLines log = new LogLines(Connection.class.getName());
     final LinkedBlockingQueue<Call> calls = new LinkedBlockingQueue<>();
