@@ -1,5 +1,6 @@
 package io.highwater.coordination.group;
 
+import io.highwater.coordination.runtime.WriteBuffers;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -16,6 +17,13 @@ import org.jspecify.annotations.Nullable;
 final class GroupSettings {
     private static final ConfigDef DEFINITION =
             Utils.mergeConfigs(List.of(GroupCoordinatorConfig.CONFIG_DEF, ShareGroupConfig.CONFIG_DEF));
+
+    private static final Map<String, Object> KAFKA_DEFAULTS = DEFINITION.defaultValues();
+
+    /** These replace Kafka's on a small heap, so that a thread needs one write buffer at a time. */
+    private static final Map<String, Integer> DEFAULTS = WriteBuffers.areKept()
+            ? Map.of()
+            : Map.of("group.coordinator.cached.buffer.max.bytes", 0, "group.coordinator.append.linger.ms", 0);
 
     private final LiveConfig config;
     private final GroupCoordinatorConfig coordinator;
@@ -41,12 +49,15 @@ final class GroupSettings {
 
     /** One parsed state. */
     private static class Parsed extends AbstractConfig {
+
         Parsed(Map<String, String> settings) {
             super(DEFINITION, settings, false);
         }
 
         Object value(String key) {
-            return super.get(key);
+            Object value = super.get(key);
+            Integer smaller = DEFAULTS.get(key);
+            return smaller != null && value.equals(KAFKA_DEFAULTS.get(key)) ? smaller : value;
         }
     }
 

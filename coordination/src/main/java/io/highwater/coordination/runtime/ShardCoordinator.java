@@ -105,6 +105,7 @@ public abstract class ShardCoordinator<S extends CoordinatorShard<CoordinatorRec
     @Override
     protected CoordinatorRuntime<S, CoordinatorRecord> start(int partitions) {
         partitionCount = partitions;
+        int cachedBytes = WriteBuffers.areKept() ? CACHED_BUFFER_BYTES : 0;
         LogContext logContext = new LogContext("[" + name + "] ");
         var runtimeMetrics = new CoordinatorRuntimeMetricsImpl(registry(), name + "-metrics", false);
         return new CoordinatorRuntime.Builder<S, CoordinatorRecord>()
@@ -121,7 +122,7 @@ public abstract class ShardCoordinator<S extends CoordinatorShard<CoordinatorRec
                 .withCoordinatorRuntimeMetrics(runtimeMetrics)
                 .withCoordinatorMetrics(new NoShardMetrics())
                 .withExecutorService(Executors.newCachedThreadPool()) // for background work; shards here have none
-                .withCachedBufferMaxBytesSupplier(() -> CACHED_BUFFER_BYTES)
+                .withCachedBufferMaxBytesSupplier(() -> cachedBytes)
                 .build();
     }
 
