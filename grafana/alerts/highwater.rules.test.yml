@@ -507,6 +507,47 @@ tests:
         eval_time: 62m
         exp_samples: []
 
+  - name: connections are evicted
+    interval: 15s
+    input_series:
+      - {series: 'highwater_network_connections_evicted_total{job="hw",instance="b1"}', values: '0+1x40 40x40'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="ConnectionsEvicted",alertstate="firing"}
+        eval_time: 6m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="ConnectionsEvicted",alertstate="firing",job="hw",instance="b1",severity="warning"}', value: 1}
+      - expr: ALERTS{alertname="ConnectionsEvicted",alertstate="firing"}
+        eval_time: 16m
+        exp_samples: []
+
+  - name: all kinds of state count together
+    interval: 15s
+    input_series:
+      - {series: 'highwater_state_bytes{job="hw",instance="b1",kind="groups"}', values: '50x40 30x40'}
+      - {series: 'highwater_state_bytes{job="hw",instance="b1",kind="producers"}', values: '40x80'}
+      - {series: 'highwater_state_max_bytes{job="hw",instance="b1"}', values: '100x80'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="StateNearLimit",alertstate="firing"}
+        eval_time: 6m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="StateNearLimit",alertstate="firing",job="hw",instance="b1",severity="warning"}', value: 1}
+      - expr: ALERTS{alertname="StateNearLimit",alertstate="firing"}
+        eval_time: 16m
+        exp_samples: []
+
+  - name: new groups are refused
+    interval: 15s
+    input_series:
+      - {series: 'highwater_state_refusals_total{job="hw",instance="b1",kind="groups"}', values: '0+1x40 40x40'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="StateRefused",alertstate="firing"}
+        eval_time: 6m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="StateRefused",alertstate="firing",job="hw",instance="b1",kind="groups",severity="critical"}', value: 1}
+      - expr: ALERTS{alertname="StateRefused",alertstate="firing"}
+        eval_time: 16m
+        exp_samples: []
+
   - name: a transaction does not end until it is aborted
     interval: 15s
     input_series:

@@ -239,6 +239,30 @@ groups:
           summary: "{{ $labels.instance }} refuses connections"
           description: "max.connections.per.ip, the quota of an address or the limit of open files is reached."
           runbook: "Clients by software on the Broker dashboard. Usual causes: a client that opens a connection for each record, or limits that are too low."
+      - alert: ConnectionsEvicted
+        expr: sum by (job, instance) (increase(highwater_network_connections_evicted_total[5m])) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} closes connections to make room for new ones"
+          description: "It has as many as its open files, its heap or max.connections allow."
+          runbook: "The log names the limit and the addresses. Stop a client that leaks connections, or raise the limit."
+      - alert: StateNearLimit
+        expr: sum by (job, instance) (highwater_state_bytes) / sum by (job, instance) (highwater_state_max_bytes) > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its room for partitions, groups and producers"
+          description: "At highwater.state.max.bytes it refuses new ones."
+          runbook: "highwater_state_bytes shows which kind grows. Delete what is unused, add brokers, or raise HIGHWATER_HEAP."
+      - alert: StateRefused
+        expr: sum by (job, instance, kind) (increase(highwater_state_refusals_total[5m])) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses new {{ $labels.kind }}"
+          description: "Clients get POLICY_VIOLATION, because highwater.state.max.bytes is reached or the heap is almost full."
+          runbook: "The log names the cause. Delete topics or groups, let producers expire earlier, or raise HIGHWATER_HEAP."
       - alert: LateTransactions
         expr: sum by (job, instance) (kafka_server_replicamanager_partitionswithlatetransactionscount) > 0
         for: 1m

@@ -6,6 +6,7 @@ import io.highwater.broker.api.SecurityApi;
 import io.highwater.broker.api.cluster.ClusterApis;
 import io.highwater.broker.api.cluster.ClusterServices;
 import io.highwater.broker.api.cluster.LeadersServing;
+import io.highwater.broker.api.cluster.PartitionAdmission;
 import io.highwater.broker.api.cluster.TopicAutoCreation;
 import io.highwater.broker.api.configs.ConfigsApis;
 import io.highwater.broker.api.configs.DynamicConfigListener;
@@ -50,6 +51,7 @@ import io.highwater.broker.replicas.ImageMembership;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.broker.scrub.DamageEventLog;
 import io.highwater.broker.scrub.Scrubber;
+import io.highwater.broker.status.StateCensus;
 import io.highwater.broker.time.Clock;
 import io.highwater.broker.time.DeadlineWheel;
 import io.highwater.broker.txn.CoordinatorClient;
@@ -58,7 +60,6 @@ import io.highwater.broker.txn.MarkerWriter;
 import io.highwater.broker.txn.MeasuredVerifier;
 import io.highwater.broker.txn.TransactionVerifier;
 import io.highwater.controlplane.ControlPlane;
-import io.highwater.controlplane.LogDirectoryIdentity;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.txn.TransactionCoordination;
@@ -97,6 +98,7 @@ final class BrokerAssembly {
     private final ImageDispatcher feed;
     private final ReadReplicas readReplicas;
     private final LongAnswers longAnswers;
+    private final LimitAssembly limits;
     private final RequestRouter router;
 
     /** Creates all parts, and adds to {@code steps} how to stop each of them. */
@@ -228,6 +230,8 @@ final class BrokerAssembly {
         steps.done("long answers", longAnswers::close);
         BatchWorkers batchWorkers = new BatchWorkers();
         steps.done("batch workers", batchWorkers::close);
+        limits = new LimitAssembly(
+                node, new StateCensus(atStart.nodeId(), controlPlane::image, partitions, groups, transactions), steps);
         router = router(batchWorkers);
         feed = new ImageDispatcher(
                 new DynamicConfigListener(config),
@@ -257,20 +261,9 @@ final class BrokerAssembly {
      */
     long follow(List<LogDirectory> directories) throws IOException {
         long previousEpoch = partitions.use(directories);
-        cordon(config.current());
-        config.onChange(this::cordon);
+        limits.start(partitions.loaded());
         var unused = node.controlPlane().listen(feed);
         return previousEpoch;
-    }
-
-    /** The controller places no new replicas on a broker whose directories are all cordoned. */
-    private void cordon(BrokerConfig now) {
-        node.controlPlane()
-                .lifecycle()
-                .cordon(node.identity().directories().stream()
-                        .filter(directory -> now.cordonedLogDirs().contains(directory.path()))
-                        .map(LogDirectoryIdentity::id)
-                        .collect(Collectors.toSet()));
     }
 
     /** Completes when all logs are open and have the roles of the first image. */
@@ -329,12 +322,14 @@ final class BrokerAssembly {
                 disk,
                 batchWorkers,
                 producerIds,
+                limits.limit(),
                 new RecordsApis.TransactionServices(
                         transactions,
                         verifier,
                         () -> config.current().getBoolean("transaction.partition.verification.enable")));
         TransactionApis.addTo(routes, transactions, markers, controlPlane::image);
         routes.handle(ApiKeys.FETCH, FetchRequestData.class, new FetchAccess(), fetchHandler());
+        PartitionAdmission admission = new PartitionAdmission(limits.limit(), controlPlane::image, config);
         ClusterApis.addTo(
                 routes,
                 new ClusterServices(
@@ -344,12 +339,15 @@ final class BrokerAssembly {
                         leaders(),
                         (delayMs, task) -> disk.after(delayMs, "a wait for a leader", task::run),
                         longAnswers),
-                new TopicAutoCreation(controlPlane, config, List.of(groups.stateTopic(), transactions.stateTopic())));
+                new TopicAutoCreation(
+                        controlPlane, config, List.of(groups.stateTopic(), transactions.stateTopic()), admission),
+                admission);
         SecurityApi.addTo(routes, controlPlane, longAnswers);
         ConfigsApis.addTo(routes, node.configs(longAnswers, ListenerRole.BROKER));
         GroupApi.addTo(
                 routes,
                 groups,
+                limits.limit(),
                 controlPlane,
                 node.config().getList("group.coordinator.rebalance.protocols").contains("consumer"),
                 transactions::stateTopic,

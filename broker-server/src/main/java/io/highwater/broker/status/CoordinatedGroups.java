@@ -23,6 +23,7 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
@@ -64,6 +65,18 @@ public final class CoordinatedGroups {
         return groups.listGroups(caller(ApiKeys.LIST_GROUPS, LIST_VERSION), new ListGroupsRequestData())
                 .thenCompose(this::describe)
                 .exceptionally(failure -> List.of());
+    }
+
+    /** How many there are; the library's own gauges are up to a minute old. Fails while the coordinator loads. */
+    CompletableFuture<Long> count() {
+        if (!groups.isInUse()) {
+            return CompletableFuture.completedFuture(0L);
+        }
+        return groups.listGroups(caller(ApiKeys.LIST_GROUPS, LIST_VERSION), new ListGroupsRequestData())
+                .thenApply(listed -> {
+                    Errors.forCode(listed.errorCode()).maybeThrow();
+                    return (long) listed.groups().size();
+                });
     }
 
     private CompletableFuture<List<CoordinatedGroup>> describe(ListGroupsResponseData listed) {

@@ -250,6 +250,15 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
 
     // -- questions
 
+    /** The number of transactional ids here. Fails while some are being loaded. */
+    public CompletableFuture<Long> count() {
+        if (!isInUse()) {
+            return CompletableFuture.completedFuture(0L);
+        }
+        return readAll("CountTransactions", (shard, committedOffset) -> shard.count())
+                .thenApply(shards -> shards.stream().mapToLong(count -> count).sum());
+    }
+
     /** One transactional id; while its transaction ends, with the partitions that have no marker yet. */
     public CompletableFuture<DescribeTransactionsResponseData.TransactionState> describe(String id) {
         if (id.isEmpty()) {

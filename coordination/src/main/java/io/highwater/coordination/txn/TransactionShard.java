@@ -66,6 +66,10 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         this.renewals = new Renewals(context.snapshots());
     }
 
+    int count() {
+        return transactions.size();
+    }
+
     // -- InitProducerId
 
     /**

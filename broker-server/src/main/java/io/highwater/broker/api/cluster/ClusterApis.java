@@ -30,7 +30,10 @@ public final class ClusterApis {
 
     /** Adds them to the router of the brokers' listeners. */
     public static RequestRouter.Builder addTo(
-            RequestRouter.Builder router, ClusterServices services, TopicAutoCreation autoCreation) {
+            RequestRouter.Builder router,
+            ClusterServices services,
+            TopicAutoCreation autoCreation,
+            PartitionAdmission admission) {
         Forwarding forwarding = new Forwarding(services.controlPlane());
         LeaderWait leaderWait = new LeaderWait(services);
         router.handle(
@@ -52,12 +55,12 @@ public final class ClusterApis {
                         ApiKeys.CREATE_TOPICS,
                         CreateTopicsRequestData.class,
                         AccessRule.controllerAsks(),
-                        new CreateTopicsHandler(forwarding, leaderWait))
+                        admission.ofTopics(new CreateTopicsHandler(forwarding, leaderWait)))
                 .handle(
                         ApiKeys.CREATE_PARTITIONS,
                         CreatePartitionsRequestData.class,
                         AccessRule.controllerAsks(),
-                        new CreatePartitionsHandler(forwarding, leaderWait));
+                        admission.ofPartitions(new CreatePartitionsHandler(forwarding, leaderWait)));
         forward(router, ApiKeys.DELETE_TOPICS, DeleteTopicsRequestData.class, forwarding);
         PartitionsPerRequest named = new PartitionsPerRequest(services.controlPlane()::image);
         router.handle(

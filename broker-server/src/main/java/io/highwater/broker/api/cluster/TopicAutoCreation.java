@@ -2,6 +2,7 @@ package io.highwater.broker.api.cluster;
 
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
+import io.highwater.broker.limits.StateLimit;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.access.Caller;
 import io.highwater.coordination.runtime.StateTopicSettings;
@@ -36,10 +37,16 @@ public final class TopicAutoCreation {
     private final ControlPlane controlPlane;
     private final LiveConfig config;
     private final List<StateTopicSettings> stateTopics;
+    private final PartitionAdmission admission;
     private final Set<String> underWay = ConcurrentHashMap.newKeySet();
 
     /** Creates through this control plane, with what the configuration and the coordinators say about new topics. */
-    public TopicAutoCreation(ControlPlane controlPlane, LiveConfig config, List<StateTopicSettings> stateTopics) {
+    public TopicAutoCreation(
+            ControlPlane controlPlane,
+            LiveConfig config,
+            List<StateTopicSettings> stateTopics,
+            PartitionAdmission admission) {
+        this.admission = admission;
         this.controlPlane = controlPlane;
         this.config = config;
         this.stateTopics = stateTopics;
@@ -50,8 +57,8 @@ public final class TopicAutoCreation {
      *
      * @param names of topics that do not exist
      * @param caller the client
-     * @return the error for each topic: INVALID_TOPIC_EXCEPTION, or UNKNOWN_TOPIC_OR_PARTITION, after which clients ask
-     *     again
+     * @return the error for each topic: INVALID_TOPIC_EXCEPTION, POLICY_VIOLATION if there is no room, or
+     *     UNKNOWN_TOPIC_OR_PARTITION, after which clients ask again
      */
     public Map<String, Errors> start(Collection<String> names, Caller caller) {
         Map<String, Errors> toTell = new TreeMap<>();
@@ -67,8 +74,18 @@ public final class TopicAutoCreation {
                 toCreate.add(newTopic(name, config.current()));
             }
         }
-        if (!toCreate.isEmpty()) {
-            ask(toCreate, caller);
+        if (toCreate.isEmpty()) {
+            return toTell;
+        }
+        long partitions = admission.added(toCreate);
+        if (admission.reserve(partitions)) {
+            ask(toCreate, partitions, caller);
+        } else {
+            for (CreatableTopic topic : toCreate) {
+                admission.refuse();
+                underWay.remove(topic.name());
+                toTell.put(topic.name(), StateLimit.ERROR);
+            }
         }
         return toTell;
     }
@@ -83,7 +100,7 @@ public final class TopicAutoCreation {
         }
     }
 
-    private void ask(CreateTopicsRequestData.CreatableTopicCollection topics, Caller caller) {
+    private void ask(CreateTopicsRequestData.CreatableTopicCollection topics, long reservedPartitions, Caller caller) {
         CreateTopicsRequestData request = new CreateTopicsRequestData()
                 .setTopics(topics)
                 .setTimeoutMs(config.current().getInt("request.timeout.ms"));
@@ -91,7 +108,10 @@ public final class TopicAutoCreation {
         LOG.info("creating topics that are used but do not exist: {}", names);
         var unused = controlPlane
                 .forward(new RequestHeader(ApiKeys.CREATE_TOPICS, CREATE_TOPICS_VERSION, "", 0), request, caller)
-                .whenComplete((answer, failure) -> finished(names, answer, failure));
+                .whenComplete((answer, failure) -> {
+                    admission.release(reservedPartitions);
+                    finished(names, answer, failure);
+                });
     }
 
     private void finished(Set<String> names, @Nullable ApiMessage answer, @Nullable Throwable failure) {

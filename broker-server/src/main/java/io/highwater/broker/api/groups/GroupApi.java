@@ -3,6 +3,7 @@ package io.highwater.broker.api.groups;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.PartitionsPerRequest;
 import io.highwater.broker.api.RequestRouter;
+import io.highwater.broker.limits.StateLimit;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.access.Access;
@@ -59,6 +60,7 @@ public final class GroupApi {
     public static void addTo(
             RequestRouter.Builder router,
             GroupCoordination groups,
+            StateLimit limit,
             ControlPlane controlPlane,
             boolean consumerProtocolAllowed,
             Supplier<StateTopicSettings> transactionState,
@@ -66,6 +68,7 @@ public final class GroupApi {
         Supplier<ClusterImage> image = controlPlane::image;
         PartitionsPerRequest named = new PartitionsPerRequest(image);
         ConsumerProtocol protocol = new ConsumerProtocol(image, consumerProtocolAllowed);
+        GroupAdmission admission = new GroupAdmission(limit, groups, image);
         router.handle(
                         ApiKeys.FIND_COORDINATOR,
                         FindCoordinatorRequestData.class,
@@ -78,7 +81,7 @@ public final class GroupApi {
                         ApiKeys.JOIN_GROUP,
                         JoinGroupRequestData.class,
                         AccessRule.group(AclOperation.READ, JoinGroupRequestData::groupId),
-                        new JoinGroupHandler(groups))
+                        admission.before(new JoinGroupHandler(groups)))
                 .handle(
                         ApiKeys.SYNC_GROUP,
                         SyncGroupRequestData.class,
@@ -99,7 +102,7 @@ public final class GroupApi {
                         OffsetCommitRequestData.class,
                         named.limit(OffsetCommitRequestData::topics, OffsetCommitRequestTopic::partitions)
                                 .and(AccessRule.group(AclOperation.READ, OffsetCommitRequestData::groupId)),
-                        new OffsetCommitHandler(groups, image))
+                        admission.before(new OffsetCommitHandler(groups, image)))
                 .handle(
                         ApiKeys.TXN_OFFSET_COMMIT,
                         TxnOffsetCommitRequestData.class,
@@ -107,7 +110,7 @@ public final class GroupApi {
                                 .and(AccessRule.all(body -> List.of(
                                         Access.toTransactions(AclOperation.WRITE, body.transactionalId()),
                                         Access.toGroup(AclOperation.READ, body.groupId())))),
-                        new TxnOffsetCommitHandler(groups, image))
+                        admission.before(new TxnOffsetCommitHandler(groups, image)))
                 .handle(
                         ApiKeys.OFFSET_FETCH,
                         OffsetFetchRequestData.class,
@@ -145,7 +148,7 @@ public final class GroupApi {
                         ConsumerGroupHeartbeatRequestData.class,
                         AccessRule.group(AclOperation.READ, ConsumerGroupHeartbeatRequestData::groupId)
                                 .and(AccessRule.all(GroupApi::subscribedTopics)),
-                        new ConsumerGroupHeartbeatHandler(groups, protocol))
+                        admission.before(new ConsumerGroupHeartbeatHandler(groups, protocol)))
                 .handle(
                         ApiKeys.CONSUMER_GROUP_DESCRIBE,
                         ConsumerGroupDescribeRequestData.class,

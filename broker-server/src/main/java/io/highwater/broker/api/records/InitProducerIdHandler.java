@@ -94,7 +94,7 @@ final class InitProducerIdHandler implements ApiHandler<InitProducerIdRequestDat
         return namesId == namesEpoch ? Errors.NONE : Errors.INVALID_REQUEST;
     }
 
-    private static InitProducerIdResponseData refused(Errors error) {
+    static InitProducerIdResponseData refused(Errors error) {
         return new InitProducerIdResponseData()
                 .setErrorCode(error.code())
                 .setProducerId(RecordBatch.NO_PRODUCER_ID)

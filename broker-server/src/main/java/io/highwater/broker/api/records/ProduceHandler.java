@@ -2,6 +2,7 @@ package io.highwater.broker.api.records;
 
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.partition.AppendOutcome;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.PartitionLookup;
@@ -53,6 +54,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     private final Supplier<ClusterImage> image;
     private final Executor workers;
     private final TransactionCheck transactions;
+    private final ProducerAdmission admission;
     private final RefusedBatches refusedBatches = new RefusedBatches();
 
     /**
@@ -62,7 +64,12 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
      * @param workers check records that take long
      */
     ProduceHandler(
-            Partitions partitions, Supplier<ClusterImage> image, Executor workers, TransactionCheck transactions) {
+            Partitions partitions,
+            Supplier<ClusterImage> image,
+            Executor workers,
+            TransactionCheck transactions,
+            ProducerAdmission admission) {
+        this.admission = admission;
         this.transactions = transactions;
         this.partitions = partitions;
         this.image = image;
@@ -262,6 +269,10 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
             return partition.role().leading()
                     ? refused(Errors.NOT_ENOUGH_REPLICAS, "an earlier batch was refused and has to be sent again first")
                     : refused(Errors.NOT_LEADER_OR_FOLLOWER, null);
+        }
+        String noRoom = admission.refusal(partition, records);
+        if (noRoom != null) {
+            return refused(StateLimit.ERROR, noRoom);
         }
         long guard = appends.checked.guard(partition.topicPartition());
         return partition.leaderSide().produce(records, guard, body.acks(), body.timeoutMs(), work);

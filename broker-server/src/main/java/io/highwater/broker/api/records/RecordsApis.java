@@ -3,6 +3,7 @@ package io.highwater.broker.api.records;
 import io.highwater.broker.api.PartitionsPerRequest;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.broker.txn.TransactionVerifier;
 import io.highwater.controlplane.ClusterImage;
@@ -62,8 +63,10 @@ public final class RecordsApis {
             DiskWorkers disk,
             Executor batchWorkers,
             ProducerIds producerIds,
+            StateLimit limit,
             TransactionServices transactions) {
         PartitionsPerRequest named = new PartitionsPerRequest(image);
+        ProducerAdmission admission = new ProducerAdmission(limit);
         router.handle(
                         ApiKeys.PRODUCE,
                         ProduceRequestData.class,
@@ -73,7 +76,8 @@ public final class RecordsApis {
                                 partitions,
                                 image,
                                 batchWorkers,
-                                new TransactionCheck(partitions, transactions.verifier(), transactions.verifies())))
+                                new TransactionCheck(partitions, transactions.verifier(), transactions.verifies()),
+                                admission))
                 .handle(
                         ApiKeys.LIST_OFFSETS,
                         ListOffsetsRequestData.class,
@@ -129,7 +133,7 @@ public final class RecordsApis {
                         AccessRule.handlerAsks(),
                         new InitProducerIdHandler(
                                 producerIds,
-                                transactions.coordination()::initProducerId,
+                                admission.before(transactions.coordination()),
                                 task -> disk.after(
                                         InitProducerIdHandler.LONGEST_WAIT_MS, "a wait for a producer id", task::run)));
     }

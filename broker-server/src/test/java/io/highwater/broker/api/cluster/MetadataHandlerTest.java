@@ -7,6 +7,7 @@ import io.highwater.broker.api.LongAnswers;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.TestCluster;
 import io.highwater.broker.api.groups.OneStatePartition;
+import io.highwater.broker.limits.StateLimit;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
@@ -329,7 +330,11 @@ class MetadataHandlerTest {
         try (GroupCoordination groups = new GroupCoordination(1, Map.of(), new OneStatePartition())) {
             return new MetadataHandler(
                     needs,
-                    new TopicAutoCreation(controlPlane, needs.config(), List.of(groups.stateTopic())),
+                    new TopicAutoCreation(
+                            controlPlane,
+                            needs.config(),
+                            List.of(groups.stateTopic()),
+                            new PartitionAdmission(new StateLimit(1, () -> 0), controlPlane::image, needs.config())),
                     new LeaderWait(needs));
         }
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.UnanswerableException;
+import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.partition.AppendOutcome;
 import io.highwater.broker.partition.Batches;
 import io.highwater.broker.partition.Partition;
@@ -74,6 +75,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RecordHandlersTest {
+    private final ProducerAdmission admission = new ProducerAdmission(new StateLimit(1, () -> 0));
     private Errors verdict = Errors.NONE;
 
     private static final short ALL = -1;
@@ -160,7 +162,7 @@ class RecordHandlersTest {
     void aWorkerLeavesOutRecordsOfAClientThatHasGoneUnlessItWantedNoAnswer(short acks, int appended) {
         Promise<Void> closed = Promise.promise();
         ProduceRequestData body = produce(acks, topic.id(), bomb());
-        var unused = new ProduceHandler(node.partitions, node::image, workers::add, transactions())
+        var unused = new ProduceHandler(node.partitions, node::image, workers::add, transactions(), admission)
                 .handle(request(ApiKeys.PRODUCE, 13, body, "1", closed.future()), body);
 
         closed.complete();
@@ -279,7 +281,8 @@ class RecordHandlersTest {
         TopicView payroll = node.create("payroll", 1);
         ProduceRequestData body = produce(ALL, topic.id(), bomb());
         body.topicData().add(new TopicProduceData().setTopicId(payroll.id()).setPartitionData(List.of(part(0, "a"))));
-        ProduceHandler handler = new ProduceHandler(node.partitions, image::get, workers::add, transactions());
+        ProduceHandler handler =
+                new ProduceHandler(node.partitions, image::get, workers::add, transactions(), admission);
         var request = request(
                 ApiKeys.PRODUCE,
                 13,
@@ -298,7 +301,7 @@ class RecordHandlersTest {
     void theZeroTopicIdIsAnUnknownIdEvenWithoutRights() {
         ProduceRequestData body = produce(ALL, Uuid.ZERO_UUID, part(0, "a"));
 
-        var response = new ProduceHandler(node.partitions, node::image, workers::add, transactions())
+        var response = new ProduceHandler(node.partitions, node::image, workers::add, transactions(), admission)
                 .handle(request(ApiKeys.PRODUCE, 13, body, Requests.allowing(access -> false)), body);
 
         assertThat(errorsAfterWorkers(response)).containsExactly(Errors.UNKNOWN_TOPIC_ID);
@@ -314,7 +317,7 @@ class RecordHandlersTest {
                 },
                 () -> true);
 
-        var response = new ProduceHandler(node.partitions, node::image, workers::add, check)
+        var response = new ProduceHandler(node.partitions, node::image, workers::add, check, admission)
                 .handle(request(ApiKeys.PRODUCE, 13, body, Requests.allowing(access -> false)), body);
 
         assertThat(errorsAfterWorkers(response)).containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED);
@@ -328,7 +331,7 @@ class RecordHandlersTest {
                 node.partitions, (id, producerId, epoch, partitions, adds) -> verified.future(), () -> true);
         ProduceRequestData body =
                 produce(ALL, topic.id(), transactional(0), transactional(1)).setTransactionalId("t");
-        var response = new ProduceHandler(node.partitions, node::image, workers::add, check)
+        var response = new ProduceHandler(node.partitions, node::image, workers::add, check, admission)
                 .handle(request(ApiKeys.PRODUCE, 13, body), body);
 
         node.change(TestNode.view("orders", topic.id(), 1, 5, 2, 1, List.of(1), Uuid.ZERO_UUID));
@@ -611,7 +614,8 @@ class RecordHandlersTest {
         TransactionCheck check = new TransactionCheck(
                 node.partitions, (id, producerId, epoch, partitions, adds) -> question.future(), () -> true);
 
-        Future<@Nullable ApiMessage> answer = new ProduceHandler(node.partitions, node::image, workers::add, check)
+        Future<@Nullable ApiMessage> answer = new ProduceHandler(
+                        node.partitions, node::image, workers::add, check, admission)
                 .handle(request(ApiKeys.PRODUCE, 13, body), body);
         assertThat(answer.isComplete()).isFalse();
         question.fail("a bug");
@@ -676,7 +680,7 @@ class RecordHandlersTest {
     }
 
     private Future<@Nullable ApiMessage> handleProduce(int version, ProduceRequestData body) {
-        return new ProduceHandler(node.partitions, node::image, workers::add, transactions())
+        return new ProduceHandler(node.partitions, node::image, workers::add, transactions(), admission)
                 .handle(request(ApiKeys.PRODUCE, version, body), body);
     }
 

@@ -4,6 +4,7 @@ import static io.highwater.broker.api.Requests.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.partition.Batches;
 import io.highwater.broker.replicas.TestNode;
 import io.highwater.storage.producer.VerificationGuards;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Idempotent producers that a log does not know: they may go on with any sequence, and keep their order. */
 class UnknownProducerTest {
     private static final long PRODUCER = 7;
+    private final ProducerAdmission admission = new ProducerAdmission(new StateLimit(1, () -> 0));
 
     private TestNode node;
     private ProduceHandler handler;
@@ -44,7 +46,7 @@ class UnknownProducerTest {
                 node.partitions,
                 (id, producerId, epoch, partitions, adds) -> Future.failedFuture("no transactions"),
                 () -> true);
-        handler = new ProduceHandler(node.partitions, node::image, Runnable::run, transactions);
+        handler = new ProduceHandler(node.partitions, node::image, Runnable::run, transactions, admission);
     }
 
     @AfterEach

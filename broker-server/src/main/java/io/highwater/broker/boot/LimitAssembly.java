@@ -1,0 +1,102 @@
+package io.highwater.broker.boot;
+
+import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.limits.HeapWatch;
+import io.highwater.broker.limits.LimitWatch;
+import io.highwater.broker.limits.StateCounts;
+import io.highwater.broker.limits.StateKind;
+import io.highwater.broker.limits.StateLimit;
+import io.highwater.broker.status.StateCensus;
+import io.highwater.broker.time.Clock;
+import io.highwater.controlplane.LogDirectoryIdentity;
+import io.vertx.core.Future;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates the {@link StateLimit} and its thread, and tells the controller where new replicas have no room. */
+final class LimitAssembly {
+    private static final Logger LOG = LoggerFactory.getLogger(LimitAssembly.class);
+
+    private final NodeParts node;
+    private final StateLimit limit;
+    private final LimitWatch watch;
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread daemon = new Thread(task, "highwater-limits");
+        daemon.setDaemon(true);
+        return daemon;
+    });
+    private @Nullable Set<Uuid> cordoned;
+
+    LimitAssembly(NodeParts node, StateCensus census, StartSteps steps) {
+        this.node = node;
+        limit = new StateLimit(node.config().nodeId(), Clock.SYSTEM::monotonicMs);
+        limit.update(StateCounts.NONE, maxBytes(), false);
+        boolean sharesHeapWithTest = !node.testHooks().equals(TestHooks.NONE);
+        watch = new LimitWatch(limit, census, sharesHeapWithTest ? nowMs -> false : HeapWatch.ofProcess()::isFull);
+        node.metrics().add(limit);
+        steps.done("the limits", thread::shutdownNow);
+    }
+
+    StateLimit limit() {
+        return limit;
+    }
+
+    /** @param loaded completes when the logs are open */
+    void start(Future<Void> loaded) {
+        cordon(node.live().current());
+        node.live().onChange(this::cordon);
+        var unused = thread.scheduleWithFixedDelay(
+                () -> {
+                    if (loaded.succeeded()) {
+                        tick();
+                    }
+                },
+                LimitWatch.TICK_MS,
+                LimitWatch.TICK_MS,
+                TimeUnit.MILLISECONDS);
+    }
+
+    private void tick() {
+        try {
+            watch.onTick(Clock.SYSTEM.monotonicMs(), maxBytes());
+            cordon(node.live().current());
+        } catch (RuntimeException e) {
+            LOG.error("could not check highwater.state.max.bytes", e);
+        }
+    }
+
+    private long maxBytes() {
+        long wanted = node.live().current().getLong("highwater.state.max.bytes");
+        return wanted > 0
+                ? wanted
+                : StateLimit.defaultBytes(Runtime.getRuntime().maxMemory());
+    }
+
+    /**
+     * The controller places no new replicas on a broker whose directories are all cordoned. Other brokers accept
+     * new topics too, so a broker that is far above its limit needs that.
+     */
+    private synchronized void cordon(BrokerConfig now) {
+        boolean isFull = limit.isFull(StateKind.PARTITIONS)
+                && !limit.mayExistingGrow()
+                && node.controlPlane().image().brokers().size() > 1;
+        Set<Uuid> directories = node.identity().directories().stream()
+                .filter(directory -> isFull || now.cordonedLogDirs().contains(directory.path()))
+                .map(LogDirectoryIdentity::id)
+                .collect(Collectors.toSet());
+        if (!directories.equals(cordoned)) {
+            cordoned = directories;
+            if (isFull) {
+                LOG.warn("cordoning all log directories while there is no room for new partitions");
+            }
+            node.controlPlane().lifecycle().cordon(directories);
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.highwater.broker.limits;
+
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps a {@link StateLimit} up to date. It counts rarely while there is much room. One thread, which may wait. */
+public final class LimitWatch {
+    /** The interval of {@link #onTick}. */
+    public static final long TICK_MS = 250;
+
+    private static final long MAX_INTERVAL_MS = 10_000;
+
+    /** The next count comes before growth at this speed has used up the room. */
+    private static final long FAST_GROWTH_BYTES_PER_MS = 50_000;
+
+    /** Counting costs time in proportion to the state, so it waits 1 ms for this much. */
+    private static final long COUNTED_BYTES_PER_MS = 500_000;
+
+    private final StateLimit limit;
+    private final Supplier<StateCounts> census;
+    private final LongPredicate isHeapFull;
+    private StateCounts counts = StateCounts.NONE;
+    private @Nullable Long countedAtMs;
+
+    /** @param isHeapFull see {@link HeapWatch#isFull} */
+    public LimitWatch(StateLimit limit, Supplier<StateCounts> census, LongPredicate isHeapFull) {
+        this.limit = limit;
+        this.census = census;
+        this.isHeapFull = isHeapFull;
+    }
+
+    /** Looks at the heap, and counts if that is due. */
+    public void onTick(long nowMs, long maxBytes) {
+        long bytes = counts.bytes();
+        long intervalMs = Math.max((maxBytes - bytes) / FAST_GROWTH_BYTES_PER_MS, bytes / COUNTED_BYTES_PER_MS);
+        if (countedAtMs == null || nowMs - countedAtMs >= Math.min(intervalMs, MAX_INTERVAL_MS)) {
+            counts = census.get();
+            countedAtMs = nowMs;
+        }
+        limit.update(counts, maxBytes, isHeapFull.test(nowMs));
+    }
+}
