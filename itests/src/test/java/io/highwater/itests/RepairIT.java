@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.storage.dir.AsideFiles;
 import io.highwater.testkit.HighwaterTestCluster;
+import io.highwater.testkit.PartitionCondition;
 import io.highwater.testkit.TestBroker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -24,6 +26,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.awaitility.core.ConditionFactory;
@@ -140,6 +143,37 @@ class RepairIT {
                         .partitionsToOffsetAndMetadata()
                         .get())
                 .containsEntry(consumed, new OffsetAndMetadata(7));
+    }
+
+    @Test
+    @Tag("long")
+    void aTransactionDoesNotStayOpenBecauseARecoveryHasSkippedItsMarker() throws Exception {
+        cluster.createTopic("skipped", List.of(List.of(3, 1, 2)), Map.of());
+        try (var producer = Clients.producer(cluster.bootstrapServers(), Map.of("transactional.id", "once"))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("skipped", "first")).get();
+            producer.commitTransaction();
+        }
+        cluster.await("skipped", 0, PartitionCondition.highWatermark(2));
+        Clients.writeNumbered(cluster.bootstrapServers(), "skipped", 0, 1, Map.of());
+        byte[] whole = Files.readAllBytes(segment(3, "skipped"));
+        cluster.broker(3).restart(); // flushes the log
+        cluster.broker(3).kill();
+        damage(3, "skipped", 1, 2);
+
+        cluster.broker(3).start();
+
+        eventually().untilAsserted(() -> assertThat(segment(3, "skipped")).hasBinaryContent(whole));
+        eventually().until(() -> {
+            Clients.admin(cluster)
+                    .electLeaders(ElectionType.PREFERRED, Set.of(new TopicPartition("skipped", 0)))
+                    .partitions()
+                    .get();
+            return cluster.leaderOf("skipped", 0).id() == 3;
+        });
+        assertThat(Clients.readCommittedValues(cluster.bootstrapServers(), "skipped"))
+                .containsExactly("first", "skipped-0");
     }
 
     @Test

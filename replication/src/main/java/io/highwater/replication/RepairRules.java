@@ -10,14 +10,11 @@ public final class RepairRules {
 
     /** Which batches can stand between this replica's own. */
     public enum Fit {
-        /** The log was never compacted, so each offset has a batch. */
-        WITHOUT_GAPS,
-
         /**
-         * The log is compacted, but not yet here. Where the other replica has removed a tombstone or marker, older
-         * records of this one would come back to life.
+         * Only those with all their records, and without gaps. Where the other replica has removed a tombstone or marker, older
+         * records of this one would come back to life; and what it has given up, a third one may have.
          */
-        UNCOMPACTED,
+        COMPLETE,
 
         /** This replica may have removed the tombstones and markers that belong to the other's records. */
         NONE,
@@ -65,13 +62,10 @@ public final class RepairRules {
      * @param hasCompactedRange whether this replica's log has been compacted beyond the start of the range
      */
     public static Fit fit(boolean isCompacted, boolean hasCompactedRange, boolean isLossAccepted) {
-        if (!isCompacted && !hasCompactedRange) {
-            return Fit.WITHOUT_GAPS;
-        }
-        if (isLossAccepted) {
+        if (isLossAccepted && (isCompacted || hasCompactedRange)) {
             return Fit.ANY;
         }
-        return hasCompactedRange ? Fit.NONE : Fit.UNCOMPACTED;
+        return hasCompactedRange ? Fit.NONE : Fit.COMPLETE;
     }
 
     /**
@@ -97,8 +91,7 @@ public final class RepairRules {
 
     private static boolean fits(OfferedBatch batch, long next, Fit fit) {
         return switch (fit) {
-            case WITHOUT_GAPS -> batch.firstOffset() == next;
-            case UNCOMPACTED -> batch.firstOffset() == next && batch.hasAllRecords();
+            case COMPLETE -> batch.firstOffset() == next && batch.hasAllRecords();
             case NONE -> false;
             case ANY -> batch.firstOffset() >= next;
         };

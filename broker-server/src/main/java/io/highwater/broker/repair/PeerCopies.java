@@ -119,7 +119,7 @@ final class PeerCopies implements BatchSource {
     private long nextAvailable(Hole hole) throws IOException {
         long next = hole.endOffset();
         RepairRules.Fit fit = fit(hole);
-        if (fit == RepairRules.Fit.WITHOUT_GAPS || fit == RepairRules.Fit.ANY) {
+        if (fit == RepairRules.Fit.ANY || (fit == RepairRules.Fit.COMPLETE && !isCompacted())) {
             for (PeerLog peer : peers) {
                 next = nextAvailable(peer, startOf(hole), next);
             }
@@ -158,8 +158,10 @@ final class PeerCopies implements BatchSource {
         long offset = Math.max(log.logStartOffset(), bounds.logStartOffset());
         while (offset < bounds.highWatermark()) {
             PeerLog.Read read = peer.read(offset, READ_BYTES);
-            List<OfferedBatch> offered =
-                    read.batches().stream().map(this::offer).toList();
+            // Only offsets count: this replica's history of epochs may be what is damaged.
+            List<OfferedBatch> offered = read.batches().stream()
+                    .map(batch -> new OfferedBatch(batch.baseOffset(), batch.nextOffset(), -1, -1, true))
+                    .toList();
             boolean mayHaveGaps = isCompacted() || offset < compactedBelow();
             int count = offered.isEmpty()
                     ? 0
@@ -167,7 +169,7 @@ final class PeerCopies implements BatchSource {
                             offered,
                             Math.min(offset, offered.get(0).firstOffset()),
                             Long.MAX_VALUE,
-                            mayHaveGaps ? RepairRules.Fit.ANY : RepairRules.Fit.WITHOUT_GAPS);
+                            mayHaveGaps ? RepairRules.Fit.ANY : RepairRules.Fit.COMPLETE);
             if (count == 0 || offered.get(count - 1).endOffset() <= offset) {
                 return read.error() == Errors.NONE ? Errors.CORRUPT_MESSAGE : read.error();
             }
@@ -179,14 +181,14 @@ final class PeerCopies implements BatchSource {
     private OfferedBatch offer(RecordBatch batch) {
         Integer count = batch.countOrNull();
         int epoch = batch.partitionLeaderEpoch();
-        int ownEpoch = batch.lastOffset() < log.logEndOffset() ? log.epochAt(batch.lastOffset()) : -1;
+        int ownEpoch = log.epochAt(batch.lastOffset());
         // Old formats have no epochs, and the history may begin after the log.
         return new OfferedBatch(
                 batch.baseOffset(),
                 batch.nextOffset(),
                 epoch,
                 epoch == -1 || ownEpoch == -1 ? epoch : ownEpoch,
-                count != null && count == batch.nextOffset() - batch.baseOffset());
+                count == null ? !isCompacted() : count == batch.nextOffset() - batch.baseOffset());
     }
 
     private RepairRules.Fit fit(Hole hole) {

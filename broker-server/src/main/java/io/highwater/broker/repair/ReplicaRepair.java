@@ -11,6 +11,7 @@ import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.repair.Hole;
 import io.highwater.storage.repair.RepairAbortedException;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -105,14 +106,7 @@ final class ReplicaRepair {
                 partition.cleaning().repairing().with(baseOffset, segment -> {
                     List<Hole> holes = segment.holes();
                     if (isAvailable(baseOffset, holes, copies)) {
-                        if (!segment.rewrite(copies, services.clock().wallMs())) {
-                            LOG.warn(
-                                    "[{}] Its transactions were recovered without offsets {}; it tries to copy the log anew",
-                                    partition.topicPartition(),
-                                    holes);
-                            reasons.add("its transactions were recovered without offsets " + holes);
-                            shortfalls.add(RepairRules.Shortfall.UNFIT);
-                        }
+                        segment.rewrite(copies, services.clock().wallMs());
                         services.events().onRewritten(partition, baseOffset, holes, copies);
                     }
                 });
@@ -141,7 +135,7 @@ final class ReplicaRepair {
     private void continueWithoutRanges() throws IOException {
         Map<Integer, Errors> verified =
                 shortfalls.contains(RepairRules.Shortfall.UNFIT) ? verifyInSyncPeers() : Map.of();
-        switch (RepairRules.next(shortfalls, verified.containsValue(Errors.NONE))) {
+        switch (RepairRules.next(shortfalls, mayCopyFrom(verified))) {
             case WAIT -> report("Waits for a good copy of offsets ", List.of());
             case REPORT_LOSS -> report("No replica has a good copy of offsets ", allMissing());
             case COPY_ANEW -> {
@@ -150,7 +144,7 @@ final class ReplicaRepair {
             }
         }
     }
-
+    /** A replica that cannot be verified now may be whole, and so counts as silent. */
     private Map<Integer, Errors> verifyInSyncPeers() throws IOException {
         Map<Integer, Errors> verified = new HashMap<>();
         for (PeerLog peer : peers) {
@@ -158,8 +152,22 @@ final class ReplicaRepair {
             if (view != null && view.inSyncReplicas().contains(peer.brokerId())) {
                 verified.put(peer.brokerId(), copies().verify(peer, partition.highWatermark()));
             }
+            Errors error = verified.get(peer.brokerId());
+            if (error != Errors.KAFKA_STORAGE_ERROR && error != Errors.CORRUPT_MESSAGE) {
+                shortfalls.add(RepairRules.Shortfall.SILENT);
+            }
         }
         return verified;
+    }
+
+    /** The copy comes from whoever leads then. That one must be whole, or know its damage and hand over. */
+    private boolean mayCopyFrom(Map<Integer, Errors> verified) {
+        int leaderId = partition.role().leaderId();
+        Collection<Errors> ofLeaders = leaderId == nodeId
+                ? verified.values()
+                : List.of(verified.getOrDefault(leaderId, Errors.LEADER_NOT_AVAILABLE));
+        return verified.containsValue(Errors.NONE)
+                && ofLeaders.stream().allMatch(error -> error == Errors.NONE || error == Errors.KAFKA_STORAGE_ERROR);
     }
 
     private void copyAnew(Set<Integer> damagedPeers) {

@@ -32,8 +32,7 @@ enum Mutation {
             "|| asked.lastFetchedEpoch() != log.latestEpoch()",
             ""),
     REPAIRS_WITH_RECORDS_OF_ANOTHER_EPOCH("RepairRules", "batch.leaderEpoch() != batch.ownEpoch()", "false"),
-    COPIES_THE_HOLE_OF_ANOTHER_REPLICA(
-            "RepairRules", "WITHOUT_GAPS -> batch.firstOffset() == next", "WITHOUT_GAPS -> true"),
+    COPIES_THE_HOLE_OF_ANOTHER_REPLICA("RepairRules", "COMPLETE -> batch.firstOffset() == next", "COMPLETE -> true"),
     GIVES_UP_WHAT_AN_ABSENT_REPLICA_HAS("RepairRules", "shortfalls.contains(Shortfall.SILENT)", "false"),
     /** As Kafka: a truncation destroys committed records. */
     KEEPS_NOTHING_ASIDE("FollowerReplica", "from < highWatermark ? from : -1", "-1"),

@@ -123,7 +123,8 @@ public final class SegmentCheck {
 
         @Override
         public void onBatch(StoredBatch batch) throws IOException {
-            showsCompaction |= endOffset + batch.recordCount() < batch.endOffset();
+            showsCompaction |=
+                    endOffset + (batch.standsForLoss() ? batch.offsetCount() : batch.recordCount()) < batch.endOffset();
             endOffset = batch.endOffset();
             for (IndexComparison index : indexes) {
                 index.onBatch(batch);

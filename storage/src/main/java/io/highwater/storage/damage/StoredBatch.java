@@ -46,4 +46,9 @@ public record StoredBatch(
     public long offsetCount() {
         return endOffset - firstOffset;
     }
+
+    /** Whether a repair has put it in the place of lost records. */
+    public boolean standsForLoss() {
+        return recordCount == 0 && producerId == -1 && maxTimestampMs == -1;
+    }
 }

@@ -65,12 +65,8 @@ public final class SegmentRepair {
         return holes;
     }
 
-    /**
-     * Writes the segment anew, with its holes filled from {@code source}.
-     *
-     * @return false if the log's state of transactions lacks the restored batches, because a recovery had to skip them
-     */
-    public boolean rewrite(BatchSource source, long nowMs) throws IOException {
+    /** Writes the segment anew, with its holes filled from {@code source}. */
+    public void rewrite(BatchSource source, long nowMs) throws IOException {
         SegmentLease damaged = segments.get(index);
         long maxBytes = damaged.isEmpty() ? log.settings().segment().bytes() : damaged.sizeBytes();
         if (!leases.hasRoomFor(maxBytes)) {
@@ -78,7 +74,7 @@ public final class SegmentRepair {
         }
         Segment target = leases.create(damaged.baseOffset(), nowMs);
         boolean isReplaced = false;
-        boolean isStateRight;
+
         try {
             SegmentBytes bytes = SegmentBytes.of(damaged, damaged.sizeBytes());
             Filling filling = new Filling(target);
@@ -86,7 +82,9 @@ public final class SegmentRepair {
                     batch -> filling.append(bytes.copy(batch.position(), batch.sizeBytes())),
                     hole -> source.fill(hole, filling));
             AbortSearch transactions = followTransactions(target);
-            isStateRight = !filling.hasRestored || filling.hasLoss || agreesWithNextSnapshot(transactions);
+            if (filling.hasRestored && !filling.hasLoss && !agreesWithNextSnapshot(transactions)) {
+                throw new IOException("the later transactions were recovered without the damaged batches");
+            }
             for (AbortedTxn aborted : transactions.aborted()) {
                 target.addAborted(aborted);
             }
@@ -108,7 +106,6 @@ public final class SegmentRepair {
         leases.deleteReplaced();
         known.forEach(log.damage()::remove);
         log.damage().store();
-        return isStateRight;
     }
 
     private boolean agreesWithNextSnapshot(AbortSearch transactions) throws IOException {
