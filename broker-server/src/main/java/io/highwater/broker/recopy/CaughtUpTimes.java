@@ -2,7 +2,10 @@ package io.highwater.broker.recopy;
 
 import io.highwater.broker.partition.Partition;
 import io.highwater.storage.dir.OffsetCheckpoint;
+import io.highwater.storage.log.PartitionLog;
+import io.highwater.storage.segment.SegmentFiles;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -10,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Stores for the compacted logs of one log directory when they last had all committed records. A missing or old entry
+ * Stores for the compacted logs of one log directory when they last had all committed records. An old entry
  * can only cause a needless copy. Waits for the disk.
  */
 public final class CaughtUpTimes {
@@ -29,11 +32,21 @@ public final class CaughtUpTimes {
         this.atStart = new ConcurrentHashMap<>(written);
     }
 
-    /** Gives a replica that was just opened its stored time. */
-    public void restore(Partition opened) {
+    /**
+     * Gives a replica that was just opened its stored time.
+     *
+     * @param trustsFiles whether a log without an entry, such as Kafka's, counts as caught up at its last append. Not after
+     *     a crash, because a recovery changes files too
+     */
+    public void restore(Partition opened, boolean trustsFiles) {
         Long storedMs = atStart.remove(opened.topicPartition());
+        PartitionLog log = opened.log();
         if (storedMs != null) {
             opened.followerSide().restoreCaughtUpTime(storedMs);
+        } else if (trustsFiles && log.settings().compaction().compact() && log.logEndOffset() > log.logStartOffset()) {
+            Path last =
+                    SegmentFiles.file(log.directory(), log.segmentBaseOffset(log.logEndOffset() - 1), SegmentFiles.LOG);
+            opened.followerSide().restoreCaughtUpTime(last.toFile().lastModified());
         }
     }
 
@@ -41,11 +54,8 @@ public final class CaughtUpTimes {
     public synchronized void write(Collection<Partition> partitions) throws IOException {
         Map<TopicPartition, Long> times = new HashMap<>();
         for (Partition partition : partitions) {
-            long timeMs = partition.log().settings().compaction().compact()
-                    ? partition.followerSide().sampleCaughtUpTime()
-                    : 0;
-            if (timeMs > 0) {
-                times.put(partition.topicPartition(), timeMs);
+            if (partition.log().settings().compaction().compact()) {
+                times.put(partition.topicPartition(), partition.followerSide().sampleCaughtUpTime());
             }
         }
         if (!times.equals(written)) {

@@ -63,6 +63,7 @@ final class CleanClose {
             throw new IOException("it holds logs that were not closed in order before and could not be opened since");
         }
         directory.caughtUpTimes().write(directory.partitions());
+        directory.inDoubt().write(directory.partitions());
         directory.files().markCleanShutdown(brokerEpoch);
     }
 }

@@ -7,6 +7,7 @@ import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionServices;
 import io.highwater.broker.partition.ReplicaDirectory;
 import io.highwater.broker.recopy.CaughtUpTimes;
+import io.highwater.broker.recopy.LogsInDoubt;
 import io.highwater.storage.dir.AsideFiles;
 import io.highwater.storage.dir.DirectoryIdentity;
 import io.highwater.storage.dir.LogDirectory;
@@ -57,6 +58,7 @@ final class DataDirectory implements ReplicaDirectory {
     private final AsideFiles aside;
     private final ReplacedLogs replaced;
     private final CaughtUpTimes caughtUpTimes;
+    private final LogsInDoubt inDoubt;
     private final Set<Partition> partitions = ConcurrentHashMap.newKeySet();
 
     /** Closed logs in this directory, because they could not be opened or removed, or are being moved. */
@@ -102,6 +104,7 @@ final class DataDirectory implements ReplicaDirectory {
                         config.current().getLong("highwater.aside.max.bytes"),
                         config.current().getLong("highwater.aside.retention.ms")),
                 services.clock()::wallMs);
+        this.inDoubt = new LogsInDoubt(files.path());
         this.replaced = new ReplacedLogs(files);
         this.caughtUpTimes = new CaughtUpTimes(files.caughtUpTimes());
         this.checkpoints = new DirectoryCheckpoints(files, partitions, closedLogs);
@@ -138,6 +141,10 @@ final class DataDirectory implements ReplicaDirectory {
 
     CaughtUpTimes caughtUpTimes() {
         return caughtUpTimes;
+    }
+
+    LogsInDoubt inDoubt() {
+        return inDoubt;
     }
 
     ReplacedLogs replaced() {

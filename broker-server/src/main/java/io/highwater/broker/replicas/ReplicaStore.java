@@ -80,8 +80,9 @@ final class ReplicaStore {
             throws IOException {
         try {
             Partition opened = openLog(directory, replica, known, progress);
-            directory.caughtUpTimes().restore(opened);
-            opened.followerSide().setMayLackRecords(isStarting && !directory.isClean());
+            directory.caughtUpTimes().restore(opened, isStarting && directory.isClean());
+            boolean hasCrashed = !directory.isClean() || directory.inDoubt().contains(replica.topicPartition());
+            opened.followerSide().setMayLackRecords(isStarting && hasCrashed);
             directory.partitions().add(opened);
             directory.removeClosedLog(replica);
             if (!directory.isOnline()) {

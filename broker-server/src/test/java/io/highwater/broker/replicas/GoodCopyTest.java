@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -302,6 +303,36 @@ class GoodCopyTest {
         start();
 
         assertThat(hosted().followerSide().mayLackRecords()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theDoubtAfterACrashEndsByCatchingUpAndNotByACleanStop(boolean catchesUp) throws Exception {
+        node.kill();
+        start();
+        node.close();
+        start();
+        fetch(3, catchesUp ? 4 : 9);
+
+        node.close();
+        start();
+
+        assertThat(hosted().followerSide().mayLackRecords()).isEqualTo(!catchesUp);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {RETENTION_MS - 1, RETENTION_MS})
+    void aLogOfKafkaWasAwaySinceItsLastAppend(long awayMs) throws Exception {
+        decide(2, List.of(2), here);
+        node.close();
+        Files.delete(data.resolve(".highwater-caught-up"));
+        Files.setLastModifiedTime(
+                data.resolve("orders-0/00000000000000000002.log"), FileTime.fromMillis(node.clock.wallMs() - awayMs));
+        start();
+
+        fetch(4, 9);
+
+        assertThat(node.assigned.contains(LOST)).isEqualTo(awayMs == RETENTION_MS);
     }
 
     private void restartWithTopicIdFile(String content) throws Exception {

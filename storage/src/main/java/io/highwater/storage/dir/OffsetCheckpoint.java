@@ -17,7 +17,8 @@ public final class OffsetCheckpoint {
 
     private final Path file;
 
-    OffsetCheckpoint(Path file) {
+    /** Touches no file yet. */
+    public OffsetCheckpoint(Path file) {
         this.file = file;
     }
 
