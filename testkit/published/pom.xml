@@ -151,6 +151,8 @@
                   <!-- Their native code only works with classes of the original names. Every kafka-clients brings them. -->
                   <exclude>com.github.luben:zstd-jni</exclude>
                   <exclude>org.xerial.snappy:snappy-java</exclude>
+                  <!-- Java NIO instead: since Java 24, loading a native library prints a warning. -->
+                  <exclude>io.netty:netty-transport-*-epoll</exclude>
                   <!-- Only for brokers that send metrics to OpenTelemetry, or answer Prometheus in its binary format. -->
                   <exclude>io.micrometer:micrometer-registry-otlp</exclude>
                   <exclude>io.prometheus:prometheus-metrics-exposition-formats</exclude>

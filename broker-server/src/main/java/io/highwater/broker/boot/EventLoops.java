@@ -5,13 +5,18 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.transport.Transport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** All event loops of a broker. Any thread. */
 final class EventLoops {
+    private static final Logger LOG = LoggerFactory.getLogger(EventLoops.class);
+
     /** The only way to keep Vert.x from creating Netty's DNS client. It is read when a Vert.x is created. */
     private static final String NO_DNS_CLIENT = "vertx.disableDnsResolver";
 
@@ -41,15 +46,32 @@ final class EventLoops {
         return loops.get(ThreadLocalRandom.current().nextInt(loops.size()));
     }
 
+    /** Netty's native epoll if it can be loaded, or else Java NIO. */
+    private static Transport transport() {
+        Transport epoll = Transport.EPOLL; // null without its classes, as in the jar of the test kit
+        if (epoll == null || !System.getProperty("os.name").equals("Linux")) {
+            return Transport.NIO;
+        }
+        if (epoll.available()) {
+            return epoll;
+        }
+        LOG.info(
+                "sockets use Java NIO, which needs more CPU than epoll: {}. If the temporary directory is"
+                        + " noexec or read-only, set -Dio.netty.native.workdir",
+                epoll.unavailabilityCause().toString());
+        return Transport.NIO;
+    }
+
     /** Starts them. Restores the system property: a program that embeds a node may have a Vert.x of its own. */
     static synchronized Vertx start() {
         String before = System.setProperty(NO_DNS_CLIENT, "true");
         try {
             // We use no files of Vert.x.
-            return Vertx.vertx(new VertxOptions()
+            VertxOptions options = new VertxOptions()
                     .setEventLoopPoolSize(Runtime.getRuntime().availableProcessors())
                     .setFileSystemOptions(
-                            new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
+                            new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false));
+            return Vertx.builder().with(options).withTransport(transport()).build();
         } finally {
             if (before == null) {
                 System.clearProperty(NO_DNS_CLIENT);

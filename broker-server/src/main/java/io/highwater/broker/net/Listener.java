@@ -19,6 +19,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.epoll.EpollHangUps;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
@@ -166,6 +167,7 @@ public final class Listener {
 
     private IOException explain(Throwable cause) {
         String message = cause.getMessage() == null ? cause.toString() : cause.getMessage();
+        message = message.replaceFirst("^bind\\(.*?: ", ""); // epoll names the system call first
         String why = message.substring(0, 1).toLowerCase(Locale.ROOT) + message.substring(1);
         return new IOException("listener " + settings + ": " + why, cause);
     }
@@ -227,6 +229,9 @@ public final class Listener {
         if (closed || !(channel.remoteAddress() instanceof InetSocketAddress remote)) {
             ChannelFuture unused = channel.close();
             return;
+        }
+        if (vertx.isNativeTransportEnabled()) {
+            EpollHangUps.ignore(channel);
         }
         acceptor = channel.parent();
         channels.add(channel);
@@ -291,6 +296,9 @@ public final class Listener {
             pipeline.addBefore(vertxHandler, "window", new EncryptionWindow());
         }
         pipeline.addBefore(vertxHandler, "frames", connection.decoder());
+        if (vertx.isNativeTransportEnabled()) {
+            pipeline.addBefore(vertxHandler, "threshold", new ReceiveThreshold(connection.decoder(), tls != null));
+        }
         pipeline.addBefore(vertxHandler, "connection", connection);
         if (!security.isOpen()) {
             pipeline.addBefore("connection", "login", new LoginHandler(security, connection, network, failedLogins));

@@ -49,7 +49,7 @@ final class NetworkFixture implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
     private static final long TIMEOUT_S = 60;
 
-    final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2));
+    final Vertx vertx;
     final Metrics metrics = new Metrics(1, Dialects.usual());
     final MemoryBudget memory = new MemoryBudget(LIMIT_BYTES);
     final ConnectionLimits connections = new ConnectionLimits(ConnectionLimits.Limits.none(), Integer.MAX_VALUE);
@@ -79,6 +79,11 @@ final class NetworkFixture implements AutoCloseable {
     }
 
     NetworkFixture(SocketSettings sockets, TestSecurity security) {
+        this(sockets, security, true);
+    }
+
+    NetworkFixture(SocketSettings sockets, TestSecurity security, boolean prefersEpoll) {
+        vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2).setPreferNativeTransport(prefersEpoll));
         this.security = security;
         BufferLeaks.track();
         listener = listener(sockets, 0);

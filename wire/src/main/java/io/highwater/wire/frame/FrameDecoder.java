@@ -127,6 +127,11 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
         return filling == null ? 0 : filling.writerIndex();
     }
 
+    /** How many bytes the frame being received still needs; 0 between frames, and while reading has stopped. */
+    public int missingBytes() {
+        return filling == null || gateClosed ? 0 : frameBytes - filling.writerIndex();
+    }
+
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         close();

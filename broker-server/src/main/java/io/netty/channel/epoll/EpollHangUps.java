@@ -1,0 +1,26 @@
+package io.netty.channel.epoll;
+
+import io.netty.channel.Channel;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/** In Netty's package, because the events that a channel waits for can be changed only from there. */
+public final class EpollHangUps {
+    private EpollHangUps() {}
+
+    /**
+     * Lets the channel notice the end of its input only by reading it, as with NIO. Otherwise, when the client closes,
+     * Netty reads all that is left although reading has stopped, and closes the channel: requests with {@code acks=0}
+     * would be lost. Call this on the event loop.
+     */
+    public static void ignore(Channel channel) {
+        try {
+            EpollSocketChannel socket = (EpollSocketChannel) channel;
+            // Linux reports errors anyway. But a channel that once waits for no event is never woken by Netty again.
+            socket.setFlag(Native.EPOLLERR);
+            socket.clearFlag(Native.EPOLLRDHUP);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
