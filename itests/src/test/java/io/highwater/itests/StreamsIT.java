@@ -16,8 +16,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.Serdes;
@@ -35,7 +37,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** Kafka Streams with {@code exactly_once_v2}, through the death of brokers and the loss of its state. */
 @HighwaterCluster(
         brokers = 3,
-        config = {"transaction.state.log.num.partitions=1", "offsets.topic.num.partitions=3"})
+        config = {
+            "transaction.state.log.num.partitions=1",
+            "offsets.topic.num.partitions=3",
+            "group.streams.num.standby.replicas=1",
+            "group.streams.min.heartbeat.interval.ms=200",
+            "group.streams.heartbeat.interval.ms=200"
+        })
 class StreamsIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final List<String> WORDS = List.of("offset", "epoch", "leader", "replica", "commit");
@@ -47,6 +55,7 @@ class StreamsIT {
     private final HighwaterTestCluster cluster;
     private final Map<String, Integer> expected = new HashMap<>();
     private final long firstEventMs = System.currentTimeMillis();
+    private String protocol = "classic";
 
     StreamsIT(HighwaterTestCluster cluster) {
         this.cluster = cluster;
@@ -63,12 +72,59 @@ class StreamsIT {
         awaitCounts();
         cluster.broker(2).start();
         writeLines();
-        first.close(CloseOptions.groupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP));
+        leave(first);
         KafkaStreams second = start("word-count", wordCount(), newState);
         writeLines();
         awaitCounts();
         second.close();
 
+        assertEachCountedOnce();
+    }
+
+    @Test
+    @Tag("long")
+    void aStreamsGroupWithStandbysOutlivesItsCoordinator(@TempDir Path state, @TempDir Path otherState)
+            throws Exception {
+        createTopics("lines", "counts");
+        protocol = "streams";
+        Callable<StreamsGroupDescription> group = () -> Clients.admin(cluster)
+                .describeStreamsGroups(List.of("standby"))
+                .all()
+                .get()
+                .get("standby");
+        try (KafkaStreams first = start("standby", wordCount(), state);
+                KafkaStreams second = start("standby", wordCount(), otherState)) {
+            writeLines();
+            awaitCounts();
+            Awaitility.await()
+                    .atMost(TIMEOUT)
+                    .until(
+                            group,
+                            now -> now.members().size() == 2
+                                    && now.members().stream()
+                                            .anyMatch(member -> !member.assignment()
+                                                    .standbyTasks()
+                                                    .isEmpty()));
+            TestBroker coordinator = cluster.broker(group.call().coordinator().id());
+
+            writeLines();
+            coordinator.kill();
+            awaitCounts();
+            coordinator.start();
+            leave(first);
+            writeLines();
+            awaitCounts();
+
+            assertThat(second.state().isRunningOrRebalancing()).isTrue();
+        }
+        assertEachCountedOnce();
+    }
+
+    private static void leave(KafkaStreams streams) {
+        streams.close(CloseOptions.groupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP));
+    }
+
+    private void assertEachCountedOnce() {
         Map<String, List<String>> found =
                 committed("counts").collect(groupingBy(ConsumerRecord::key, mapping(ConsumerRecord::value, toList())));
         expected.forEach((word, count) -> assertThat(found.get(word))
@@ -130,6 +186,7 @@ class StreamsIT {
                 Serdes.StringSerde.class,
                 "state.dir",
                 state.toString()));
+        settings.put("group.protocol", protocol);
         KafkaStreams streams = new KafkaStreams(topology, settings);
         streams.start();
         return streams;

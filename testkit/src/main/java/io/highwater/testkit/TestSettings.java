@@ -27,6 +27,7 @@ final class TestSettings {
         settings.put("transaction.state.log.replication.factor", replicas);
         settings.put("transaction.state.log.min.isr", minInSync);
         settings.put("group.initial.rebalance.delay.ms", "0");
+        settings.put("group.streams.initial.rebalance.delay.ms", "0");
         settings.put("highwater.http.port", "-1");
         if (brokers == 1) {
             // With 50 partitions for each, as in Kafka, the first consumer would wait two seconds longer.

@@ -16,6 +16,7 @@ import io.highwater.broker.api.fetch.FetchServices;
 import io.highwater.broker.api.fetch.FetchSessions;
 import io.highwater.broker.api.fetch.ReadReplicas;
 import io.highwater.broker.api.groups.GroupApi;
+import io.highwater.broker.api.groups.StreamsGroupApis;
 import io.highwater.broker.api.records.BatchWorkers;
 import io.highwater.broker.api.records.ProducerIds;
 import io.highwater.broker.api.records.RecordsApis;
@@ -330,6 +331,8 @@ final class BrokerAssembly {
         TransactionApis.addTo(routes, transactions, markers, controlPlane::image);
         routes.handle(ApiKeys.FETCH, FetchRequestData.class, new FetchAccess(), fetchHandler());
         PartitionAdmission admission = new PartitionAdmission(limits.limit(), controlPlane::image, config);
+        TopicAutoCreation creation = new TopicAutoCreation(
+                controlPlane, config, List.of(groups.stateTopic(), transactions.stateTopic()), admission);
         ClusterApis.addTo(
                 routes,
                 new ClusterServices(
@@ -339,8 +342,7 @@ final class BrokerAssembly {
                         leaders(),
                         (delayMs, task) -> disk.after(delayMs, "a wait for a leader", task::run),
                         longAnswers),
-                new TopicAutoCreation(
-                        controlPlane, config, List.of(groups.stateTopic(), transactions.stateTopic()), admission),
+                creation,
                 admission);
         SecurityApi.addTo(routes, controlPlane, longAnswers);
         ConfigsApis.addTo(routes, node.configs(longAnswers, ListenerRole.BROKER));
@@ -352,6 +354,13 @@ final class BrokerAssembly {
                 node.config().getList("group.coordinator.rebalance.protocols").contains("consumer"),
                 transactions::stateTopic,
                 node.config().getInt("request.timeout.ms"));
+        StreamsGroupApis.addTo(
+                routes,
+                groups,
+                limits.limit(),
+                controlPlane::image,
+                creation,
+                node.config().getList("group.coordinator.rebalance.protocols").contains("streams"));
         return routes.build(node.versions());
     }
 

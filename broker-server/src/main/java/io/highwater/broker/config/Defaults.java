@@ -21,6 +21,7 @@ final class Defaults {
             Map.entry("controller.quorum.bootstrap.servers", CONTROLLER_ADDRESS),
             Map.entry("log.dirs", "./highwater-data"),
             Map.entry("group.initial.rebalance.delay.ms", "0"),
+            Map.entry("group.streams.initial.rebalance.delay.ms", "0"),
             Map.entry("offsets.topic.replication.factor", "1"),
             Map.entry("transaction.state.log.replication.factor", "1"),
             Map.entry("transaction.state.log.min.isr", "1"));

@@ -26,7 +26,6 @@ public record Fate(Kind kind, String reason) {
         PURGATORY("a waiting request is removed as soon as it ends"),
         UNUSED("controllers send no requests to brokers"),
         SHARE("Highwater has no share groups"),
-        STREAMS("Highwater has no streams groups"),
         TIERING("Highwater has no tiered storage"),
         TELEMETRY("Highwater collects no client telemetry"),
         UNSTABLE("only stable versions are offered"),

@@ -22,6 +22,7 @@ import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequest
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -39,8 +40,10 @@ public final class CoordinatedGroups {
     private static final short OFFSETS_BY_NAME_VERSION = 9;
     private static final short DESCRIBE_VERSION = 5;
     private static final short CONSUMER_DESCRIBE_VERSION = 0;
+    private static final short STREAMS_DESCRIBE_VERSION = 0;
     private static final String CLASSIC = "classic";
     private static final String CONSUMER = "consumer";
+    private static final String STREAMS = "streams";
 
     private final GroupCoordination groups;
     private final int mostGroups;
@@ -101,14 +104,24 @@ public final class CoordinatedGroups {
                                         ConsumerGroupDescribeResponseData.DescribedGroup::groupId,
                                         group -> group.members().size(),
                                         Math::max))));
+        CompletableFuture<Map<String, Integer>> streams = members(
+                ids(some, STREAMS),
+                ids -> groups.streamsGroupDescribe(
+                                caller(ApiKeys.STREAMS_GROUP_DESCRIBE, STREAMS_DESCRIBE_VERSION), ids, false)
+                        .thenApply(described -> described.stream()
+                                .collect(Collectors.toMap(
+                                        StreamsGroupDescribeResponseData.DescribedGroup::groupId,
+                                        group -> group.members().size(),
+                                        Math::max))));
         List<CompletableFuture<OffsetFetchResponseGroup>> offsets =
                 some.stream().map(this::offsets).toList();
         return CompletableFuture.allOf(
-                        CompletableFuture.allOf(classic, consumer),
+                        CompletableFuture.allOf(classic, consumer, streams),
                         CompletableFuture.allOf(offsets.toArray(new CompletableFuture<?>[0])))
                 .thenApply(done -> {
                     Map<String, Integer> members = new HashMap<>(classic.join());
                     members.putAll(consumer.join());
+                    members.putAll(streams.join());
                     return put(some, members, offsets, mostOffsets);
                 });
     }

@@ -11,14 +11,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.GroupListing;
-import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.feature.SupportedVersionRange;
 import org.apache.kafka.common.utils.Utils;
@@ -143,14 +141,7 @@ public final class TakeoverRules {
 
     private void group(GroupListing group) {
         GroupType type = group.type().orElse(GroupType.CLASSIC);
-        if (type == GroupType.STREAMS) {
-            boolean isStopped = group.groupState().equals(Optional.of(GroupState.EMPTY));
-            (isStopped ? warnings : errors)
-                    .add(
-                            "group",
-                            group.groupId(),
-                            "Highwater has no streams groups; restart the application with group.protocol=classic");
-        } else if (type != GroupType.CLASSIC && type != GroupType.CONSUMER) {
+        if (type != GroupType.CLASSIC && type != GroupType.CONSUMER && type != GroupType.STREAMS) {
             errors.add(
                     "group", group.groupId(), "Highwater has no " + type.name().toLowerCase(Locale.ROOT) + " groups");
         }

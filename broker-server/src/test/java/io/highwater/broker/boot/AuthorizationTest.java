@@ -16,6 +16,7 @@ import io.highwater.wire.api.VersionRange;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -37,13 +38,20 @@ import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -162,7 +170,8 @@ class AuthorizationTest {
                 "OFFSET_FETCH",
                 "DESCRIBE_GROUPS",
                 "DELETE_GROUPS",
-                "CONSUMER_GROUP_DESCRIBE"
+                "CONSUMER_GROUP_DESCRIBE",
+                "STREAMS_GROUP_DESCRIBE"
             })
     void whatIsAllowedIsAnsweredBesideWhatIsNot(ApiKeys api) throws IOException {
         AUTHORIZER.clientsMay = AuthorizationTest::openOnly;
@@ -176,6 +185,55 @@ class AuthorizationTest {
             assertThat(answer.toString())
                     .containsAnyOf(topic.getKey(), topic.getValue().toString());
         }
+    }
+
+    @Test
+    void aStreamsGroupGetsItsTopicsOnlyWithTheRightsOfAMember() throws IOException {
+        AUTHORIZER.clientsMay = access -> !access.name().equals("secret")
+                && (access.operation() != AclOperation.CREATE || access.name().equals("__consumer_offsets"));
+        assertThat(joinStreams("reader", "secret", 1).errorCode()).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+        assertThat(joinStreams("reader", "__consumer_offsets", 1).errorCode())
+                .isEqualTo(Errors.STREAMS_INVALID_TOPOLOGY.code());
+        await().untilAsserted(() -> assertThat(joinStreams("denied", "open", 1).status())
+                .asString()
+                .contains("may not create the topics [denied-changelog]"));
+
+        AUTHORIZER.clientsMay = access -> true;
+        await().untilAsserted(() ->
+                assertThat(joinStreams("denied", "open", 1).activeTasks()).hasSize(1));
+        await().untilAsserted(() -> assertThat(joinStreams("wide", "open", 3).status())
+                .asString()
+                .contains("Could not create wide-changelog", "replication factor of 3"));
+
+        AUTHORIZER.clientsMay = access -> !access.name().equals("denied-changelog");
+        var described = (StreamsGroupDescribeResponseData)
+                ask(new StreamsGroupDescribeRequestData().setGroupIds(List.of("denied")));
+        assertThat(described.groups().get(0).errorCode()).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+    }
+
+    private static ConditionFactory await() {
+        return Awaitility.await().atMost(Duration.ofMinutes(1));
+    }
+
+    private static StreamsGroupHeartbeatResponseData joinStreams(String group, String source, int replicas)
+            throws IOException {
+        var unused = ask(new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group)));
+        var changelog = new StreamsGroupHeartbeatRequestData.TopicInfo()
+                .setName(group + "-changelog")
+                .setReplicationFactor((short) replicas);
+        var part = new StreamsGroupHeartbeatRequestData.Subtopology()
+                .setSubtopologyId("0")
+                .setSourceTopics(List.of(source))
+                .setStateChangelogTopics(List.of(changelog));
+        return (StreamsGroupHeartbeatResponseData) ask(new StreamsGroupHeartbeatRequestData()
+                .setGroupId(group)
+                .setMemberId("member")
+                .setProcessId("process")
+                .setRebalanceTimeoutMs(60_000)
+                .setActiveTasks(List.of())
+                .setStandbyTasks(List.of())
+                .setWarmupTasks(List.of())
+                .setTopology(new StreamsGroupHeartbeatRequestData.Topology().setSubtopologies(List.of(part))));
     }
 
     @Test

@@ -41,8 +41,7 @@ class TakeoverRulesTest {
         group("readers", GroupType.CONSUMER, GroupState.STABLE);
 
         assertThat(rules().errors()).isEmpty();
-        assertThat(rules().warnings().toString())
-                .contains("topic old: message.format.version", "group stopped", "node 9");
+        assertThat(rules().warnings().toString()).contains("topic old: message.format.version", "node 9");
     }
 
     @ParameterizedTest
@@ -86,11 +85,11 @@ class TakeoverRulesTest {
     }
 
     @Test
-    void shareGroupsAndRunningStreamsGroupsAreObstacles() {
+    void onlyShareGroupsAreObstacles() {
         group("queue", GroupType.SHARE, GroupState.EMPTY);
         group("counts", GroupType.STREAMS, GroupState.STABLE);
 
-        assertThat(rules().errors()).hasSize(2).asString().contains("group queue", "no share groups", "group counts");
+        assertThat(rules().errors()).hasSize(1).asString().contains("group queue", "no share groups");
     }
 
     private void group(String id, GroupType type, GroupState state) {

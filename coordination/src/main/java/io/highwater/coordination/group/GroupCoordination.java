@@ -37,6 +37,10 @@ import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
@@ -323,6 +327,26 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     public CompletableFuture<List<ConsumerGroupDescribeResponseData.DescribedGroup>> consumerGroupDescribe(
             GroupRequestContext caller, List<String> groupIds) {
         return ask(service -> service.consumerGroupDescribe(caller.asContext(), groupIds));
+    }
+
+    /** Heartbeat, join and leave of a streams group (KIP-1071). */
+    public CompletableFuture<StreamsHeartbeat> streamsGroupHeartbeat(
+            GroupRequestContext caller, StreamsGroupHeartbeatRequestData request) {
+        return ask(service -> service.streamsGroupHeartbeat(caller.asContext(), request))
+                .thenApply(result -> new StreamsHeartbeat(
+                        result.data(), List.copyOf(result.creatableTopics().values())));
+    }
+
+    /** Describes streams groups; one entry per id asked for. */
+    public CompletableFuture<List<StreamsGroupDescribeResponseData.DescribedGroup>> streamsGroupDescribe(
+            GroupRequestContext caller, List<String> groupIds, boolean withTopologyDescription) {
+        return ask(service -> service.streamsGroupDescribe(caller.asContext(), groupIds, withTopologyDescription));
+    }
+
+    /** Passes a description to the plugin that stores them; UNSUPPORTED_VERSION without one. */
+    public CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponseData> updateTopologyDescription(
+            GroupRequestContext caller, StreamsGroupTopologyDescriptionUpdateRequestData request) {
+        return ask(service -> service.streamsGroupTopologyDescriptionUpdate(caller.asContext(), request));
     }
 
     /** Deletes empty groups with their offsets; one entry per id asked for. */

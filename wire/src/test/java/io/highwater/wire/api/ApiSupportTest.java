@@ -28,10 +28,7 @@ class ApiSupportTest {
             ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY,
             ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
             ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
-            ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
-            ApiKeys.STREAMS_GROUP_HEARTBEAT,
-            ApiKeys.STREAMS_GROUP_DESCRIBE,
-            ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE);
+            ApiKeys.DELETE_SHARE_GROUP_OFFSETS);
 
     @Test
     void theBrokerListenerAnswersKafkasApisExceptThoseNotBuiltYet() {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -20,6 +21,7 @@ import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -74,20 +76,45 @@ public final class TopicAutoCreation {
                 toCreate.add(newTopic(name, config.current()));
             }
         }
+        if (!admit(toCreate, caller, (name, cause) -> {})) {
+            toCreate.forEach(topic -> toTell.put(topic.name(), StateLimit.ERROR));
+        }
+        return toTell;
+    }
+
+    /**
+     * Starts to create topics with their own partitions and settings, unless they are being created already.
+     *
+     * @param onFailure gets the name of each one that fails, and the cause
+     */
+    public void start(List<CreatableTopic> topics, Caller caller, BiConsumer<String, String> onFailure) {
+        var toCreate = new CreateTopicsRequestData.CreatableTopicCollection();
+        for (CreatableTopic topic : topics) {
+            if (underWay.add(topic.name())) {
+                toCreate.add(topic.duplicate());
+            }
+        }
+        var unused = admit(toCreate, caller, onFailure);
+    }
+
+    /** Asks the controller; false if there is no room for the partitions. */
+    private boolean admit(
+            CreateTopicsRequestData.CreatableTopicCollection toCreate,
+            Caller caller,
+            BiConsumer<String, String> onFailure) {
         if (toCreate.isEmpty()) {
-            return toTell;
+            return true;
         }
         long partitions = admission.added(toCreate);
         if (admission.reserve(partitions)) {
-            ask(toCreate, partitions, caller);
-        } else {
-            for (CreatableTopic topic : toCreate) {
-                admission.refuse();
-                underWay.remove(topic.name());
-                toTell.put(topic.name(), StateLimit.ERROR);
-            }
+            ask(toCreate, partitions, caller, onFailure);
+            return true;
         }
-        return toTell;
+        for (CreatableTopic topic : toCreate) {
+            onFailure.accept(topic.name(), admission.refuse());
+            underWay.remove(topic.name());
+        }
+        return false;
     }
 
     /** Whether Kafka allows a topic of that name. */
@@ -100,7 +127,11 @@ public final class TopicAutoCreation {
         }
     }
 
-    private void ask(CreateTopicsRequestData.CreatableTopicCollection topics, long reservedPartitions, Caller caller) {
+    private void ask(
+            CreateTopicsRequestData.CreatableTopicCollection topics,
+            long reservedPartitions,
+            Caller caller,
+            BiConsumer<String, String> onFailure) {
         CreateTopicsRequestData request = new CreateTopicsRequestData()
                 .setTopics(topics)
                 .setTimeoutMs(config.current().getInt("request.timeout.ms"));
@@ -110,23 +141,33 @@ public final class TopicAutoCreation {
                 .forward(new RequestHeader(ApiKeys.CREATE_TOPICS, CREATE_TOPICS_VERSION, "", 0), request, caller)
                 .whenComplete((answer, failure) -> {
                     admission.release(reservedPartitions);
-                    finished(names, answer, failure);
+                    finished(names, answer, failure, onFailure);
                 });
     }
 
-    private void finished(Set<String> names, @Nullable ApiMessage answer, @Nullable Throwable failure) {
+    private void finished(
+            Set<String> names,
+            @Nullable ApiMessage answer,
+            @Nullable Throwable failure,
+            BiConsumer<String, String> onFailure) {
         underWay.removeAll(names);
         if (failure != null) {
             LOG.warn("could not create the topics {}: {}", names, failure.toString());
+            names.forEach(name -> onFailure.accept(name, failure.toString()));
         } else if (answer instanceof CreateTopicsResponseData created) {
             created.topics().stream()
                     .filter(topic -> topic.errorCode() != Errors.NONE.code()
                             && topic.errorCode() != Errors.TOPIC_ALREADY_EXISTS.code())
-                    .forEach(topic -> LOG.warn(
-                            "could not create the topic {}: {} ({})",
-                            topic.name(),
-                            Errors.forCode(topic.errorCode()),
-                            topic.errorMessage()));
+                    .forEach(topic -> {
+                        LOG.warn(
+                                "could not create the topic {}: {} ({})",
+                                topic.name(),
+                                Errors.forCode(topic.errorCode()),
+                                topic.errorMessage());
+                        onFailure.accept(
+                                topic.name(),
+                                new ApiError(topic.errorCode(), topic.errorMessage()).messageWithFallback());
+                    });
         }
     }
 

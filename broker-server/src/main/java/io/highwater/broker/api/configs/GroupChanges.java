@@ -31,6 +31,7 @@ final class GroupChanges {
                 requireInBounds(setting, number.longValue());
             }
         }
+        requireKnownAssignor(entries.get("streams.assignor.name"));
         for (String kind : KINDS) {
             requireMore(entries, kind + ".session.timeout.ms", kind + ".heartbeat.interval.ms");
         }
@@ -42,6 +43,15 @@ final class GroupChanges {
             return setting.parse(value);
         } catch (InvalidSettingException e) {
             throw new RefusedException(Errors.INVALID_CONFIG, "Invalid value: " + e.getMessage());
+        }
+    }
+
+    /** The name of an assignor that is given as a class is known only to the coordinator. */
+    private void requireKnownAssignor(@Nullable String name) throws RefusedException {
+        List<String> known = broker.getList("group.streams.assignors");
+        if (name != null && !known.contains(name.trim()) && known.stream().noneMatch(each -> each.contains("."))) {
+            throw new RefusedException(
+                    Errors.INVALID_CONFIG, "streams.assignor.name must be one of " + known + ", not " + name);
         }
     }
 

@@ -22,6 +22,8 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -61,8 +63,11 @@ final class GroupAdmission {
         String cause = limit.refuse(StateKind.GROUPS);
         ApiMessage response =
                 ErrorAnswers.of(request.api(), request.version(), request.body(), StateLimit.ERROR.exception());
+        // The other responses have no field for the cause.
         if (response instanceof ConsumerGroupHeartbeatResponseData heartbeat) {
-            heartbeat.setErrorMessage(cause); // the other responses have no such field
+            heartbeat.setErrorMessage(cause);
+        } else if (response instanceof StreamsGroupHeartbeatResponseData heartbeat) {
+            heartbeat.setErrorMessage(cause);
         }
         return Future.succeededFuture(response);
     }
@@ -73,6 +78,9 @@ final class GroupAdmission {
             return isJoinRefused(caller, join.groupId(), !join.memberId().isEmpty());
         }
         if (request.body() instanceof ConsumerGroupHeartbeatRequestData heartbeat) {
+            return isJoinRefused(caller, heartbeat.groupId(), heartbeat.memberEpoch() != 0);
+        }
+        if (request.body() instanceof StreamsGroupHeartbeatRequestData heartbeat) {
             return isJoinRefused(caller, heartbeat.groupId(), heartbeat.memberEpoch() != 0);
         }
         if (request.body() instanceof OffsetCommitRequestData commit) {
@@ -135,7 +143,10 @@ final class GroupAdmission {
                 .thenCombine(
                         groups.consumerGroupDescribe(as(caller, ApiKeys.CONSUMER_GROUP_DESCRIBE), List.of(group)),
                         (classic, consumer) -> classic.get(0).errorCode() == notFound
-                                && consumer.get(0).errorCode() == notFound);
+                                && consumer.get(0).errorCode() == notFound)
+                .thenCombine(
+                        groups.streamsGroupDescribe(as(caller, ApiKeys.STREAMS_GROUP_DESCRIBE), List.of(group), false),
+                        (isNeither, streams) -> isNeither && streams.get(0).errorCode() == notFound);
     }
 
     private static GroupRequestContext as(GroupRequestContext caller, ApiKeys api) {
