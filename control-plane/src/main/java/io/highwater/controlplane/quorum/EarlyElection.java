@@ -152,7 +152,7 @@ final class EarlyElection implements AutoCloseable {
                     peer.id(),
                     peer.host(),
                     peer.port());
-            standAfter(turn(nodeId, voters, peer.id()) * TURN_MS, lost);
+            standAfter(turn(peer.id()) * TURN_MS, lost);
         } else {
             forget(lost);
         }
@@ -162,7 +162,7 @@ final class EarlyElection implements AutoCloseable {
      * How many voters become candidates before this one. If the others are not known, the node id is used, because ids
      * are usually consecutive.
      */
-    static long turn(int nodeId, List<Integer> voters, int goneId) {
+    private long turn(int goneId) {
         return voters.isEmpty()
                 ? nodeId % 3
                 : voters.stream().filter(id -> id < nodeId && id != goneId).count();

@@ -130,7 +130,7 @@ public final class QuorumNode {
                 bootstrapServers(config),
                 endpoints(),
                 Feature.KRAFT_VERSION.supportedVersionRange(),
-                settings.isController() ? new StaggeredQuorumConfig(config, settings.nodeId()) : config.quorum());
+                config.quorum());
         this.checks = new QuorumRequestChecks(settings.nodeId(), listenerName, new QuorumRequestChecks.Quorum() {
             @Override
             public LeaderAndEpoch leader() {
