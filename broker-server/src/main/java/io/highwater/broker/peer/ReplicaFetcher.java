@@ -218,7 +218,7 @@ final class ReplicaFetcher {
                 continue;
             }
             if (followed.retryAtMs() > nowMs) {
-                nextMs = Math.min(nextMs, followed.retryAtMs());
+                nextMs = Math.min(nextMs, Math.max(followed.retryAtMs(), nowMs + gatherMs()));
             } else if (isThrottled(followed)) {
                 nextMs = Math.min(nextMs, nowMs + THROTTLED_RETRY_MS);
             } else {
@@ -231,7 +231,7 @@ final class ReplicaFetcher {
             connect();
         } else {
             // The request must end when the next waiting partition can be fetched.
-            fetch(connection, wanted, (int) Math.min(settings.waitMaxMs(), Math.max(gatherMs(), nextMs - nowMs)));
+            fetch(connection, wanted, (int) Math.min(settings.waitMaxMs(), nextMs - nowMs));
         }
     }
 

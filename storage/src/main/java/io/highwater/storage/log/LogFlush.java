@@ -13,8 +13,12 @@ final class LogFlush {
 
     private final LogState state;
 
+    /** The directory of a new log is not fsynced before its first flush. */
+    private volatile boolean isDirectorySynced;
+
     LogFlush(LogState state) {
         this.state = state;
+        this.isDirectorySynced = state.recoveryPoint() > state.logStartOffset;
     }
 
     /** Waits until all below {@code wanted} is on disk, or the whole log if it was truncated below that. */
@@ -46,12 +50,13 @@ final class LogFlush {
                 throw e;
             }
         }
-        boolean mayBeFirst = from <= state.logStartOffset;
+        boolean mayBeFirst = !isDirectorySynced;
         if (mayBeFirst) {
             DurableFiles.syncName(state.files.directory());
         }
         if (newFiles || mayBeFirst) {
             DurableFiles.syncDirectory(state.files.directory());
+            isDirectorySynced = true;
         }
         if (flushEpochs()) {
             state.flushed(recoveryPoint, truncations, System.currentTimeMillis());
