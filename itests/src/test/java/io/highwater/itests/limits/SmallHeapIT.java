@@ -1,0 +1,72 @@
+package io.highwater.itests.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.highwater.itests.NodeProcess;
+import io.highwater.itests.Ports;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A process with the heap of the smallest container, and default settings. */
+@Tag("long")
+class SmallHeapIT {
+    private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
+
+    /** Many times the estimate of a group. */
+    private static final Map<TopicPartition, OffsetAndMetadata> LARGE =
+            Map.of(PARTITION, new OffsetAndMetadata(0, "x".repeat(4_000)));
+
+    @Test
+    void largeGroupsAreRefusedInTimeAndLoadedAfterAKill(@TempDir Path directory) throws Exception {
+        List<Integer> ports = Ports.free(2);
+        Path settings = Files.writeString(directory.resolve("server.properties"), """
+    process.roles=broker,controller
+    node.id=1
+    controller.listener.names=CONTROLLER
+    listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d
+    controller.quorum.voters=1@127.0.0.1:%2$d
+    offsets.topic.replication.factor=1
+    highwater.http.port=-1
+    log.dirs=%3$s
+    """.formatted(
+                        ports.get(0), ports.get(1), directory.resolve("data")));
+        try (NodeProcess node = new NodeProcess(directory, "-Xmx42m", "-XX:+ExitOnOutOfMemoryError");
+                Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + ports.get(0)))) {
+            node.startHighwater(settings);
+            await().atMost(Duration.ofSeconds(90)).until(() -> node.console().contains("serves after"));
+            admin.createTopics(List.of(new NewTopic(PARTITION.topic(), 1, (short) 1)))
+                    .all()
+                    .get();
+
+            assertThatThrownBy(() -> {
+                        for (int i = 0; i < 20_000; i++) {
+                            admin.alterConsumerGroupOffsets("group-" + i, LARGE)
+                                    .all()
+                                    .get();
+                        }
+                    })
+                    .hasCauseInstanceOf(PolicyViolationException.class);
+            assertThat(node.console()).contains("heap is almost full");
+
+            int groups = admin.listGroups().all().get().size();
+            node.kill();
+            node.startHighwater(settings);
+            admin.alterConsumerGroupOffsets("group-0", LARGE).all().get();
+            await().untilAsserted(
+                            () -> assertThat(admin.listGroups().all().get()).hasSize(groups));
+        }
+    }
+}
