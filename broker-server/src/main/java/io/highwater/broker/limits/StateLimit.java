@@ -68,7 +68,7 @@ public final class StateLimit implements SeriesSource {
         return full.contains(kind);
     }
 
-    /** Whether existing ones of a kind that {@link #isFull} may still get more members, offsets or partitions. */
+    /** Whether existing ones of a kind that {@link #isFull} may still get more offsets or partitions. */
     public synchronized boolean mayExistingGrow() {
         return !isHeapFull && counts.bytes() - maxBytes <= maxBytes / TOLERATED_PART;
     }

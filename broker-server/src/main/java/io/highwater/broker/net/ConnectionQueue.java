@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -222,13 +223,22 @@ final class ConnectionQueue {
             if (open <= capacity) {
                 return;
             }
+            // Listeners of nodes are spared, unless most connections are theirs, as on a controller.
+            List<QueuedConnection> clients = admitted(queue -> !queue.own.ofBrokers());
             closing = ConnectionCapacity.toClose(
-                    listeners.stream().flatMap(queue -> queue.admitted.stream()).toList(), System.nanoTime());
+                    clients.size() > open / 2 ? clients : admitted(queue -> true), System.nanoTime());
             listeners.forEach(queue -> closing.forEach(queue::remove));
         }
         closing.forEach(
                 idle -> idle.evict("the node has room for " + capacity + " connections; raise ulimit -n or the heap"));
         admitWaiting();
+    }
+
+    private List<QueuedConnection> admitted(Predicate<ListenerQueue> by) {
+        return listeners.stream()
+                .filter(by)
+                .flatMap(queue -> queue.admitted.stream())
+                .toList();
     }
 
     /** The number of admitted connections. */

@@ -159,6 +159,19 @@ class ConnectionQueueTest {
     }
 
     @Test
+    void aboveTheCapacityAnIdleBrokerIsSpared() {
+        ConnectionQueue queue = queue(ANY, ANY, Map.of("BROKERS", new OfListener(ANY, ANY, true)));
+        TestConnection broker = new TestConnection(0);
+        queue.add("BROKERS", () -> {}).accepted(broker);
+        LongStream.of(1, 2).mapToObj(TestConnection::new).forEach(queue.add("CLIENTS", () -> {})::accepted);
+
+        queue.keepWithin(2);
+
+        assertThat(broker.isEvicted).isFalse();
+        assertThat(queue.open()).isEqualTo(2);
+    }
+
+    @Test
     void theCapacityLeavesFilesForSegmentsAndHeapForTheRest() {
         assertThat(ConnectionCapacity.of(20_000, 6_666, 1L << 30)).isEqualTo(11_334);
         assertThat(ConnectionCapacity.of(Long.MAX_VALUE, 13_106, 32 << 20)).isEqualTo(1_024);

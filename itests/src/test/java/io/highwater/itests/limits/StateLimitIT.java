@@ -70,7 +70,7 @@ class StateLimitIT {
             limitTo(usedBytes * 2 / 3);
             assertRefused(() -> write(running, 2));
             assertRefused(() -> commit("third", 2));
-            assertRefused(() -> read("classic", "classic"));
+            read("classic", "classic");
             cluster.broker(1).restart();
             await().until(() -> bytes("groups") > 0);
             assertRefused(() -> commit("new", 0));

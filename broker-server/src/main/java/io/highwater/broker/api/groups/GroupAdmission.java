@@ -32,8 +32,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses new groups while the {@link StateLimit} has no room for them, and far above it new members and new offsets too.
- * Only then does it ask the coordinator what exists.
+ * Refuses new groups while the {@link StateLimit} has no room for them, and far above it first offsets that
+ * no member commits. Only then does it ask the coordinator what exists.
  */
 final class GroupAdmission {
     private final StateLimit limit;
@@ -75,13 +75,13 @@ final class GroupAdmission {
     private CompletableFuture<Boolean> isRefused(ApiRequest request) {
         GroupRequestContext caller = GroupApi.caller(request);
         if (request.body() instanceof JoinGroupRequestData join) {
-            return isJoinRefused(caller, join.groupId(), !join.memberId().isEmpty());
+            return createsGroup(caller, join.groupId(), !join.memberId().isEmpty());
         }
         if (request.body() instanceof ConsumerGroupHeartbeatRequestData heartbeat) {
-            return isJoinRefused(caller, heartbeat.groupId(), heartbeat.memberEpoch() != 0);
+            return createsGroup(caller, heartbeat.groupId(), heartbeat.memberEpoch() != 0);
         }
         if (request.body() instanceof StreamsGroupHeartbeatRequestData heartbeat) {
-            return isJoinRefused(caller, heartbeat.groupId(), heartbeat.memberEpoch() != 0);
+            return createsGroup(caller, heartbeat.groupId(), heartbeat.memberEpoch() != 0);
         }
         if (request.body() instanceof OffsetCommitRequestData commit) {
             return isCommitRefused(
@@ -107,16 +107,14 @@ final class GroupAdmission {
     }
 
     /** @param isMember as the request claims; the coordinator checks that */
-    private CompletableFuture<Boolean> isJoinRefused(GroupRequestContext caller, String group, boolean isMember) {
-        return !isMember && limit.mayExistingGrow()
-                ? isNew(caller, group)
-                : CompletableFuture.completedFuture(!isMember);
+    private CompletableFuture<Boolean> createsGroup(GroupRequestContext caller, String group, boolean isMember) {
+        return isMember ? CompletableFuture.completedFuture(false) : isNew(caller, group);
     }
 
     private CompletableFuture<Boolean> isCommitRefused(
             GroupRequestContext caller, String group, boolean isMember, Stream<OffsetFetchRequestTopics> offsets) {
-        if (limit.mayExistingGrow()) {
-            return isMember ? CompletableFuture.completedFuture(false) : isNew(caller, group);
+        if (isMember || limit.mayExistingGrow()) {
+            return createsGroup(caller, group, isMember);
         }
         var wanted = new OffsetFetchRequestGroup().setGroupId(group).setTopics(offsets.toList());
         return groups.fetchOffsets(as(caller, ApiKeys.OFFSET_FETCH), wanted, false)
