@@ -18,26 +18,35 @@ public final class HeapWatch {
     /** G1 frees most garbage some time after it has found it, so the first collection comes at this part of full. */
     private static final double EARLY = 0.875;
 
-    /** The interval doubles while the heap is full: each new collection ends G1's work on the last one. */
+    /** The interval doubles while the heap is full. */
     private static final long MIN_INTERVAL_MS = 2_000;
 
-    private static final long MAX_INTERVAL_MS = 300_000;
+    private static final long MAX_INTERVAL_MS = 60_000;
+
+    private static final int GARBAGE_BYTES = 64 << 10;
 
     private final DoubleSupplier fill;
+    private final long heapBytes;
     private final Runnable collect;
+    /** Volatile, so that the compiler keeps the allocations. */
+    @SuppressWarnings("UnusedVariable")
+    private volatile byte[] garbage = {};
+
     private double lastFill;
     private long intervalMs;
     private long collectedAtMs;
 
     /** @param fill of the old generation; 1 is full */
-    HeapWatch(DoubleSupplier fill, Runnable collect) {
+    HeapWatch(DoubleSupplier fill, Runnable collect, long heapBytes) {
+        this.heapBytes = heapBytes;
         this.fill = fill;
         this.collect = collect;
     }
 
     /** Watches this JVM. With the launcher's options, G1 collects while the broker runs. */
     public static HeapWatch ofProcess() {
-        return new HeapWatch(HeapWatch::fillOfProcess, System::gc);
+        return new HeapWatch(
+                HeapWatch::fillOfProcess, System::gc, Runtime.getRuntime().maxMemory());
     }
 
     /** May wait for a collection. */
@@ -47,12 +56,22 @@ public final class HeapWatch {
         boolean isDue = now >= 1 ? !wasFull || nowMs - collectedAtMs >= intervalMs : now >= EARLY && lastFill < EARLY;
         if (isDue) {
             collect.run();
+            if (wasFull) {
+                finishCollection();
+            }
             collectedAtMs = nowMs;
             intervalMs = wasFull ? Math.min(2 * intervalMs, MAX_INTERVAL_MS) : MIN_INTERVAL_MS;
             now = fill.getAsDouble();
         }
         lastFill = now;
         return now >= 1;
+    }
+
+    /** G1 frees old garbage during young collections. An idle broker has none, so this causes some. */
+    private void finishCollection() {
+        for (long bytes = 0; bytes < heapBytes / 2 && fill.getAsDouble() >= EARLY; bytes += GARBAGE_BYTES) {
+            garbage = new byte[GARBAGE_BYTES];
+        }
     }
 
     private static double fillOfProcess() {

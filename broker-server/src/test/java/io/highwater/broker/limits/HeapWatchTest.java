@@ -9,10 +9,13 @@ class HeapWatchTest {
     private double live;
     private double garbage;
     private int collections;
-    private final HeapWatch watch = new HeapWatch(() -> live + garbage, () -> {
-        garbage = 0;
-        collections++;
-    });
+    private final HeapWatch watch = new HeapWatch(
+            () -> live + garbage,
+            () -> {
+                garbage = 0;
+                collections++;
+            },
+            0);
 
     @Test
     void garbageDoesNotFillTheHeap() {
