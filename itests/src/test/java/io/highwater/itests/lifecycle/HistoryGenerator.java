@@ -12,6 +12,7 @@ import io.highwater.itests.lifecycle.DiskSteps.StartWithSwappedDisks;
 import io.highwater.itests.lifecycle.DiskSteps.StartWithoutDisk;
 import io.highwater.itests.lifecycle.GroupSteps.CommitOffset;
 import io.highwater.itests.lifecycle.GroupSteps.DeleteGroup;
+import io.highwater.itests.lifecycle.GroupSteps.RunStreams;
 import io.highwater.itests.lifecycle.RecordSteps.DeleteRecords;
 import io.highwater.itests.lifecycle.RecordSteps.Produce;
 import io.highwater.itests.lifecycle.TopicSteps.AddPartitions;
@@ -104,6 +105,8 @@ final class HistoryGenerator {
             return new MoveToDisk(topic, partition, broker(), random.nextInt(Disks.PER_BROKER));
         } else if (dice < 74) {
             return new CommitOffset(oneOf("g", "h"), topic, partition, random.nextInt(1000));
+        } else if (dice < 75) {
+            return new RunStreams(oneOf("g", "h"), "a");
         } else if (dice < 76) {
             return new DeleteGroup(oneOf("g", "h"));
         } else {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
@@ -87,6 +88,21 @@ class LifecycleIT {
     @Tag("long")
     void aReplicaThatWasAwayBringsNoDeletedRecordsBack() {
         assertThat(KnownHistories.awayUntilTombstonesExpire().run()).isNull();
+    }
+
+    @Test
+    void offsetsAreKeptWhenAGroupBecomesAStreamsGroup() {
+        List<Step> steps = List.of(
+                new TopicSteps.CreateTopic("a", 2, 1, Map.of()),
+                new GroupSteps.CommitOffset("g", "a", 0, 5),
+                new GroupSteps.RunStreams("g", "a"),
+                new BrokerSteps.Kill(1),
+                new GroupSteps.CommitOffset("g", "a", 1, 7),
+                new GroupSteps.RunStreams("g", "a"),
+                new BrokerSteps.Restart(1),
+                new GroupSteps.DeleteGroup("g"));
+
+        assertThat(new History(1, Map.of(), steps).run()).isNull();
     }
 
     private static int brokers(long seed, int seedsPerCluster) {
