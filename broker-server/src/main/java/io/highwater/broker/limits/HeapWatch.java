@@ -56,7 +56,7 @@ public final class HeapWatch {
         boolean isDue = now >= 1 ? !wasFull || nowMs - collectedAtMs >= intervalMs : now >= EARLY && lastFill < EARLY;
         if (isDue) {
             collect.run();
-            if (wasFull) {
+            if (now >= 1) {
                 finishCollection();
             }
             collectedAtMs = nowMs;
