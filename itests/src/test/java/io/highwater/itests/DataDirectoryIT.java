@@ -2,6 +2,8 @@ package io.highwater.itests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.storage.damage.KnownDamage;
+import io.highwater.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +37,7 @@ class DataDirectoryIT {
             } else {
                 broker.kill();
             }
+            StoppedLogs.assertUndamaged(broker.data());
         }
     }
 
@@ -47,6 +50,27 @@ class DataDirectoryIT {
     @Tag("long")
     void kafkaAndHighwaterReadEachOthersRecordsAfterAKill(@TempDir Path directory) throws Exception {
         goToKafkaAndBack(End.KILLED, directory);
+    }
+
+    @Test
+    @Tag("long")
+    void kafkaContinuesALogWithKnownDamage(@TempDir Path directory) throws IOException {
+        try (BrokerProcess broker = new BrokerProcess(directory)) {
+            Path log = broker.data().resolve(TOPIC + "-0");
+            broker.startHighwater();
+            broker.createTopic(TOPIC, Map.of());
+            Clients.writeNumbered(broker.address(), TOPIC, 0, 10, Map.of());
+            broker.stop();
+            Files.delete(SegmentFiles.file(log, 0, SegmentFiles.LOG));
+            broker.startHighwater();
+            broker.stop();
+            assertThat(log.resolve(KnownDamage.FILE_NAME)).exists();
+
+            broker.startKafka();
+            Clients.writeNumbered(broker.address(), TOPIC, 10, 20, Map.of());
+
+            assertThat(SegmentFiles.file(log, 10, SegmentFiles.LOG)).isNotEmptyFile();
+        }
     }
 
     private static void goToKafkaAndBack(End end, Path directory) throws IOException {

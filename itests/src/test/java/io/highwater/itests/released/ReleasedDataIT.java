@@ -8,6 +8,7 @@ import io.highwater.broker.boot.StopRequest;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.itests.Clients;
 import io.highwater.itests.Ports;
+import io.highwater.itests.StoppedLogs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +38,7 @@ class ReleasedDataIT {
     @MethodSource("directories")
     void opensWhole(Release release, String end) throws Exception {
         Archives.unpack(release.file(end + ".zip"), directory);
+        StoppedLogs.assertUndamaged(directory);
         List<String> expected = Files.readAllLines(release.file(end + ".txt"));
         List<Integer> ports = Ports.free(2);
         String address = "127.0.0.1:" + ports.get(0);
