@@ -1,5 +1,6 @@
 package io.highwater.benchmark;
 
+import io.highwater.benchmark.load.ScrubLoad;
 import io.highwater.benchmark.measure.ProcFiles;
 import io.highwater.benchmark.nodes.Product;
 import io.highwater.benchmark.nodes.Workspace;
@@ -77,7 +78,10 @@ public final class BenchmarkMain {
             Runtime.getRuntime().addShutdownHook(new Thread(workspace::close));
             progress.print(section.name() + ": data in " + data + " on " + workspace.fileSystem());
             try {
-                measureAndReport(new SectionRunner(workspace, baseline, highwater, options.port(), progress), section);
+                boolean isScrub = section.name().equals(Sections.SCRUB);
+                Product theirs = isScrub ? ScrubLoad.withoutScrub(highwater) : baseline;
+                Product ours = isScrub ? ScrubLoad.alwaysScrubbing(highwater) : highwater;
+                measureAndReport(new SectionRunner(workspace, theirs, ours, options.port(), progress), section);
             } catch (Exception e) {
                 if (workspace.isClosed()) {
                     return false; // by Ctrl-C

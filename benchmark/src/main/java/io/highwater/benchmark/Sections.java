@@ -14,6 +14,7 @@ import io.highwater.benchmark.load.GrowingProducerIds;
 import io.highwater.benchmark.load.GrowingSegments;
 import io.highwater.benchmark.load.GrowthLoad;
 import io.highwater.benchmark.load.ProduceLoad;
+import io.highwater.benchmark.load.ScrubLoad;
 import io.highwater.benchmark.load.StartLoad;
 import io.highwater.benchmark.load.TransactionLoad;
 import io.highwater.benchmark.measure.Alternation;
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
  */
 record Sections(double length, double size) {
     static final String COLD_DISK = "cold-disk";
+    static final String SCRUB = "scrub";
 
     private static final int GROWTH_TURNS = 10;
 
@@ -48,6 +50,12 @@ record Sections(double length, double size) {
                         false,
                         false,
                         List.of(new Scenario("consume", "consume", timed(20, 25), ColdReadLoad::new))),
+                new Section(
+                        SCRUB,
+                        1,
+                        false,
+                        false,
+                        List.of(new Scenario("produce", "produce", timed(30, 30), ScrubLoad::new))),
                 new Section(
                         "start",
                         1,

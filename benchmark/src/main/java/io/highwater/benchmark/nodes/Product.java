@@ -27,6 +27,13 @@ public record Product(String name, List<String> format, List<String> start) {
         return new Product(name, List.of(launcher, "format", "-t", CLUSTER_ID, "-c"), List.of(launcher, "start", "-c"));
     }
 
+    /** This Highwater with another name and one more setting. */
+    public Product with(String newName, String setting) {
+        List<String> command = new ArrayList<>(start);
+        command.addAll(command.size() - 1, List.of("--set", setting));
+        return new Product(newName, format, command);
+    }
+
     /** The Kafka that the build of this checkout has downloaded. */
     public static Product kafka(Path checkout) throws IOException {
         Path jars = checkout.resolve("itests/kafka-reference/target/lib");
