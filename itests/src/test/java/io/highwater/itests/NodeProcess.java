@@ -101,6 +101,11 @@ public final class NodeProcess implements AutoCloseable {
         }
     }
 
+    int awaitExitCode() {
+        awaitEnd();
+        return process.exitValue();
+    }
+
     private void signal(String name) {
         try {
             int status = new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))

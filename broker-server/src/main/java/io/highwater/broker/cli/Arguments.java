@@ -4,14 +4,17 @@ import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.InvalidSettingException;
+import io.highwater.broker.config.SettingsFile;
 import io.highwater.controlplane.format.InitialVoters;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * @param format {@code --format}
  * @param bootstrapServer {@code --bootstrap-server HOST:PORT}
  * @param commandConfig {@code --command-config FILE}
+ * @param directories the words that are no options
+ * @param json {@code --json}
  */
 record Arguments(
         @Nullable Path file,
@@ -38,7 +43,10 @@ record Arguments(
         boolean ignoreFormatted,
         boolean format,
         @Nullable String bootstrapServer,
-        @Nullable Path commandConfig) {
+        @Nullable Path commandConfig,
+        List<Path> directories,
+        boolean json) {
+    private static final String DEFAULT_TIMEOUT_MS = "20000";
 
     /** The command line is invalid; the message says why. */
     static final class WrongUsageException extends Exception {
@@ -63,6 +71,8 @@ record Arguments(
         boolean format = false;
         String bootstrapServer = null;
         Path commandConfig = null;
+        List<Path> directories = new ArrayList<>();
+        boolean json = false;
         Map<String, String> settings = new LinkedHashMap<>();
         for (int at = from; at < words.length; at++) {
             String option = words[at];
@@ -78,9 +88,13 @@ record Arguments(
                 case "--standalone" -> voters = InitialVoters.standalone();
                 case "--no-initial-controllers" -> voters = InitialVoters.joining();
                 case "--initial-controllers" -> voters = InitialVoters.listed(value(words, at++));
-                default ->
-                    throw new WrongUsageException(
-                            option.startsWith("-") ? "unknown option " + option : "unknown argument " + option);
+                case "--json" -> json = true;
+                default -> {
+                    if (option.startsWith("-")) {
+                        throw new WrongUsageException("unknown option " + option);
+                    }
+                    directories.add(path(option));
+                }
             }
         }
         if (bootstrapServer == null && commandConfig != null) {
@@ -91,7 +105,17 @@ record Arguments(
                     "--bootstrap-server takes no settings of a node; those of a client go into --command-config FILE");
         }
         return new Arguments(
-                file, settings, clusterId, voters, scramUsers, ignoreFormatted, format, bootstrapServer, commandConfig);
+                file,
+                settings,
+                clusterId,
+                voters,
+                scramUsers,
+                ignoreFormatted,
+                format,
+                bootstrapServer,
+                commandConfig,
+                directories,
+                json);
     }
 
     /**
@@ -107,6 +131,22 @@ record Arguments(
         } catch (InvalidSettingException e) {
             throw new StartRefusedException(Reason.of(e), e);
         }
+    }
+
+    /** The settings of a client of {@code --bootstrap-server}. */
+    Map<String, Object> clientSettings() {
+        Map<String, Object> client = new HashMap<>();
+        try {
+            client.putAll(commandConfig == null ? Map.of() : SettingsFile.read(commandConfig, Map.of()));
+        } catch (IOException e) {
+            throw new StartRefusedException("cannot read " + commandConfig + ": " + Reason.of(e), e);
+        }
+        client.put("bootstrap.servers", Objects.requireNonNull(bootstrapServer));
+        Object timeoutMs = client.getOrDefault(
+                "request.timeout.ms", client.getOrDefault("default.api.timeout.ms", DEFAULT_TIMEOUT_MS));
+        client.putIfAbsent("request.timeout.ms", timeoutMs);
+        client.putIfAbsent("default.api.timeout.ms", timeoutMs);
+        return client;
     }
 
     /** Describes where the settings come from. */

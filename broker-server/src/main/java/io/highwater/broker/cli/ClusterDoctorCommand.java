@@ -2,25 +2,18 @@ package io.highwater.broker.cli;
 
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
-import io.highwater.broker.config.SettingsFile;
 import io.highwater.broker.takeover.ClusterFacts;
 import io.highwater.broker.takeover.ClusterSurvey;
 import io.highwater.broker.takeover.TakeoverRules;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
-import org.jspecify.annotations.Nullable;
 
 /** {@code highwater doctor --bootstrap-server}: says whether Highwater can take over a running Kafka cluster. */
 final class ClusterDoctorCommand implements Command {
-    private static final String DEFAULT_TIMEOUT_MS = "20000";
-
     private final PrintStream out;
 
     ClusterDoctorCommand(PrintStream out) {
@@ -29,7 +22,7 @@ final class ClusterDoctorCommand implements Command {
 
     @Override
     public int run(Arguments arguments) throws InterruptedException {
-        ClusterFacts facts = survey(Objects.requireNonNull(arguments.bootstrapServer()), arguments.commandConfig());
+        ClusterFacts facts = survey(Objects.requireNonNull(arguments.bootstrapServer()), arguments.clientSettings());
         TakeoverRules rules = new TakeoverRules(facts);
         out.printf(
                 "Cluster %s: brokers %d, topics %d, groups %d, features %s%n",
@@ -52,18 +45,7 @@ final class ClusterDoctorCommand implements Command {
         return 1;
     }
 
-    private ClusterFacts survey(String servers, @Nullable Path file) throws InterruptedException {
-        Map<String, Object> settings = new HashMap<>();
-        try {
-            settings.putAll(file == null ? Map.of() : SettingsFile.read(file, Map.of()));
-        } catch (IOException e) {
-            throw new StartRefusedException("cannot read " + file + ": " + Reason.of(e), e);
-        }
-        settings.put("bootstrap.servers", servers);
-        Object timeoutMs = settings.getOrDefault(
-                "request.timeout.ms", settings.getOrDefault("default.api.timeout.ms", DEFAULT_TIMEOUT_MS));
-        settings.putIfAbsent("request.timeout.ms", timeoutMs);
-        settings.putIfAbsent("default.api.timeout.ms", timeoutMs);
+    private ClusterFacts survey(String servers, Map<String, Object> settings) throws InterruptedException {
         out.println("Connecting to " + servers);
         try (Admin admin = Admin.create(settings)) {
             return new ClusterSurvey(admin, out::println).read();

@@ -19,6 +19,7 @@ public final class Commands {
             "  start     run one broker in the foreground; the first start formats its log directories",
             "  format    format empty log directories; needed before the first start of several controllers",
             "  doctor    check settings, log directories, certificates, logins and plugins of a stopped node",
+            "  verify    look for damage in the log directories of a stopped node, or compare running replicas",
             "  version   print the versions of Highwater, of Kafka's protocol, and of Java",
             "  apis      print the supported versions of each Kafka API, as Markdown",
             "  cluster   run several brokers on this machine in the background: highwater cluster help",
@@ -35,9 +36,14 @@ public final class Commands {
             "  -S USER, --add-scram USER    a first user, as SCRAM-SHA-512=[name=NAME,password=PASSWORD]; can be repeated",
             "  --ignore-formatted           succeed if all directories are formatted for this cluster already",
             "",
-            "with doctor only:",
+            "with doctor:",
             "  --bootstrap-server HOST:PORT ask a running Kafka cluster whether Highwater can take it over",
             "  --command-config FILE        the client's settings for that, such as TLS and a login",
+            "",
+            "with verify, which exits with 1 for damage or differences, and with 3 if something stays unchecked:",
+            "  DIRECTORY...                 log directories, Kafka's too; without any, those of the settings; or",
+            "  --bootstrap-server HOST:PORT compare the replicas of this cluster; takes --command-config FILE",
+            "  --json                       print the result as JSON",
             "",
             "with start, and with doctor to check such a start:",
             "  --format                     format empty log directories first. Only for a node's first start:",
@@ -72,6 +78,9 @@ public final class Commands {
         if (words.length > 0 && words[0].equals("doctor")) {
             System.getProperties().putIfAbsent("highwater.log.level", "WARN");
         }
+        if (words.length > 0 && words[0].equals("verify")) {
+            System.getProperties().putIfAbsent("highwater.log.target", "System.err");
+        }
         System.exit(run(words, System.out, System.err));
     }
 
@@ -94,7 +103,7 @@ public final class Commands {
                 USAGE.forEach(out::println);
                 return 0;
             }
-            Command command = command(words[0], out);
+            Command command = command(words[0], out, err);
             Arguments arguments = Arguments.parse(words, 1);
             if (arguments.clusterId() != null && !words[0].equals("format")) {
                 throw new WrongUsageException(
@@ -113,9 +122,11 @@ public final class Commands {
                     && (!List.of("start", "doctor").contains(words[0]) || arguments.bootstrapServer() != null)) {
                 throw new WrongUsageException("--format is for start, and for doctor on a stopped node");
             }
-            if (arguments.bootstrapServer() != null && !words[0].equals("doctor")) {
-                throw new WrongUsageException("--bootstrap-server is for doctor");
+            if (arguments.bootstrapServer() != null
+                    && !List.of("doctor", "verify").contains(words[0])) {
+                throw new WrongUsageException("--bootstrap-server is for doctor and verify");
             }
+            checkOptionsOfVerify(words[0], arguments);
             return command.run(arguments);
         } catch (WrongUsageException e) {
             err.println("highwater: " + e.getMessage()
@@ -130,7 +141,25 @@ public final class Commands {
         }
     }
 
-    private static Command command(String name, PrintStream out) throws WrongUsageException {
+    private static void checkOptionsOfVerify(String command, Arguments arguments) throws WrongUsageException {
+        if (arguments.json() && !command.equals("verify")) {
+            throw new WrongUsageException("--json is for verify");
+        }
+        if (arguments.directories().isEmpty()) {
+            return;
+        }
+        if (!command.equals("verify")) {
+            throw new WrongUsageException(
+                    "unknown argument " + arguments.directories().get(0));
+        }
+        if (arguments.bootstrapServer() != null
+                || arguments.file() != null
+                || !arguments.settings().isEmpty()) {
+            throw new WrongUsageException("verify takes only one of: directories, settings, --bootstrap-server");
+        }
+    }
+
+    private static Command command(String name, PrintStream out, PrintStream err) throws WrongUsageException {
         return switch (name) {
             case "start" -> new StartCommand();
             case "format" -> new FormatCommand(out);
@@ -139,6 +168,7 @@ public final class Commands {
                                 ? new DoctorCommand(out)
                                 : new ClusterDoctorCommand(out))
                         .run(arguments);
+            case "verify" -> new VerifyCommand(out, err);
             case "version", "--version" -> new VersionCommand(out);
             case "apis" ->
                 arguments -> {

@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -36,6 +37,17 @@ final class DirectoryLock implements AutoCloseable {
             lock.channel.close();
         }
         throw locked(directory, "another process");
+    }
+
+    /** Whether a broker has the lock. Needs no right to write. */
+    static boolean isHeld(Path directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory.resolve(FILE_NAME), StandardOpenOption.READ)) {
+            return channel.tryLock(0, Long.MAX_VALUE, true) == null;
+        } catch (NoSuchFileException e) {
+            return false;
+        } catch (OverlappingFileLockException e) {
+            return true;
+        }
     }
 
     private static DirectoryLock attempt(Path directory, Path file) throws DirectoryRefusedException, IOException {

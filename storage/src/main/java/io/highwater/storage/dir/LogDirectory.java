@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
  * workers. Safe from any thread.
  */
 public final class LogDirectory implements AutoCloseable {
+    static final String CLEANER_OFFSETS = "cleaner-offset-checkpoint";
+    static final String LOG_START_OFFSETS = "log-start-offset-checkpoint";
+    static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
     private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
 
     /** Known directories that do not belong to a partition of this broker. */
@@ -41,10 +44,10 @@ public final class LogDirectory implements AutoCloseable {
         this.path = path;
         this.lock = lock;
         this.identity = identity;
-        this.recoveryPoints = new OffsetCheckpoint(path.resolve("recovery-point-offset-checkpoint"));
+        this.recoveryPoints = new OffsetCheckpoint(path.resolve(RECOVERY_POINTS));
         this.highWatermarks = new OffsetCheckpoint(path.resolve("replication-offset-checkpoint"));
-        this.logStartOffsets = new OffsetCheckpoint(path.resolve("log-start-offset-checkpoint"));
-        this.cleanerOffsets = new OffsetCheckpoint(path.resolve("cleaner-offset-checkpoint"));
+        this.logStartOffsets = new OffsetCheckpoint(path.resolve(LOG_START_OFFSETS));
+        this.cleanerOffsets = new OffsetCheckpoint(path.resolve(CLEANER_OFFSETS));
     }
 
     /**

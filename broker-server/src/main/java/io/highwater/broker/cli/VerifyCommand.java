@@ -1,0 +1,59 @@
+package io.highwater.broker.cli;
+
+import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.broker.http.Json;
+import io.highwater.broker.verify.ClusterVerifier;
+import io.highwater.broker.verify.DirectoryVerifier;
+import io.highwater.broker.verify.VerifyFinding;
+import io.highwater.broker.verify.VerifyProgress;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
+
+/** {@code highwater verify}: checks stopped log directories, or compares the replicas of a running cluster. */
+record VerifyCommand(PrintStream out, PrintStream err) implements Command {
+    private static final int FOUND = 1;
+    private static final int INCOMPLETE = 3;
+
+    /** What {@code --json} prints. */
+    record Report(long partitions, long bytes, List<VerifyFinding> findings) {}
+
+    @Override
+    public int run(Arguments arguments) throws InterruptedException {
+        VerifyProgress progress = new VerifyProgress(err);
+        List<VerifyFinding> findings;
+        try {
+            findings = find(arguments, progress);
+        } catch (StartRefusedException e) {
+            err.println("highwater: " + e.getMessage());
+            return INCOMPLETE;
+        }
+        long unchecked = findings.stream()
+                .filter(each -> each.kind() == VerifyFinding.Kind.UNCHECKED)
+                .count();
+        long wrong = findings.size() - unchecked;
+        if (arguments.json()) {
+            out.println(Json.write(new Report(progress.partitions(), progress.bytes(), findings)));
+        } else {
+            findings.forEach(each -> out.println(each.kind() + " " + each.where() + ": " + each.text()));
+            out.printf(
+                    "Partitions: %d, bytes read: %d, damaged or different: %d, unchecked: %d%n",
+                    progress.partitions(), progress.bytes(), wrong, unchecked);
+        }
+        if (wrong > 0) {
+            return FOUND;
+        }
+        return unchecked > 0 ? INCOMPLETE : 0;
+    }
+
+    private static List<VerifyFinding> find(Arguments arguments, VerifyProgress progress) throws InterruptedException {
+        if (arguments.bootstrapServer() != null) {
+            return new ClusterVerifier(arguments.clientSettings(), progress).run();
+        }
+        List<Path> directories =
+                arguments.directories().isEmpty() ? arguments.config().logDirs() : arguments.directories();
+        return directories.stream()
+                .flatMap(path -> new DirectoryVerifier(path, progress).run().stream())
+                .toList();
+    }
+}
