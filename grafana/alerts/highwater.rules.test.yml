@@ -564,6 +564,38 @@ tests:
         eval_time: 4m
         exp_samples: []
 
+  - name: a quick repair is quiet, damage that stays is not
+    interval: 15s
+    input_series:
+      - {series: 'highwater_damaged_replicas{job="hw",instance="b1"}', values: '1x8 0x3 1x70 0x12'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="ReplicasStayDamaged",alertstate="firing"}
+        eval_time: 17m
+        exp_samples: []
+      - expr: ALERTS{alertname="ReplicasStayDamaged",alertstate="firing"}
+        eval_time: 19m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="ReplicasStayDamaged",alertstate="firing",job="hw",instance="b1",severity="warning"}', value: 1}
+      - expr: ALERTS{alertname="ReplicasStayDamaged",alertstate="firing"}
+        eval_time: 22m
+        exp_samples: []
+
+  - name: offsets have no good copy until their loss is accepted
+    interval: 15s
+    input_series:
+      - {series: 'highwater_repair_lost_offsets{job="hw",instance="b1"}', values: '0 10x11 0x8'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="OffsetsWithoutGoodCopy",alertstate="firing"}
+        eval_time: 1m
+        exp_samples: []
+      - expr: ALERTS{alertname="OffsetsWithoutGoodCopy",alertstate="firing"}
+        eval_time: 2m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="OffsetsWithoutGoodCopy",alertstate="firing",job="hw",instance="b1",severity="page"}', value: 1}
+      - expr: ALERTS{alertname="OffsetsWithoutGoodCopy",alertstate="firing"}
+        eval_time: 4m
+        exp_samples: []
+
   - name: the lint has found something, summed over brokers
     interval: 15s
     input_series:

@@ -274,6 +274,22 @@ groups:
 
   - name: highwater-durability
     rules:
+      - alert: ReplicasStayDamaged
+        expr: sum by (job, instance) (highwater_damaged_replicas) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }}: {{ $value }} replicas are damaged and not repaired"
+          description: "Their damaged offsets have fewer copies than they should."
+          runbook: "/api/events?kind=UNREPAIRED says what each repair waits for. Start absent replicas, make room for a segment, and check the disk."
+      - alert: OffsetsWithoutGoodCopy
+        expr: sum by (job, instance) (highwater_repair_lost_offsets) > 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }}: no replica has a good copy of {{ $value }} offsets"
+          description: "Consumers stop at these offsets."
+          runbook: "/api/events?kind=UNREPAIRED names the offsets, and the command that gives them up. Start absent replicas first."
       - alert: DurabilityLint
         expr: sum by (job, rule) (highwater_durability_lint_warnings) > 0
         for: 15m
