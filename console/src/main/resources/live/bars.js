@@ -1,6 +1,6 @@
 // Draws logs as bars on a canvas, and moves them. What is drawn is also there as text beside it.
 
-const COLOURS = ['ink', 'soft', 'line', 'water', 'foam', 'mark', 'card', 'gap', 'track'];
+const COLOURS = ['ink', 'soft', 'line', 'water', 'foam', 'mark', 'card', 'gap', 'track', 'bad'];
 /** A mark covers two thirds of its way in so long: it is still moving when the next offsets come. */
 const GLIDE_MS = 200;
 const STILL_PX = 0.25;
@@ -12,6 +12,7 @@ const RULER_PX = 16;
 const FLAG_PX = 7;
 /** Between two labels of the ruler. */
 const GAP_PX = 10;
+const MIN_DAMAGE_PX = 6;
 
 /** One partition's picture: where the numbers are now, and where they go. */
 export class Bars {
@@ -38,7 +39,7 @@ export class Bars {
     painter.measure(canvas, this);
   }
 
-  /** picture: {start, span, tick, logStart, highWatermark, isMarked, end, rows: [{logStart, logEnd, highWatermark}]}; what is not known is -1. */
+  /** picture: {start, span, tick, logStart, highWatermark, isMarked, end, rows: [{logStart, logEnd, highWatermark, damaged}]}; what is not known is -1. */
   show(picture) {
     const before = this.#target;
     this.#target = picture;
@@ -103,6 +104,7 @@ export class Bars {
     const scale = this.#width / span;
     const now = offsets.map((offset) => (offset < 0 ? -1 : (offset - start) * scale));
     now.push(-start * scale, this.#width);
+    this.#target.rows.forEach(({ damaged = [] }, row) => damaged.forEach((range) => now.push(row, range.firstOffset, range.endOffset)));
     const before = this.#drawn;
     if (before !== null && before.length === now.length && now.every((x, i) => Math.abs(x - before[i]) < VISIBLE_PX)) {
       return false;
@@ -133,6 +135,7 @@ export class Bars {
     for (let row = 0; row < rows; row++) {
       const y = top + row * this.#rowPx + (this.#rowPx - this.#thickPx) / 2;
       this.#drawLog(pen, palette, x, y, { logStart, highWatermark, end }, values.slice(row * 3, row * 3 + 3));
+      this.#target.rows[row].damaged?.forEach((range) => this.#drawDamage(pen, palette, x, y, range));
     }
     if (this.#target.isMarked) {
       this.#drawHighWatermark(pen, palette, Math.round(x(highWatermark)), top + rows * this.#rowPx);
@@ -176,6 +179,12 @@ export class Bars {
       pen.fillStyle = palette.mark;
       pen.fillRect(notch, y + thick - 4, 1.5, 6);
     }
+  }
+
+  /** Taller than the bar, so that it shows without colours. Damage before the visible offsets stays at the left edge. */
+  #drawDamage(pen, palette, x, y, { firstOffset, endOffset }) {
+    pen.fillStyle = palette.bad;
+    pen.fillRect(x(firstOffset), y - 2, Math.max(x(endOffset) - x(firstOffset), MIN_DAMAGE_PX), this.#thickPx + 4);
   }
 
   #drawHighWatermark(pen, palette, at, bottom) {

@@ -195,6 +195,10 @@ function noteOf(state) {
     said.push(state.error);
   }
   for (const replica of state.replicas) {
+    if (replica.damaged.length > 0) {
+      const ranges = replica.damaged.map((range) => `${range.firstOffset} to ${range.endOffset - 1}`);
+      said.push(`${replica.broker} is damaged at offsets ${ranges.join(', ')}`);
+    }
     if (!replica.inSync && replica.reason) {
       said.push(`${replica.broker} is out: ${replica.reason}`);
     }

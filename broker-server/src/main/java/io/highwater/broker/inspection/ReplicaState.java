@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *     has not fetched in this leader epoch
  * @param log the size of its log
  * @param asLeader what only the leader knows; null if another broker leads
+ * @param damaged its lowest ranges with known damage, ascending
  */
 public record ReplicaState(
         String topic,
@@ -31,7 +32,36 @@ public record ReplicaState(
         long logEndOffset,
         long fetcherLag,
         LogSize log,
-        @Nullable LeaderState asLeader) {
+        @Nullable LeaderState asLeader,
+        List<DamagedRange> damaged) {
+
+    /** A replica without known damage. */
+    public ReplicaState(
+            String topic,
+            int partition,
+            int leader,
+            int leaderEpoch,
+            long logStartOffset,
+            long highWatermark,
+            long lastStableOffset,
+            long logEndOffset,
+            long fetcherLag,
+            LogSize log,
+            @Nullable LeaderState asLeader) {
+        this(
+                topic,
+                partition,
+                leader,
+                leaderEpoch,
+                logStartOffset,
+                highWatermark,
+                lastStableOffset,
+                logEndOffset,
+                fetcherLag,
+                log,
+                asLeader,
+                List.of());
+    }
 
     /**
      * The size of a log.

@@ -1,5 +1,6 @@
 package io.highwater.broker.partition;
 
+import io.highwater.broker.inspection.DamagedRange;
 import io.highwater.broker.inspection.LeaderState;
 import io.highwater.broker.inspection.LeaderState.BlockingTransaction;
 import io.highwater.broker.inspection.LeaderState.PendingIsr;
@@ -55,7 +56,16 @@ final class StateReader {
                                 published,
                                 log.oldestTransaction(wallMs),
                                 role.delayed().produces(),
-                                nowMs));
+                                nowMs),
+                log.damage().isEmpty() ? List.of() : damaged(log));
+    }
+
+    private static List<DamagedRange> damaged(PartitionLog log) {
+        return log.damage().list().stream()
+                .filter(damage -> !damage.isEmpty())
+                .limit(DamagedRange.MAX_SHOWN)
+                .map(damage -> new DamagedRange(damage.firstOffset(), damage.endOffset()))
+                .toList();
     }
 
     private static int retentionPercent(PartitionLog log) {

@@ -107,7 +107,8 @@ final class PartitionMerge {
                 lagMs,
                 leads ? 0 : seen == null ? -1 : seen.lagMs() == 0 ? seen.silentMs() : seen.lagMs(),
                 leads || seen == null ? -1 : seen.silentMs(),
-                isInSync ? null : reason(broker, own, seen, lagRecords));
+                isInSync ? null : reason(broker, own, seen, lagRecords),
+                own == null ? List.of() : own.damaged());
     }
 
     /** Why it was removed from the ISR, and why it is still out. */

@@ -1,5 +1,7 @@
 package io.highwater.console.view;
 
+import io.highwater.broker.inspection.DamagedRange;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param caughtUpAgeMs how long ago it was last known to have everything; 0 for the leader, -1 if it is not known
  * @param lastFetchAgeMs how long ago it last asked the leader; -1 for the leader itself, and if it has not
  * @param reason why it is not in sync; null if it is
+ * @param damaged what it refuses until it is repaired
  */
 public record ReplicaStatus(
         int broker,
@@ -30,7 +33,8 @@ public record ReplicaStatus(
         long lagMs,
         long caughtUpAgeMs,
         long lastFetchAgeMs,
-        @Nullable String reason) {
+        @Nullable String reason,
+        List<DamagedRange> damaged) {
     ReplicaStatus ageless() {
         return new ReplicaStatus(
                 broker,
@@ -44,6 +48,7 @@ public record ReplicaStatus(
                 Ages.step(lagMs, Ages.LAG_MS),
                 caughtUpAgeMs < 0 ? -1 : 0,
                 lastFetchAgeMs < 0 ? -1 : 0,
-                reason);
+                reason,
+                damaged);
     }
 }

@@ -45,7 +45,19 @@ class PartitionMergeTest {
 
         assertThat(silent)
                 .isEqualTo(new ReplicaStatus(
-                        3, false, false, 7, -1, 60, false, 40, 4_000, 4_000, 3_900, "it lags by 40 records"));
+                        3,
+                        false,
+                        false,
+                        7,
+                        -1,
+                        60,
+                        false,
+                        40,
+                        4_000,
+                        4_000,
+                        3_900,
+                        "it lags by 40 records",
+                        List.of()));
     }
 
     @Test
