@@ -3,7 +3,9 @@ package io.highwater.itests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.broker.inspection.DamagedRange;
 import io.highwater.storage.dir.AsideFiles;
+import io.highwater.testkit.DamagedBatch;
 import io.highwater.testkit.HighwaterTestCluster;
 import io.highwater.testkit.PartitionCondition;
 import io.highwater.testkit.TestBroker;
@@ -16,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -174,6 +177,34 @@ class RepairIT {
         });
         assertThat(Clients.readCommittedValues(cluster.bootstrapServers(), "skipped"))
                 .containsExactly("first", "skipped-0");
+    }
+
+    @Test
+    void aBatchThatTheTestKitDamagesIsReadAndRepaired() throws Exception {
+        List<String> written = write("kit", List.of(1, 2, 3));
+
+        DamagedBatch batch = cluster.leaderOf("kit", 0).damage("kit", 0, 5);
+        awaitEvent("kit", "Found damaged records"); // until then, a consumer may get the bad checksum
+
+        assertThat(Clients.readValues(cluster.bootstrapServers(), "kit")).isEqualTo(written);
+        eventually().until(batch::isRepaired);
+        assertThat(awaitEvent("kit", "Repaired segment")).contains("[5-5]");
+    }
+
+    @Test
+    void aReplicaShowsItsDamagedRange() throws Exception {
+        write("shown", List.of(1));
+
+        DamagedBatch batch = cluster.broker(1).damage("shown", 0, 5);
+
+        eventually()
+                .until(
+                        () -> Objects.requireNonNull(cluster.state("shown", 0).replica(1))
+                                .damaged(),
+                        List.of(new DamagedRange(5, 6))::equals);
+        assertThat(batch.isRepaired()).isFalse();
+        assertThatThrownBy(() -> cluster.broker(1).damage("shown", 0, RECORDS))
+                .hasMessageContaining("no valid batch has offset 20");
     }
 
     @Test

@@ -38,7 +38,6 @@ class VerifyIT {
                 "log.initial.task.delay.ms=0",
                 "log.retention.check.interval.ms=100",
                 "log.roll.ms=300",
-                "transaction.state.log.num.partitions=1",
                 "transaction.state.log.replication.factor=2",
                 "transaction.state.log.min.isr=1")) {
             cluster.admin()

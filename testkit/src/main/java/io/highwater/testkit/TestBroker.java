@@ -289,6 +289,23 @@ public final class TestBroker {
         }
     }
 
+    /**
+     * Flips a bit on disk, in its replica's batch with this offset, whether it runs or not. It notices that as it would in production: a short {@code highwater.scrub.interval.ms} finds what nobody reads. An earlier snapshot that shares the segment cannot be restored afterwards.
+     *
+     * @throws IllegalArgumentException if it has no valid batch with this offset
+     */
+    public DamagedBatch damage(String topic, int partition, long offset) {
+        String name = topic + "-" + partition;
+        DamagedBatch batch = new DamagedBatch(
+                BrokerConfig.of(settings).logDirs().stream()
+                        .map(path -> path.resolve(name))
+                        .toList(),
+                offset);
+        batch.flipBit();
+        events.record(id, "damaged at offset " + offset + " of " + name);
+        return batch;
+    }
+
     /** Copies its data, while it does not run, and returns the files that are links. */
     List<Path> copyTo(Path copy) {
         if (!directory.toString().equals(settings.get("log.dirs")) || settings.containsKey("metadata.log.dir")) {

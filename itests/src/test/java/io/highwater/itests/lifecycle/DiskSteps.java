@@ -1,6 +1,8 @@
 package io.highwater.itests.lifecycle;
 
 import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.broker.inspection.ReplicaState;
+import io.highwater.testkit.DamagedBatch;
 import io.highwater.testkit.TestBroker;
 import java.time.Duration;
 import java.util.Map;
@@ -8,8 +10,9 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.awaitility.Awaitility;
 
-/** Steps that move replicas between log directories, or start a broker without some of them. */
+/** Steps that damage replicas, move them between log directories, or start a broker without some of them. */
 final class DiskSteps {
     /** Much longer than a start with all disks. */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
@@ -66,6 +69,31 @@ final class DiskSteps {
             tested.disks().swap(broker);
             tested.startAll();
             tested.check();
+        }
+    }
+
+    /** Damages the first batch of one of three replicas, and waits for its repair. */
+    record DamageReplica(String topic, int broker) implements Step {
+        @Override
+        public void run(TestedCluster tested) throws Exception {
+            tested.awaitAllReplicas();
+            ExpectedLog log = tested.log(topic, 0);
+            ReplicaState replica =
+                    log == null || tested.state(log).assignedReplicas().size() < 3
+                            ? null
+                            : tested.state(log).replica(broker);
+            if (replica != null && replica.logStartOffset() < replica.logEndOffset()) {
+                DamagedBatch batch = tested.cluster().broker(broker).damage(topic, 0, replica.logStartOffset());
+                Awaitility.await(toString()).atMost(Duration.ofMinutes(1)).until(batch::isRepaired);
+                tested.awaitAllReplicas();
+                tested.check();
+            }
+        }
+
+        /** Whether a logged finding is about this replica. */
+        boolean explains(String message) {
+            return message.startsWith("[" + topic + "-0] Found damaged records")
+                    && message.contains("/broker-" + broker + "/");
         }
     }
 

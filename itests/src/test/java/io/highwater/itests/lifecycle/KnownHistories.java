@@ -78,6 +78,23 @@ final class KnownHistories {
                         new Elect(3)));
     }
 
+    /** A flipped bit in a follower or a leader stayed there, and stopped consumers. */
+    static History damagedReplicas() {
+        return new History(
+                3,
+                Map.of(),
+                List.of(
+                        new CreateTopic("a", 1, 3, Map.of()),
+                        new Produce("a", 0, records(200), true),
+                        new Elect(1),
+                        new DiskSteps.DamageReplica("a", 2),
+                        new Kill(2),
+                        new Produce("a", 0, records(200), true),
+                        new DeleteRecords("a", 0, 60),
+                        new DiskSteps.DamageReplica("a", 1),
+                        new Restart(1)));
+    }
+
     private static Batch records(int count) {
         return new Batch(count, 100, Producer.IDEMPOTENT, false);
     }

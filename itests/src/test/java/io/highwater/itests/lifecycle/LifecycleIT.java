@@ -105,6 +105,12 @@ class LifecycleIT {
         assertThat(new History(1, Map.of(), steps).run()).isNull();
     }
 
+    @Test
+    @Tag("long")
+    void damagedReplicasAreRepaired() {
+        assertThat(KnownHistories.damagedReplicas().run()).isNull();
+    }
+
     private static int brokers(long seed, int seedsPerCluster) {
         return BROKERS > 0 ? BROKERS : seed % seedsPerCluster == 0 ? 3 : 1;
     }

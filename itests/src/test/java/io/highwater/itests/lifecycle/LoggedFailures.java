@@ -6,14 +6,15 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.AppenderBase;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fails a history in which a broker finds damage, or logs an exception of a log, a log directory or the cleaner. No
- * history damages a disk, and clients would not notice such a failure while other replicas work, or if a restart ends
+ * Fails a history in which a broker finds damage that no step made, or logs an exception of a log, a log directory or the cleaner.
+ * Clients would not notice such a failure while other replicas work, or if a restart ends
  * it.
  */
 final class LoggedFailures extends AppenderBase<ILoggingEvent> implements AutoCloseable {
@@ -27,6 +28,9 @@ final class LoggedFailures extends AppenderBase<ILoggingEvent> implements AutoCl
 
     private final AtomicReference<@Nullable AssertionError> first = new AtomicReference<>();
 
+    /** Each explains one finding. */
+    private final List<DiskSteps.DamageReplica> damages = new CopyOnWriteArrayList<>();
+
     LoggedFailures() {
         start();
         loggers().forEach(logger -> logger.addAppender(this));
@@ -34,6 +38,9 @@ final class LoggedFailures extends AppenderBase<ILoggingEvent> implements AutoCl
 
     /** Runs a step. If it fails too, the logged failure is reported, as the likely cause. */
     void watch(Step step, TestedCluster tested) throws Exception {
+        if (step instanceof DiskSteps.DamageReplica damage) {
+            damages.add(damage);
+        }
         try {
             step.run(tested);
         } catch (Exception | AssertionError e) {
@@ -59,7 +66,8 @@ final class LoggedFailures extends AppenderBase<ILoggingEvent> implements AutoCl
                             "a broker has logged: %s (%s)".formatted(event.getFormattedMessage(), cause.getThrowable()),
                             cause.getThrowable()));
         } else if (event.getLevel().isGreaterOrEqual(Level.ERROR)
-                && event.getLoggerName().startsWith(SCRUB)) {
+                && event.getLoggerName().startsWith(SCRUB)
+                && !takeExplanation(event.getFormattedMessage())) {
             first.compareAndSet(null, new AssertionError("a broker has logged: " + event.getFormattedMessage()));
         }
     }
@@ -67,6 +75,14 @@ final class LoggedFailures extends AppenderBase<ILoggingEvent> implements AutoCl
     @Override
     public void close() {
         loggers().forEach(logger -> logger.detachAppender(this));
+    }
+
+    private boolean takeExplanation(String message) {
+        return damages.stream()
+                .filter(damage -> damage.explains(message))
+                .findFirst()
+                .map(damages::remove)
+                .orElse(false);
     }
 
     private static Stream<Logger> loggers() {
