@@ -19,7 +19,7 @@ import java.util.concurrent.Callable;
 /** Starts the two clusters of a section, and measures its scenarios on them. */
 record SectionRunner(Workspace workspace, Product baseline, Product highwater, int firstPort, ProgressLines progress) {
     List<FigureRow> run(Section section) throws Exception {
-        if (section.name().equals(LargeSections.CAPACITY)) {
+        if (section.name().equals(LargeSections.CAPACITY) || section.name().equals(Sections.VERIFY)) {
             return alone(section, section.scenarios().get(0));
         }
         if (!section.freshNodes()) {

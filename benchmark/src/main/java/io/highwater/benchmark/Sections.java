@@ -17,6 +17,7 @@ import io.highwater.benchmark.load.ProduceLoad;
 import io.highwater.benchmark.load.ScrubLoad;
 import io.highwater.benchmark.load.StartLoad;
 import io.highwater.benchmark.load.TransactionLoad;
+import io.highwater.benchmark.load.VerifyLoad;
 import io.highwater.benchmark.measure.Alternation;
 import io.highwater.benchmark.report.FigureRow;
 import java.util.List;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
  */
 record Sections(double length, double size) {
     static final String COLD_DISK = "cold-disk";
+    static final String VERIFY = "verify";
     static final String SCRUB = "scrub";
 
     private static final int GROWTH_TURNS = 10;
@@ -56,6 +58,12 @@ record Sections(double length, double size) {
                         false,
                         false,
                         List.of(new Scenario("produce", "produce", timed(30, 30), ScrubLoad::new))),
+                new Section(
+                        VERIFY,
+                        1,
+                        false,
+                        false,
+                        List.of(new Scenario("directory", "2.6 GB", new Alternation(0, 0, 1, 0), VerifyLoad::new))),
                 new Section(
                         "start",
                         1,

@@ -92,6 +92,15 @@ public final class MeasuredNode {
         }
     }
 
+    /** Runs a command, with its output in this node's log. Fails unless it exits with 0. */
+    public void run(List<String> command) throws Exception {
+        workspace.run(command, log);
+    }
+
+    public String launcher() {
+        return product.start().get(0);
+    }
+
     public Socket connect() throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(Poll.MAX_SECONDS * 1000);
