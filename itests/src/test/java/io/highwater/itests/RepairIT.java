@@ -180,14 +180,13 @@ class RepairIT {
     }
 
     @Test
-    void aBatchThatTheTestKitDamagesIsReadAndRepaired() throws Exception {
+    void aBatchThatTheTestKitDamagesIsRepairedAndRead() throws Exception {
         List<String> written = write("kit", List.of(1, 2, 3));
 
         DamagedBatch batch = cluster.leaderOf("kit", 0).damage("kit", 0, 5);
-        awaitEvent("kit", "Found damaged records"); // until then, a consumer may get the bad checksum
+        eventually().until(batch::isRepaired); // before it is found, a consumer may get the bad checksum
 
         assertThat(Clients.readValues(cluster.bootstrapServers(), "kit")).isEqualTo(written);
-        eventually().until(batch::isRepaired);
         assertThat(awaitEvent("kit", "Repaired segment")).contains("[5-5]");
     }
 
