@@ -149,7 +149,7 @@ final class IsrWatch implements ImageListener {
                 ? null
                 : new Removal(
                         ChangeCause.DIRECTORY_OFFLINE,
-                        "the log directory of the replica on broker " + id + " is offline");
+                        "the replica on broker " + id + " has handed over, or its log directory is offline");
     }
 
     private static List<Integer> without(List<Integer> all, List<Integer> some) {

@@ -22,7 +22,8 @@ public final class RepeatedReads {
 
     /** Records from an offset on were served. Returns whether they should be checked now. */
     public boolean onRead(long fetchOffset, long nowMs) {
-        if (fetchOffset < offset || nowMs - lastReadMs > FORGET_AFTER_MS) {
+        boolean hasPaused = nowMs - lastReadMs > FORGET_AFTER_MS;
+        if (fetchOffset < offset || (fetchOffset > offset && hasPaused)) {
             offset = fetchOffset;
             reads = 0;
             dueMs = nowMs + MIN_DURATION_MS;
@@ -31,7 +32,8 @@ public final class RepeatedReads {
             return false;
         }
         lastReadMs = nowMs;
-        if (++reads < MIN_READS || nowMs < dueMs) {
+        // A response from a file that was cut never ends, so its reader comes back only after a timeout.
+        if ((++reads < MIN_READS && !hasPaused) || nowMs < dueMs) {
             return false;
         }
         dueMs = nowMs + AGAIN_AFTER_MS;

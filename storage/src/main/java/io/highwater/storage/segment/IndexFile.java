@@ -5,6 +5,7 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileChannel.MapMode;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -40,6 +41,9 @@ final class IndexFile {
     /** Whether the file was mapped and closed before: its entries are counted, and may be unflushed. */
     private volatile boolean wasMapped;
 
+    /** Readers go on with what is left, which is valid but slow. */
+    private volatile boolean wasFoundShort;
+
     /** Below this the file has disk space for its pages. Writer only. */
     private int reservedBytes;
 
@@ -64,6 +68,7 @@ final class IndexFile {
     /** Creates or resets the file: no entries, {@code maxBytes} long (rounded down to whole entries). */
     synchronized void create(int maxBytes) throws IOException {
         retire();
+        wasFoundShort = false;
         entries = 0;
         reservedBytes = 0;
         try (FileChannel channel = open()) {
@@ -75,6 +80,7 @@ final class IndexFile {
     /** Extends a trimmed file to its full length again, so that entries can be added. */
     synchronized void extend(int maxBytes) throws IOException {
         int size = Math.max(wholeEntries(maxBytes), entries() * entrySize);
+
         try (RandomAccessFile file = new RandomAccessFile(path().toFile(), "rw")) {
             file.setLength(size);
             if (bytes().capacity() != size) {
@@ -94,9 +100,9 @@ final class IndexFile {
         reservedBytes = roundUpToPage(entries * entrySize);
     }
 
-    /** The size of the entries that have been counted; 0 before the first use. */
-    long countedBytes() {
-        return (long) entries * entrySize;
+    /** Whether the file is, or was found, missing or shorter than the entries that had been counted. */
+    boolean hasLostEntries() {
+        return wasFoundShort || (long) entries * entrySize > path().toFile().length();
     }
 
     /** Number of entries; maps the file if necessary. */
@@ -189,6 +195,7 @@ final class IndexFile {
         if (current != null) {
             return current;
         }
+        wasFoundShort = hasLostEntries() || Files.notExists(path());
         try (FileChannel channel = open()) {
             int size = wholeEntries((int) Math.min(channel.size(), Integer.MAX_VALUE));
             MappedRegion loaded = MappedRegion.map(channel, MapMode.READ_WRITE, size);

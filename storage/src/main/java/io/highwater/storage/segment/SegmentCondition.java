@@ -39,7 +39,7 @@ public final class SegmentCondition {
     public @Nullable Path shortenedIndex() {
         SegmentIndexes indexes = segment.indexes();
         for (IndexFile index : List.of(indexes.offsets().file(), indexes.times().file())) {
-            if (index.countedBytes() > index.path().toFile().length()) {
+            if (index.hasLostEntries()) {
                 return index.path().getFileName();
             }
         }

@@ -23,6 +23,12 @@ class RepeatedReadsTest {
     }
 
     @Test
+    void aReaderThatComesBackAfterATimeoutIsNoticed() {
+        assertThat(reads.onRead(7, 0)).isFalse();
+        assertThat(reads.onRead(7, 20_000)).isTrue();
+    }
+
+    @Test
     void manyReadersAtTheEndOfALogAreNotStuck() {
         for (long nowMs = 0; nowMs < 10_000; nowMs += 10) {
             assertThat(reads.onRead(nowMs / 500, nowMs)).isFalse();

@@ -153,6 +153,14 @@ class FindingDamageTest {
     }
 
     @Test
+    void aMissingIndexIsFoundAlthoughAReaderCameFirst() throws IOException {
+        damaged.delete(20, ".index");
+        assertThat(damaged.read(30)).startsWith(30L);
+
+        assertThat(damaged.scrub()).containsExactly("INDEX 20-40");
+    }
+
+    @Test
     void aZeroedTimeIndexOfASmallSegmentIsFound() throws IOException {
         abortAcrossSegments();
 
