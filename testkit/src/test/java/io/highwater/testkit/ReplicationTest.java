@@ -185,6 +185,7 @@ class ReplicationTest {
         assertThat(state.leader()).isEqualTo(leader);
         assertThat(state.leaderEpoch()).isZero();
 
+        cluster.awaitFenced(paused, true); // or that would happen during the next test
         cluster.broker(paused).resume();
         cluster.await(topic, 0, fullyReplicated());
     }
