@@ -326,6 +326,15 @@ class MetricsIT {
         });
     }
 
+    @Test
+    @HighwaterCluster(brokers = 1, config = "highwater.http.port=0")
+    void aRestartedControllerShowsTheStateOfBrokersThatRegisteredBefore() {
+        cluster.broker(1).restart();
+
+        assertThat(scrape(1).series())
+                .containsKey("kafka_controller_kafkacontroller_brokerregistrationstate{broker=\"1\"}");
+    }
+
     /** Promtool's warnings about names of Kafka and libraries are ignored, because dashboards need these names. */
     @Test
     @Tag("long")

@@ -37,7 +37,6 @@ import org.apache.kafka.controller.BrokerSessions;
 import org.apache.kafka.controller.QuorumController;
 import org.apache.kafka.controller.QuorumFeatures;
 import org.apache.kafka.controller.metrics.ControllerMetadataMetrics;
-import org.apache.kafka.controller.metrics.ControllerMetadataMetricsPublisher;
 import org.apache.kafka.controller.metrics.QuorumControllerMetrics;
 import org.apache.kafka.image.publisher.ControllerRegistrationsPublisher;
 import org.apache.kafka.metadata.KafkaConfigSchema;
@@ -89,7 +88,7 @@ public final class ControllerNode {
         this.sessionTimeoutNs = config.sessionTimeoutNs();
         ControllerMetadataMetrics seen = new ControllerMetadataMetrics(Optional.of(metrics));
         faults.onSurvived(seen::incrementMetadataErrorCount);
-        feed.install(new ControllerMetadataMetricsPublisher(seen, faults.survivable("controller metrics")));
+        feed.install(new RegistrationMetricsPublisher(seen, faults.survivable("controller metrics")));
         ControllerRegistrationsPublisher controllers = new ControllerRegistrationsPublisher();
         feed.install(controllers);
         requests = new ControllerApis(controller::isActive, new Envelopes());
