@@ -42,10 +42,10 @@ public final class ScrubMetrics implements SeriesSource {
         out.counter("highwater_scrub_suspicions_total", "Checks after failed or repeated reads")
                 .sample(now.suspicions);
         out.gauge("highwater_scrub_remaining_logs", "Logs left in this round");
-        now.directories.forEach(each -> out.sample(each.remainingLogs, "logDirectory", each.path));
+        now.directories.forEach(each -> out.sample(each.remainingLogs, "directory", each.path));
         out.gauge("highwater_scrub_finished_timestamp_seconds", "End of the last round, or 0");
         now.directories.forEach(
-                each -> out.sample(TimeUnit.MILLISECONDS.toSeconds(each.finishedMs), "logDirectory", each.path));
+                each -> out.sample(TimeUnit.MILLISECONDS.toSeconds(each.finishedMs), "directory", each.path));
         out.counter("highwater_damage_found_total", "Damaged ranges found").sample(now.findings);
         out.gauge("highwater_damaged_replicas", "Replicas with known damage").sample((long) now.damagedOffsets.size());
         out.gauge("highwater_log_damaged_offsets", "Offsets that a damaged replica refuses");
