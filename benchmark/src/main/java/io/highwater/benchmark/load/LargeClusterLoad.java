@@ -24,7 +24,7 @@ public final class LargeClusterLoad implements MeasuredLoad {
     public Turn turn() throws Exception {
         FailoverLoad failover = new FailoverLoad(cluster, FailoverLoad.Victim.LEADER, FailoverLoad.Outage.KILL);
         ManyPartitions partitions = new ManyPartitions(cluster, partitionCount);
-        Thread.sleep(IDLE_MS);
+        Thread.sleep(IDLE_MS); // the work of creating the partitions must not count as idle
         Stopwatch watch = cluster.stopwatch();
         Thread.sleep(IDLE_MS);
         Stopwatch.Cost idle = watch.stop();

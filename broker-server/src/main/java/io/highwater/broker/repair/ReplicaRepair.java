@@ -160,7 +160,7 @@ final class ReplicaRepair {
         return verified;
     }
 
-    /** The copy comes from whoever leads then. That one must be whole, or know its damage and hand over. */
+    /** The log is copied from the leader, which must be undamaged, or know of its damage and so hand over. */
     private boolean mayCopyFrom(Map<Integer, Errors> verified) {
         int leaderId = partition.role().leaderId();
         Collection<Errors> ofLeaders = leaderId == nodeId
