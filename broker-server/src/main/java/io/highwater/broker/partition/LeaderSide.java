@@ -83,7 +83,7 @@ public final class LeaderSide {
         long wallMs = services.clock().wallMs();
         return lock.ask(role -> role.isLogLent()
                 ? VerificationGuards.NONE
-                : log.beginVerification(producerId, epoch, sequence, adds, wallMs));
+                : log.producers().beginVerification(producerId, epoch, sequence, adds, wallMs));
     }
 
     /**

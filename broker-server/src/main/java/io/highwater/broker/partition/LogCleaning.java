@@ -203,7 +203,8 @@ public final class LogCleaning implements CleanableLog {
 
     @Override
     public Map<Long, LastBatch> lastBatches() throws CleaningAbortedException {
-        Map<Long, LastBatch> batches = lock.ask(role -> role.isLogLent() ? null : log.lastBatches());
+        Map<Long, LastBatch> batches =
+                lock.ask(role -> role.isLogLent() ? null : log.producers().lastBatches());
         if (batches == null) {
             throw new CleaningAbortedException("the log is being truncated");
         }

@@ -87,7 +87,7 @@ public final class LogMaintenance {
 
     /** {@code producer.id.expiration.ms} has changed. */
     public void expireProducersAfter(long idleMs) {
-        log.expireProducersAfter(idleMs);
+        log.producers().expireAfter(idleMs);
     }
 
     /** Removes producers that have been idle for {@code producer.id.expiration.ms}. */
@@ -96,7 +96,7 @@ public final class LogMaintenance {
             if (role.isLogLent()) {
                 return null;
             }
-            log.removeExpiredProducers(services.clock().wallMs());
+            log.producers().removeExpired(services.clock().wallMs());
             return Completions.NOTHING;
         });
     }

@@ -222,18 +222,18 @@ public final class Partition {
 
     /** Whether the producer is among the {@link #activeProducers}. */
     public boolean knowsProducer(long producerId) {
-        return lock.ask(role -> !role.isLogLent() && log.knowsProducer(producerId));
+        return lock.ask(role -> !role.isLogLent() && log.producers().knows(producerId));
     }
 
     /** What this replica knows of the idempotent and transactional producers that write to the partition. */
     public List<ActiveProducer> activeProducers() {
-        return lock.ask(role -> role.isLogLent() ? List.of() : log.activeProducers());
+        return lock.ask(role -> role.isLogLent() ? List.of() : log.producers().active());
     }
 
     /** The open transaction that holds back the last stable offset; null if there is none. */
     public @Nullable OpenTransaction oldestTransaction() {
         long wallMs = services.clock().wallMs();
-        return lock.ask(role -> role.isLogLent() ? null : log.oldestTransaction(wallMs));
+        return lock.ask(role -> role.isLogLent() ? null : log.producers().oldestTransaction(wallMs));
     }
 
     /** Where the traffic of its topic is counted. */

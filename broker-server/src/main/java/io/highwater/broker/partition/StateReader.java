@@ -48,13 +48,17 @@ final class StateReader {
                 published.lastStableOffset(),
                 log.logEndOffset(),
                 leader == null ? fetcherLag : -1,
-                new LogSize(log.sizeBytes(), retentionPercent(log), log.segmentCount(), log.producerCount()),
+                new LogSize(
+                        log.sizeBytes(),
+                        retentionPercent(log),
+                        log.segmentCount(),
+                        log.producers().count()),
                 leader == null
                         ? null
                         : leader(
                                 leader,
                                 published,
-                                log.oldestTransaction(wallMs),
+                                log.producers().oldestTransaction(wallMs),
                                 role.delayed().produces(),
                                 nowMs),
                 log.damage().isEmpty() ? List.of() : damaged(log));

@@ -4,9 +4,6 @@ import io.highwater.storage.damage.KnownDamage;
 import io.highwater.storage.epoch.LeaderEpoch;
 import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.epoch.LeaderEpochHistory.EpochEndOffset;
-import io.highwater.storage.producer.ActiveProducer;
-import io.highwater.storage.producer.LastBatch;
-import io.highwater.storage.producer.OpenTransaction;
 import io.highwater.storage.producer.ProducerStates;
 import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.LogSlice;
@@ -18,8 +15,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -63,28 +58,7 @@ public final class PartitionLog implements AutoCloseable {
      * @throws IOException if the disk failed, or a segment cannot be read and must not be truncated
      */
     public static PartitionLog open(LogOpenOptions options, BackgroundTasks tasks, long nowMs) throws IOException {
-        Path directory = options.directory();
-        if (!Files.isDirectory(directory)) {
-            Files.createDirectories(directory);
-        }
-        Set<String> withLeftovers = LeftoverFiles.names(directory);
-        Set<String> names = LeftoverFiles.cleanUp(directory, withLeftovers);
-        LogFiles files = new LogFiles(options.topicPartition(), directory, tasks, options.openSegments());
-        LeaderEpochHistory epochs = LeaderEpochRepair.open(options.topicPartition(), directory);
-        ProducerStates producers = ProducerStates.open(directory, names, options.producerExpirationMs());
-        DamageAtStart damage = new DamageAtStart(options, epochs, withLeftovers);
-        damage.replaceMissingFiles(names);
-        LogLoader loader = new LogLoader(options, files, epochs, producers, damage, nowMs);
-        try {
-            LoadedLog loaded = loader.load(names);
-            epochs.flush();
-            LogState state = new LogState(options, files, epochs, producers, loaded);
-            state.checks.onTruncated();
-            return new PartitionLog(state);
-        } catch (IOException | RuntimeException e) {
-            loader.abandon();
-            throw e;
-        }
+        return new PartitionLog(LogLifecycle.open(options, tasks, nowMs));
     }
 
     // ---- state ----
@@ -169,11 +143,6 @@ public final class PartitionLog implements AutoCloseable {
         return state.firstDirtyOffset;
     }
 
-    /** Owner. Number of known idempotent producers. */
-    public int producerCount() {
-        return state.producers.producerCount();
-    }
-
     /** Latest leader epoch, -1 if there is none. */
     public int latestEpoch() {
         return state.epochs.latestEpoch();
@@ -187,6 +156,11 @@ public final class PartitionLog implements AutoCloseable {
     /** Finds damage. */
     public LogChecks checks() {
         return state.checks;
+    }
+
+    /** The idempotent producers that have written here. */
+    public LogProducers producers() {
+        return new LogProducers(state.producers);
     }
 
     // ---- append ----
@@ -344,43 +318,6 @@ public final class PartitionLog implements AutoCloseable {
         return reads.ofMaxTimestamp();
     }
 
-    // ---- producers ----
-
-    /** Owner. Whether the producer is among the {@link #activeProducers}. */
-    public boolean knowsProducer(long producerId) {
-        return state.producers.knows(producerId);
-    }
-
-    /** Owner. The known producers of this partition. */
-    public List<ActiveProducer> activeProducers() {
-        return state.producers.producers();
-    }
-
-    /** Owner. See {@link io.highwater.storage.producer.ProducerStates#beginVerification}. */
-    public long beginVerification(long producerId, short epoch, int sequence, boolean adds, long nowMs) {
-        return state.producers.beginVerification(producerId, epoch, sequence, adds, nowMs);
-    }
-
-    /** Owner. See {@link io.highwater.storage.producer.ProducerStates#oldestTransaction}. */
-    public @Nullable OpenTransaction oldestTransaction(long nowMs) {
-        return state.producers.oldestTransaction(nowMs);
-    }
-
-    /** Owner. The last batch of each producer, by producer id; a copy. */
-    public Map<Long, LastBatch> lastBatches() {
-        return state.producers.lastBatches();
-    }
-
-    /** Any thread. {@code producer.id.expiration.ms} has changed. */
-    public void expireProducersAfter(long idleMs) {
-        state.producers.expireAfter(idleMs);
-    }
-
-    /** Owner. Removes producers that have written nothing for {@code producer.id.expiration.ms}. */
-    public void removeExpiredProducers(long nowMs) {
-        state.producers.removeExpired(nowMs);
-    }
-
     // ---- truncation and retention ----
 
     /**
@@ -465,41 +402,11 @@ public final class PartitionLog implements AutoCloseable {
      */
     @Override
     public void close() throws IOException {
-        if (state.closed) {
-            return;
-        }
-        IOException failure = state.broken;
-        if (failure != null) {
-            abandon();
-            throw new IOException("the log of " + topicPartition() + " has failed, and has to be recovered", failure);
-        }
-        try {
-            segmentsToDelete.deleteFiles();
-            state.segments.active().seal();
-            for (Segment segment : state.segments.all()) {
-                segment.trimIndexes();
-            }
-            state.checks.beforeClose();
-            state.producers.takeSnapshot(true);
-            state.epochs.truncateFromEnd(state.logEndOffset); // or the next start would have to
-
-            flush.upTo(state.logEndOffset);
-            state.epochs.flush();
-            if (state.segments.all().stream().anyMatch(Segment::hasZeros)) {
-                throw new IOException("a reader still uses truncated records of " + topicPartition()
-                        + "; the log is recovered at the next start");
-            }
-        } finally {
-            abandon();
-        }
+        LogLifecycle.close(state, flush, segmentsToDelete);
     }
 
     /** Owner. Closes without writing, because the directory will be deleted or its disk has failed. Idempotent. */
     public void abandon() {
-        if (!state.closed) {
-            state.closed = true;
-            state.segments.all().forEach(Segment::close);
-            segmentsToDelete.close();
-        }
+        LogLifecycle.abandon(state, segmentsToDelete);
     }
 }

@@ -99,7 +99,7 @@ class CleanerTest {
         log.clean(0, NOW);
         log.reopenAfterCrash();
 
-        assertThat(log.log().activeProducers()).singleElement().satisfies(producer -> {
+        assertThat(log.log().producers().active()).singleElement().satisfies(producer -> {
             assertThat(producer.producerId()).isEqualTo(7);
             assertThat(producer.lastSequence()).isZero();
         });

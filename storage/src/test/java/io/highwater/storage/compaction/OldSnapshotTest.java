@@ -33,8 +33,8 @@ class OldSnapshotTest {
         log.put("b", LARGE);
         log.end(PRODUCER, ControlRecordType.COMMIT);
         log.put("k", "new");
-        log.log().removeExpiredProducers(TestLog.NOW);
-        log.log().removeExpiredProducers(2 * TestLog.NOW);
+        log.log().producers().removeExpired(TestLog.NOW);
+        log.log().producers().removeExpired(2 * TestLog.NOW);
         log.roll();
         log.put("c", LARGE);
         for (int pass = 0; pass < 3; pass++) {
@@ -75,7 +75,7 @@ class OldSnapshotTest {
 
         log.reopenAfterCrash();
 
-        assertThat(log.log().activeProducers()).isEmpty();
+        assertThat(log.log().producers().active()).isEmpty();
     }
 
     @Test
@@ -104,6 +104,6 @@ class OldSnapshotTest {
         log.reopen();
 
         assertThat(log.lastStableOffset()).isEqualTo(6);
-        assertThat(log.log().activeProducers()).isEmpty();
+        assertThat(log.log().producers().active()).isEmpty();
     }
 }

@@ -248,7 +248,7 @@ final class TestLog implements CleanableLog, BackgroundTasks {
 
     @Override
     public Map<Long, LastBatch> lastBatches() {
-        return log.lastBatches();
+        return log.producers().lastBatches();
     }
 
     @Override

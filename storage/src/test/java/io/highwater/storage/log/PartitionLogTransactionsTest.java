@@ -86,7 +86,7 @@ class PartitionLogTransactionsTest {
         assertThat(aborted(recovered)).containsExactly(new AbortedTxn(7, 0, 1, 2));
         recovered.onHighWatermark(3);
         assertThat(recovered.lastStableOffset(3)).isEqualTo(2);
-        assertThat(recovered.oldestTransaction(NOW)).isEqualTo(new OpenTransaction(8, 0, 2, 0));
+        assertThat(recovered.producers().oldestTransaction(NOW)).isEqualTo(new OpenTransaction(8, 0, 2, 0));
         recovered.close();
     }
 

@@ -1,0 +1,81 @@
+package io.highwater.storage.log;
+
+import io.highwater.storage.epoch.LeaderEpochHistory;
+import io.highwater.storage.producer.ProducerStates;
+import io.highwater.storage.segment.Segment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+
+/** The steps that open and close a {@link PartitionLog}, in the order that a crash between two of them allows. */
+final class LogLifecycle {
+    private LogLifecycle() {}
+
+    /** See {@link PartitionLog#open}. */
+    static LogState open(LogOpenOptions options, BackgroundTasks tasks, long nowMs) throws IOException {
+        Path directory = options.directory();
+        if (!Files.isDirectory(directory)) {
+            Files.createDirectories(directory);
+        }
+        Set<String> withLeftovers = LeftoverFiles.names(directory);
+        Set<String> names = LeftoverFiles.cleanUp(directory, withLeftovers);
+        LogFiles files = new LogFiles(options.topicPartition(), directory, tasks, options.openSegments());
+        LeaderEpochHistory epochs = LeaderEpochRepair.open(options.topicPartition(), directory);
+        ProducerStates producers = ProducerStates.open(directory, names, options.producerExpirationMs());
+        DamageAtStart damage = new DamageAtStart(options, epochs, withLeftovers);
+        damage.replaceMissingFiles(names);
+        LogLoader loader = new LogLoader(options, files, epochs, producers, damage, nowMs);
+        try {
+            LoadedLog loaded = loader.load(names);
+            epochs.flush();
+            LogState state = new LogState(options, files, epochs, producers, loaded);
+            state.checks.onTruncated();
+            return state;
+        } catch (IOException | RuntimeException e) {
+            loader.abandon();
+            throw e;
+        }
+    }
+
+    /** See {@link PartitionLog#close}. */
+    static void close(LogState state, LogFlush flush, SegmentsToDelete segmentsToDelete) throws IOException {
+        if (state.closed) {
+            return;
+        }
+        IOException failure = state.broken;
+        if (failure != null) {
+            abandon(state, segmentsToDelete);
+            throw new IOException(
+                    "the log of " + state.topicPartition + " has failed, and has to be recovered", failure);
+        }
+        try {
+            segmentsToDelete.deleteFiles();
+            state.segments.active().seal();
+            for (Segment segment : state.segments.all()) {
+                segment.trimIndexes();
+            }
+            state.checks.beforeClose();
+            state.producers.takeSnapshot(true);
+            state.epochs.truncateFromEnd(state.logEndOffset); // or the next start would have to
+
+            flush.upTo(state.logEndOffset);
+            state.epochs.flush();
+            if (state.segments.all().stream().anyMatch(Segment::hasZeros)) {
+                throw new IOException("a reader still uses truncated records of " + state.topicPartition
+                        + "; the log is recovered at the next start");
+            }
+        } finally {
+            abandon(state, segmentsToDelete);
+        }
+    }
+
+    /** See {@link PartitionLog#abandon}. */
+    static void abandon(LogState state, SegmentsToDelete segmentsToDelete) {
+        if (!state.closed) {
+            state.closed = true;
+            state.segments.all().forEach(Segment::close);
+            segmentsToDelete.close();
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.highwater.storage.log;
+
+import io.highwater.storage.producer.ActiveProducer;
+import io.highwater.storage.producer.LastBatch;
+import io.highwater.storage.producer.OpenTransaction;
+import io.highwater.storage.producer.ProducerStates;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** What others may ask and tell the producer state of a log. <em>Owner</em> is meant as in {@link PartitionLog}. */
+public final class LogProducers {
+    private final ProducerStates states;
+
+    LogProducers(ProducerStates states) {
+        this.states = states;
+    }
+
+    /** Owner. Number of known idempotent producers. */
+    public int count() {
+        return states.producerCount();
+    }
+
+    /** Owner. Whether the producer is among the {@link #active} ones. */
+    public boolean knows(long producerId) {
+        return states.knows(producerId);
+    }
+
+    /** Owner. The known producers of this partition. */
+    public List<ActiveProducer> active() {
+        return states.producers();
+    }
+
+    /** Owner. See {@link ProducerStates#beginVerification}. */
+    public long beginVerification(long producerId, short epoch, int sequence, boolean adds, long nowMs) {
+        return states.beginVerification(producerId, epoch, sequence, adds, nowMs);
+    }
+
+    /** Owner. See {@link ProducerStates#oldestTransaction}. */
+    public @Nullable OpenTransaction oldestTransaction(long nowMs) {
+        return states.oldestTransaction(nowMs);
+    }
+
+    /** Owner. The last batch of each producer, by producer id; a copy. */
+    public Map<Long, LastBatch> lastBatches() {
+        return states.lastBatches();
+    }
+
+    /** Any thread. {@code producer.id.expiration.ms} has changed. */
+    public void expireAfter(long idleMs) {
+        states.expireAfter(idleMs);
+    }
+
+    /** Owner. Removes producers that have written nothing for {@code producer.id.expiration.ms}. */
+    public void removeExpired(long nowMs) {
+        states.removeExpired(nowMs);
+    }
+}
