@@ -24,7 +24,8 @@ final class DelayedDelete extends AwaitedOffset {
         metrics.deleteRecords().answered();
         promise.complete(
                 error == Errors.NONE
-                        ? new DeleteRecordsOutcome(Errors.NONE, lock.ask(ReplicaRole::lowWatermark))
+                        ? new DeleteRecordsOutcome(
+                                Errors.NONE, lock.ask(role -> role.asLeader().lowWatermark()))
                         : DeleteRecordsOutcome.refused(error));
     }
 

@@ -128,7 +128,10 @@ public final class LeaderSide {
             ValidationBudget budget) {
         Errors error = tasks.directory().refusesRecords()
                 ? Errors.KAFKA_STORAGE_ERROR
-                : lock.ask(acks == ACKS_ALL ? role -> role.admit(ACKS_ALL) : role -> role.admit(ACKS_LEADER));
+                : lock.ask(
+                        acks == ACKS_ALL
+                                ? role -> role.asLeader().admit(ACKS_ALL)
+                                : role -> role.asLeader().admit(ACKS_LEADER));
         if (error != Errors.NONE) {
             traffic.produceRequested();
             countFailure(error);
@@ -255,7 +258,7 @@ public final class LeaderSide {
 
         @Override
         public @Nullable Completions apply(ReplicaRole role, long nowMs) {
-            Errors error = role.admit(acks);
+            Errors error = role.asLeader().admit(acks);
             int leaderEpoch = role.published().role().leaderEpoch();
             if (error == Errors.NONE && expectedEpoch != ANY_EPOCH && expectedEpoch != leaderEpoch) {
                 error = Errors.NOT_LEADER_OR_FOLLOWER;
@@ -275,7 +278,7 @@ public final class LeaderSide {
             }
             mustFlush = result.mustFlush();
             appendedRecords = result.duplicate() ? 0 : result.lastOffset() - result.firstOffset() + 1;
-            Completions left = role.onAppended(mustFlush, nowMs);
+            Completions left = role.asLeader().onAppended(mustFlush, nowMs);
             if (acks == ACKS_ALL && expectedEpoch == ANY_EPOCH) { // a coordinator learns of the commit itself
                 committed = whenCommitted(role, outcome, timeoutMs, nowMs);
             }
@@ -341,7 +344,7 @@ public final class LeaderSide {
     }
 
     private Errors whyNoDelete(ReplicaRole role, long beforeOffset) {
-        Errors error = role.admit(ACKS_LEADER);
+        Errors error = role.asLeader().admit(ACKS_LEADER);
         if (error != Errors.NONE) {
             return error;
         }
@@ -361,7 +364,7 @@ public final class LeaderSide {
 
     /** Half of the allowed lag has passed: the leader looks which followers lag. */
     public void onTick() {
-        lock.change(ReplicaRole::onTick);
+        lock.change((role, nowMs) -> role.asLeader().onTick(nowMs));
     }
 
     /**
@@ -370,18 +373,18 @@ public final class LeaderSide {
      * @param oneOfMany whether it had so many partitions that only those with waiting records should act at once
      */
     public void onFollowerDisconnected(int replicaId, boolean oneOfMany) {
-        lock.change((role, nowMs) -> role.onFollowerDisconnected(replicaId, oneOfMany, nowMs));
+        lock.change((role, nowMs) -> role.asLeader().onFollowerDisconnected(replicaId, oneOfMany, nowMs));
     }
 
     /** The agreed in-sync replicas, as their leader knows them; none if another leads. */
     public List<Integer> inSyncReplicas() {
-        return lock.ask(ReplicaRole::inSyncReplicas);
+        return lock.ask(role -> role.asLeader().inSyncReplicas());
     }
 
     /** The other agreed in-sync replicas, as their leader sees them; none if another leads. */
     public List<FollowerView> followersInSync() {
         long nowMs = services.clock().monotonicMs();
-        return lock.ask(role -> role.followersInSync(nowMs));
+        return lock.ask(role -> role.asLeader().followersInSync(nowMs));
     }
 
     /** When clients last wrote here without asking for the copies. */

@@ -70,7 +70,8 @@ public final class LogMaintenance {
         if (!hadFlushLimit) {
             return;
         }
-        if (log.isFlushDue(services.clock().wallMs()) || lock.ask(ReplicaRole::awaitsFlush)) {
+        if (log.isFlushDue(services.clock().wallMs())
+                || lock.ask(role -> role.asLeader().awaitsFlush())) {
             flush();
         }
     }
@@ -82,7 +83,7 @@ public final class LogMaintenance {
         long startNanos = System.nanoTime();
         log.flush();
         services.metrics().disk().flushed(System.nanoTime() - startNanos);
-        lock.change((role, nowMs) -> role.onFlushed(leader, endOffset, nowMs));
+        lock.change((role, nowMs) -> role.asLeader().onFlushed(leader, endOffset, nowMs));
     }
 
     /** {@code producer.id.expiration.ms} has changed. */

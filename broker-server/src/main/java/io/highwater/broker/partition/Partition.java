@@ -98,13 +98,14 @@ public final class Partition {
             return reads.fetch(spec);
         }
         int leaderEpoch = state.role().leaderEpoch();
-        Errors error = lock.ask(role -> role.mayFetch(replica, spec));
+        Errors error = lock.ask(role -> role.asLeader().mayFetch(replica, spec));
         if (error != Errors.NONE) {
             return FetchOutcome.refused(error);
         }
         FetchOutcome outcome = reads.fetch(spec);
         if (!replica.reread() && outcome.error() == Errors.NONE && outcome.diverging() == null) {
-            lock.change((role, nowMs) -> role.onFollowerFetch(replica, spec.fetchOffset(), leaderEpoch, nowMs));
+            lock.change(
+                    (role, nowMs) -> role.asLeader().onFollowerFetch(replica, spec.fetchOffset(), leaderEpoch, nowMs));
         }
         return outcome;
     }

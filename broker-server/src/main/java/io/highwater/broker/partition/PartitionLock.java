@@ -133,7 +133,7 @@ final class PartitionLock {
         var unused = services.controller()
                 .propose(topicId, topicPartition.partition(), proposal)
                 .thenAccept(answer -> {
-                    change((role, nowMs) -> role.onAnswer(proposal, answer, nowMs));
+                    change((role, nowMs) -> role.asLeader().onAnswer(proposal, answer, nowMs));
                     services.events().onAnswered(topicPartition, proposal, answer, ask(ReplicaRole::settings));
                 })
                 .exceptionally(this::unanswered);
@@ -153,7 +153,7 @@ final class PartitionLock {
     private final class EarlyTick extends Deadlines.Deadline {
         synchronized void set() {
             services.deadlines().cancel(this);
-            long dueMs = ask(ReplicaRole::nextTickMs);
+            long dueMs = ask(role -> role.asLeader().nextTickMs());
             if (dueMs != Long.MAX_VALUE) {
                 services.deadlines().set(this, dueMs - services.clock().monotonicMs());
             }
@@ -161,7 +161,7 @@ final class PartitionLock {
 
         @Override
         protected void onPassed() {
-            change(ReplicaRole::onTick);
+            change((role, nowMs) -> role.asLeader().onTick(nowMs));
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.highwater.broker.partition;
 
 import io.highwater.replication.Refusal;
+import io.highwater.storage.log.PartitionLog;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -46,6 +47,12 @@ final class PublishedState {
         highWatermark = newHighWatermark;
         lastStableOffset = newLastStableOffset;
         return progress;
+    }
+
+    /** Tells the log of a high watermark, and sets both. Returns whether readers may see more than before. */
+    boolean advance(PartitionLog log, long newHighWatermark) {
+        log.onHighWatermark(newHighWatermark);
+        return setWatermarks(newHighWatermark, log.lastStableOffset(newHighWatermark));
     }
 
     Errors gone() {

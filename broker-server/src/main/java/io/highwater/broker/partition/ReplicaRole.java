@@ -1,11 +1,8 @@
 package io.highwater.broker.partition;
 
-import io.highwater.controlplane.InSyncReplicasAnswer;
 import io.highwater.replication.FetchPosition;
 import io.highwater.replication.FollowerAction;
 import io.highwater.replication.FollowerReplica;
-import io.highwater.replication.FollowerView;
-import io.highwater.replication.InSyncReplicasProposal;
 import io.highwater.replication.LeaderReplica;
 import io.highwater.replication.Leadership;
 import io.highwater.replication.LogBounds;
@@ -17,8 +14,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The role of a replica, leader or follower, and the requests that wait for other replicas. Guarded by the partition's
- * lock. Each change returns what must be done after the lock is released.
+ * The role of a replica, leader or follower, and who has its log. {@link LeaderRole} handles a leader's events.
+ * Guarded by the partition's lock. Each change returns what must be done after the lock is released.
  */
 final class ReplicaRole {
     private final int nodeId;
@@ -27,18 +24,11 @@ final class ReplicaRole {
     private final Membership membership;
     private final PublishedState published = new PublishedState();
     private final DelayedOperations delayed = new DelayedOperations();
+    private final LeaderRole asLeader;
     private ReplicaSettings settings;
 
-    /** At most one of these two; both null before the first role and after the last. */
-    private @Nullable LeaderReplica leader;
-
+    /** Null while this replica leads, before the first role and after the last. */
     private @Nullable FollowerReplica follower;
-
-    /** Whether in-sync followers may have lost their connection and not fetched again. */
-    private boolean hasDisconnected;
-
-    /** Whether disconnected followers are left to the regular tick until the next append. */
-    private boolean tickAwaitsAppend;
 
     /**
      * Whether a disk worker truncates or closes the log. Then nothing else may use it, and the role cannot change.
@@ -54,6 +44,7 @@ final class ReplicaRole {
         this.facts = new LogFacts(log);
         this.membership = membership;
         this.settings = settings;
+        this.asLeader = new LeaderRole(nodeId, log, published, delayed);
         long bounded = bounds(highWatermark).highWatermark();
         published.setWatermarks(bounded, log.lastStableOffset(bounded));
     }
@@ -66,6 +57,17 @@ final class ReplicaRole {
     /** Requests that wait for other replicas. */
     DelayedOperations delayed() {
         return delayed;
+    }
+
+    /** For the events of a leader, also if this replica is none. */
+    LeaderRole asLeader() {
+        return asLeader;
+    }
+
+    /** The state as a leader; null if this replica is not the leader. */
+    @Nullable
+    LeaderReplica leader() {
+        return asLeader.leader();
     }
 
     // what the controller says
@@ -82,21 +84,21 @@ final class ReplicaRole {
         if (isGone() || leadership.leaderEpoch() < leaderEpoch()) {
             return Completions.NOTHING;
         }
-        boolean newEpoch = leadership.leaderEpoch() > leaderEpoch() || leader == null;
+        LeaderReplica leads = leader();
+        boolean newEpoch = leadership.leaderEpoch() > leaderEpoch() || leads == null;
         if (newEpoch) {
             log.startEpoch(leadership.leaderEpoch());
         }
-        LeaderReplica leads = leader;
         if (leads == null) {
             leads = new LeaderReplica(
                     nodeId, leadership, membership, settings, bounds(published.highWatermark()), nowMs);
-            leader = leads;
+            asLeader.begin(leads);
             follower = null;
         } else {
             leads.onLeadership(leadership, nowMs);
         }
         published.setRole(new RoleView(true, nodeId, leads.leaderEpoch(), leads.epochStartOffset()));
-        Completions left = settle(leads, List.of()).withTickChanged();
+        Completions left = asLeader.settle(leads, List.of()).withTickChanged();
         return newEpoch ? left.withRoleChanged() : left;
     }
 
@@ -109,7 +111,8 @@ final class ReplicaRole {
         if (logLent) {
             return null;
         }
-        if (isGone() || leaderEpoch < leaderEpoch() || (leader != null && partitionEpoch < leader.partitionEpoch())) {
+        LeaderReplica leads = leader();
+        if (isGone() || leaderEpoch < leaderEpoch() || (leads != null && partitionEpoch < leads.partitionEpoch())) {
             return Completions.NOTHING;
         }
         FollowerReplica follows = follower;
@@ -118,7 +121,7 @@ final class ReplicaRole {
         if (follows != null && sameLeader) {
             follows.onFollowing(leaderEpoch, partitionEpoch);
         } else {
-            leader = null;
+            asLeader.end();
             follower = new FollowerReplica(leaderId, leaderEpoch, partitionEpoch, bounds(published.highWatermark()));
         }
         published.setRole(new RoleView(false, leaderId, leaderEpoch, 0));
@@ -131,7 +134,7 @@ final class ReplicaRole {
             return Completions.NOTHING;
         }
         published.setGone(reason);
-        leader = null;
+        asLeader.end();
         follower = null;
         published.setRole(new RoleView(false, -1, leaderEpoch(), 0));
         return Completions.ofLeaving(delayed.takeAll(), reason);
@@ -139,136 +142,25 @@ final class ReplicaRole {
 
     Completions onSettings(ReplicaSettings newSettings, long nowMs) {
         settings = newSettings;
-        if (leader == null) {
-            return Completions.NOTHING;
-        }
-        leader.onSettings(newSettings, nowMs);
-        return settle(leader, List.of());
-    }
-
-    // of a leader
-
-    /** Whether records may be written: NONE or the error. */
-    Errors admit(int acks) {
-        if (isGone()) {
-            return published.gone();
-        }
-        return leader == null ? Errors.NOT_LEADER_OR_FOLLOWER : Refusals.error(leader.admit(acks));
-    }
-
-    Completions onAppended(boolean mustFlush, long nowMs) {
-        LeaderReplica leads = leader;
+        LeaderReplica leads = leader();
         if (leads == null) {
-            throw new IllegalStateException(log.topicPartition() + " is not led here: " + published.role());
-        }
-        if (mustFlush) {
-            leads.onAppendedToFlush(log.logEndOffset(), nowMs);
-        } else {
-            leads.onAppended(log.logEndOffset(), nowMs);
-        }
-        if (tickAwaitsAppend) {
-            tickAwaitsAppend = false;
-            return settle(leads, List.of()).withTickChanged();
-        }
-        return settle(leads, List.of());
-    }
-
-    /** @param before the {@link #leader} when the flush began: after another role, the offset may mean other records */
-    Completions onFlushed(@Nullable LeaderReplica before, long offset, long nowMs) {
-        if (before == null || before != leader) {
             return Completions.NOTHING;
         }
-        before.onFlushed(offset, nowMs);
-        return settle(before, List.of());
-    }
-
-    boolean awaitsFlush() {
-        return leader != null && leader.awaitsFlush();
+        leads.onSettings(newSettings, nowMs);
+        return asLeader.settle(leads, List.of());
     }
 
     Completions onLogStartRaised() {
-        LeaderReplica leads = leader;
+        LeaderReplica leads = leader();
         if (leads == null) {
             if (follower != null) {
                 follower.onLogStartRaised(log.logStartOffset());
             }
-            publish(Math.max(published.highWatermark(), log.logStartOffset()));
+            published.advance(log, Math.max(published.highWatermark(), log.logStartOffset()));
             return Completions.NOTHING;
         }
         leads.onLogStartRaised(log.logStartOffset());
-        return settle(leads, List.of());
-    }
-
-    /** Whether a follower may fetch: NONE or the error. */
-    Errors mayFetch(FetchSpec.Follower replica, FetchSpec spec) {
-        LeaderReplica leads = leader;
-        return isGone() || leads == null
-                ? published.mayRead(spec.currentLeaderEpoch(), true)
-                : Refusals.error(leads.mayFetch(
-                        replica.replicaId(),
-                        replica.brokerEpoch(),
-                        new FetchPosition(
-                                nodeId,
-                                spec.currentLeaderEpoch(),
-                                spec.fetchOffset(),
-                                spec.lastFetchedEpoch(),
-                                replica.logStartOffset(),
-                                -1)));
-    }
-
-    /** @param leaderEpoch the leader epoch in which the follower has read. The fetch only counts in this epoch */
-    Completions onFollowerFetch(FetchSpec.Follower replica, long fetchOffset, int leaderEpoch, long nowMs) {
-        LeaderReplica leads = leader;
-        if (leads == null || leaderEpoch != leaderEpoch()) {
-            return Completions.NOTHING;
-        }
-        List<InSyncReplicasProposal> proposals = leads.onFollowerFetch(
-                replica.replicaId(), fetchOffset, replica.logStartOffset(), replica.brokerEpoch(), nowMs);
-        Completions left = settle(leads, proposals);
-        if (!hasDisconnected) {
-            return left;
-        }
-        // If it was one of those, there may now be enough in-sync replicas to remove the others.
-        hasDisconnected = leads.hasDisconnectedFollowers();
-        return left.withTickChanged();
-    }
-
-    /** See {@link LeaderReplica#onFollowerDisconnected}. */
-    Completions onFollowerDisconnected(int replicaId, boolean oneOfMany, long nowMs) {
-        if (leader == null) {
-            return Completions.NOTHING;
-        }
-        leader.onFollowerDisconnected(replicaId, nowMs);
-        hasDisconnected = true;
-        tickAwaitsAppend = oneOfMany && published.highWatermark() == log.logEndOffset();
-        return Completions.NOTHING.withTickChanged();
-    }
-
-    Completions onTick(long nowMs) {
-        return leader == null
-                ? Completions.NOTHING
-                : settle(leader, leader.onTick(nowMs)).withTickChanged();
-    }
-
-    /**
-     * When {@link #onTick} must be called in addition to its regular calls; {@link Long#MAX_VALUE} if it need not be.
-     */
-    long nextTickMs() {
-        return leader == null || tickAwaitsAppend ? Long.MAX_VALUE : leader.nextDeadlineMs();
-    }
-
-    Completions onAnswer(InSyncReplicasProposal proposal, InSyncReplicasAnswer answer, long nowMs) {
-        LeaderReplica leads = leader;
-        if (leads == null) {
-            return Completions.NOTHING;
-        }
-        List<InSyncReplicasProposal> proposals = List.of();
-        if (answer.error() == Errors.NONE) {
-            leads.onAgreed(proposal, answer.partitionEpoch(), answer.inSyncReplicas(), nowMs);
-        } else {
-            proposals = leads.onProposalRefused(proposal, Refusals.answer(answer.error()));
-        }
-        return settle(leads, proposals).withTickChanged();
+        return asLeader.settle(leads, List.of());
     }
 
     // of a follower
@@ -299,7 +191,7 @@ final class ReplicaRole {
             log.raiseLogStartOffset(leaderLogStart);
             follows.onLogStartRaised(log.logStartOffset());
         }
-        return publish(follows.highWatermark()) ? Completions.PROGRESS : Completions.NOTHING;
+        return published.advance(log, follows.highWatermark()) ? Completions.PROGRESS : Completions.NOTHING;
     }
 
     // while a disk worker has the log
@@ -325,7 +217,7 @@ final class ReplicaRole {
         } else {
             follows.onTruncated(Math.min(step.offset(), log.logEndOffset()));
         }
-        publish(follows.highWatermark());
+        published.advance(log, follows.highWatermark());
         logLent = true;
     }
 
@@ -337,7 +229,7 @@ final class ReplicaRole {
         }
         // Only whole batches are removed, so the log may end before this offset.
         follower.onTruncated(log.logEndOffset());
-        publish(follower.highWatermark());
+        published.advance(log, follower.highWatermark());
         return Completions.PROGRESS.withRoleChanged();
     }
 
@@ -363,33 +255,10 @@ final class ReplicaRole {
 
     /** The settings, with a minimum of in-sync replicas that is not higher than the number of replicas. */
     ReplicaSettings settings() {
-        LeaderReplica leads = leader;
+        LeaderReplica leads = leader();
         return leads == null
                 ? settings
                 : new ReplicaSettings(leads.minInSyncReplicas(), settings.maxLagMs(), settings.disconnectGraceMs());
-    }
-
-    /** The state as a leader; null if this replica is not the leader. */
-    @Nullable
-    LeaderReplica leader() {
-        return leader;
-    }
-
-    long lowWatermark() {
-        return leader == null ? log.logStartOffset() : leader.lowWatermark();
-    }
-
-    List<Integer> inSyncReplicas() {
-        return leader == null ? List.of() : List.copyOf(leader.inSyncReplicas());
-    }
-
-    List<FollowerView> followersInSync(long nowMs) {
-        LeaderReplica leads = leader;
-        return leads == null
-                ? List.of()
-                : leads.followers(nowMs).stream()
-                        .filter(each -> leads.inSyncReplicas().contains(each.replicaId()))
-                        .toList();
     }
 
     private boolean isGone() {
@@ -405,21 +274,6 @@ final class ReplicaRole {
             throw new IllegalStateException(log.topicPartition() + " does not follow: " + published.role());
         }
         return follower;
-    }
-
-    private Completions settle(LeaderReplica leads, List<InSyncReplicasProposal> proposals) {
-        boolean progress = publish(leads.highWatermark());
-        return Completions.ofLeader(
-                progress,
-                delayed.takeCommitted(published.highWatermark()),
-                delayed.hasDeletes() ? delayed.takeDeleted(leads.lowWatermark()) : List.of(),
-                proposals);
-    }
-
-    /** Returns whether readers may see more than before. */
-    private boolean publish(long newHighWatermark) {
-        log.onHighWatermark(newHighWatermark);
-        return published.setWatermarks(newHighWatermark, log.lastStableOffset(newHighWatermark));
     }
 
     private LogBounds bounds(long lastKnownHighWatermark) {

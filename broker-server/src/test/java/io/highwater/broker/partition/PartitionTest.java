@@ -194,9 +194,9 @@ class PartitionTest {
         role.lead(new Leadership(7, 0, List.of(1, 2), List.of(1, 2)), 0);
         FetchSpec.Follower follower = new FetchSpec.Follower(2, -1, 0, false);
 
-        role.onFollowerFetch(follower, 2, 6, 0);
+        role.asLeader().onFollowerFetch(follower, 2, 6, 0);
         long afterOldNews = role.published().highWatermark();
-        role.onFollowerFetch(follower, 2, 7, 0);
+        role.asLeader().onFollowerFetch(follower, 2, 7, 0);
 
         assertThat(afterOldNews).isZero();
         assertThat(role.published().highWatermark()).isEqualTo(2);
