@@ -123,7 +123,7 @@ public final class EarlyFencing implements AutoCloseable, FencingEffect.Performe
 
     private void scheduleCheck() {
         vertx.cancelTimer(timer);
-        long dueMs = detector.nextAttemptMs() - clock.monotonicMs();
+        long dueMs = Math.min(detector.nextAttemptMs(), detector.nextFencingMs()) - clock.monotonicMs();
         timer = vertx.setTimer(Math.max(1, Math.min(CHECK_INTERVAL_MS, dueMs)), passed -> check());
     }
 

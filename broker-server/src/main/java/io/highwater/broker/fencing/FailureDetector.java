@@ -78,6 +78,9 @@ final class FailureDetector {
         WatchedBroker broker = watched(brokerId, brokerEpoch, nowMs);
         broker.connectionId = connectionId;
         broker.earlierSilenceMs = 0;
+        if (brokerId == lastLeaderId) {
+            leaderSilentFromMs = nowMs; // it may come before the check that finds this controller active
+        }
         if (active) {
             broker.gaps.add(nowMs - broker.lastHeartbeatMs, nowMs);
         }
@@ -150,7 +153,7 @@ final class FailureDetector {
                 broker.sessionEndPending = false;
                 effects.add(new EndSession(broker.id, broker.epoch));
             }
-            if (active && isFrozen(broker, nowMs)) {
+            if (nowMs >= frozenAtMs(broker)) {
                 effects.add(
                         fence(broker, SuspicionCause.FROZEN, broker.lastHeartbeatMs - broker.earlierSilenceMs, nowMs));
                 continue;
@@ -167,6 +170,11 @@ final class FailureDetector {
 
     /** The last response of another active controller came at this time. */
     void onLeaderContact(int nodeId, long atMs) {
+        WatchedBroker leader = brokers.get(nodeId);
+        if (leader != null && !active && nodeId == lastLeaderId && atMs > leaderSilentFromMs) {
+            // Its heartbeats do not come here, but late responses tell as well that it is busy.
+            leader.gaps.add(Math.max(atMs - leaderSilentFromMs, settings.heartbeatIntervalMs()), atMs);
+        }
         lastLeaderId = nodeId;
         leaderSilentFromMs = Math.max(leaderSilentFromMs, atMs);
     }
@@ -235,6 +243,11 @@ final class FailureDetector {
         return next;
     }
 
+    /** When {@link #onCheck} must be called to fence the next broker that stays silent; {@link #NEVER} if none. */
+    long nextFencingMs() {
+        return brokers.values().stream().mapToLong(this::frozenAtMs).min().orElse(NEVER);
+    }
+
     private WatchedBroker watched(int brokerId, long brokerEpoch, long nowMs) {
         WatchedBroker broker = brokers.get(brokerId);
         if (broker == null || broker.epoch != brokerEpoch) {
@@ -261,6 +274,7 @@ final class FailureDetector {
     /** A new active controller starts a new session for every broker. */
     private void onControllerChange(WatchedBroker broker, long nowMs) {
         broker.suspicion = null;
+        broker.gaps.forgetOld(nowMs);
         broker.connectionEndedMs = WatchedBroker.NONE;
         broker.earlierSilenceMs = broker.id == lastLeaderId ? nowMs - leaderSilentFromMs : 0;
         broker.becameActiveMs = active ? nowMs : WatchedBroker.NONE;
@@ -337,15 +351,13 @@ final class FailureDetector {
         return broker.connectionId == null ? Math.min(timeoutMs, broker.overdueAtMs()) : timeoutMs;
     }
 
-    private boolean isFrozen(WatchedBroker broker, long nowMs) {
-        long silenceMs = nowMs - broker.lastHeartbeatMs;
-        if (silenceMs > settings.silenceMs()) { // a former controller has had time to find this one
-            silenceMs += broker.earlierSilenceMs;
+    private long frozenAtMs(WatchedBroker broker) {
+        if (!active || !broker.unfenced || broker.fencedMs != WatchedBroker.NONE || broker.mistakes >= MAX_MISTAKES) {
+            return NEVER;
         }
-        return broker.unfenced
-                && broker.fencedMs == WatchedBroker.NONE
-                && broker.mistakes < MAX_MISTAKES
-                && silenceMs > broker.gaps.maxSilenceMs();
+        // A former controller needs time to find this one, however long it has been silent.
+        long allowedMs = Math.max(settings.heartbeatIntervalMs(), broker.gaps.maxSilenceMs() - broker.earlierSilenceMs);
+        return broker.lastHeartbeatMs + allowedMs + 1;
     }
 
     private Fence fence(WatchedBroker broker, SuspicionCause cause, long sinceMs, long nowMs) {

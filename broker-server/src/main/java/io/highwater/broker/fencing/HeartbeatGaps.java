@@ -36,6 +36,15 @@ final class HeartbeatGaps {
         longestMs = Math.max(longestMs, gapMs);
     }
 
+    /** Gaps only age when one is added, and heartbeats come only to the active controller. */
+    void forgetOld(long nowMs) {
+        if (nowMs - periodStartMs > 2 * PERIOD_MS) {
+            periodStartMs = nowMs;
+            longestInPreviousPeriodMs = expectedMs;
+            longestMs = 0;
+        }
+    }
+
     /** A broker that is silent for this time has missed a heartbeat. One long gap does not delay a restart much. */
     long overdueMs() {
         return Math.min(2 * Math.max(longestMs, longestInPreviousPeriodMs), Math.max(MIN_SILENCE_MS, 2 * expectedMs));

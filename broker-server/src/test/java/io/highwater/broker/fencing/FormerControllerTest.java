@@ -16,9 +16,10 @@ class FormerControllerTest {
     private final FailureDetector detector = new FailureDetector(new FencingSettings(1, "BROKER", 200, 700, 9_000));
 
     @ParameterizedTest
-    @CsvSource({"100, 3001", "2100, 3151", "60000, 61051"})
+    @CsvSource({"100, 3001", "2100, 3001", "2900, 3601", "60000, 60701"})
     void itsSilenceCountsFromItsLastResponseButItHasTimeForAHeartbeat(long takeoverMs, long fencedMs) {
         assertThat(fencedAt(takeoverMs)).isEmpty();
+        assertThat(detector.nextFencingMs()).isEqualTo(fencedMs);
         assertThat(fencedAt(fencedMs - 1)).isEmpty();
         assertThat(fencedAt(fencedMs)).containsExactly(2);
     }
@@ -30,6 +31,37 @@ class FormerControllerTest {
         detector.onHeartbeat(2, 20, "connection", 2_200);
 
         assertThat(fencedAt(5_100)).isEmpty();
+    }
+
+    @Test
+    void soDoesOneThatComesBeforeThisNodeKnowsThatItIsActive() {
+        detector.onLeaderContact(2, 0);
+        detector.onHeartbeat(2, 20, "connection", 2_050);
+
+        assertThat(fencedAt(2_100)).isEmpty();
+        assertThat(fencedAt(5_050)).isEmpty();
+    }
+
+    @Test
+    void ifItsResponsesWereLateItMayBeSilentForLonger() {
+        detector.onCheck(false, UNFENCED, -1_500);
+        detector.onLeaderContact(2, -1_500);
+
+        fencedAt(2_100);
+
+        assertThat(fencedAt(6_000)).doesNotContain(2);
+        assertThat(fencedAt(6_001)).containsExactly(2);
+    }
+
+    @Test
+    void aLateHeartbeatOfLongAgoIsForgotten() {
+        detector.onCheck(true, UNFENCED, -600_000);
+        detector.onHeartbeat(2, 20, "connection", -598_000);
+        detector.onCheck(false, UNFENCED, -597_900);
+
+        fencedAt(2_100);
+
+        assertThat(fencedAt(3_001)).containsExactly(2);
     }
 
     @Test

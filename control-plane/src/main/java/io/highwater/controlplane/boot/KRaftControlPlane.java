@@ -267,6 +267,7 @@ public final class KRaftControlPlane implements ControlPlane {
         if (parts != null) {
             parts.channels.controllerMayHaveChanged();
         }
+        tell(BrokerSession::onControllerChange);
     }
 
     private @Nullable Running parts() {

@@ -26,6 +26,7 @@ import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.EndQuorumEpochRequestData;
 import org.apache.kafka.common.message.EndQuorumEpochRequestData.ReplicaInfo;
+import org.apache.kafka.common.message.VoteRequestData;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -77,6 +78,7 @@ public final class QuorumNode {
     private final KafkaRaftClient<ApiMessageAndVersion> client;
     private final Thread thread;
     private final QuorumRequestChecks checks;
+    private final RivalCandidates rivals;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile boolean started;
     private volatile boolean ignoresStaticVoters;
@@ -142,6 +144,10 @@ public final class QuorumNode {
                 return client.voterNode(nodeId, listenerName).isPresent();
             }
         });
+        this.rivals = new RivalCandidates(
+                settings.nodeId(),
+                voterId -> RaftClients.awaitsPreVote(client, voterId),
+                task -> executor.after(EarlyElection.TURN_MS, task));
         this.thread = new Thread(this::poll, "highwater-" + settings.nodeId() + "-quorum-io");
         thread.setDaemon(true);
         initialize(directory, config, metrics);
@@ -272,6 +278,9 @@ public final class QuorumNode {
     public CompletionStage<ApiMessage> answer(String onListener, RequestHeader header, ApiMessage request) {
         checks.check(request);
         CompletionStage<ApiMessage> answer = handle(onListener, header, request);
+        if (request instanceof VoteRequestData vote) {
+            return answer.thenCompose(response -> rivals.whenDue(vote, response));
+        }
         return request instanceof EndQuorumEpochRequestData resignation
                 ? answer.thenApply(taken -> {
                     onResigned(resignation);

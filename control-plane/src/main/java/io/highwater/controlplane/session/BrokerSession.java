@@ -161,6 +161,15 @@ public final class BrokerSession implements BrokerLifecycle {
         }
     }
 
+    /** Another controller may be active, which should hear of this broker at once. Any thread. */
+    public void onControllerChange() {
+        executor.run(() -> {
+            if (state == State.RUNNING) {
+                heartbeat();
+            }
+        });
+    }
+
     private void heartbeatIn(long delayMs) {
         int thisTimer = ++timer;
         executor.after(delayMs, () -> {

@@ -15,13 +15,21 @@ import org.apache.kafka.server.common.serialization.RecordSerde;
 /**
  * Creates the library's client of the metadata quorum with other memory for its batches. The public constructor takes
  * 8 MiB of heap for each batch, and keeps up to five of them forever. The one with a parameter for the memory is only
- * visible in this package.
+ * visible in this package, as is the client's state.
  */
 public final class RaftClients {
     /** The value of the public constructor. */
     private static final int FETCH_MAX_WAIT_MS = 500;
 
     private RaftClients() {}
+
+    /** Whether the client asks for pre-votes, and this voter has not refused. */
+    public static boolean awaitsPreVote(KafkaRaftClient<?> client, int voterId) {
+        return client.quorum()
+                .maybeProspectiveState()
+                .filter(state -> !state.epochElection().rejectingVoters().contains(voterId))
+                .isPresent();
+    }
 
     /** As the public constructor of {@link KafkaRaftClient}, with {@code batches} in addition. */
     public static <T> KafkaRaftClient<T> create(
