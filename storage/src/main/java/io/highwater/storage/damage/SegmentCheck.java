@@ -44,7 +44,8 @@ public final class SegmentCheck {
     private Result run() throws IOException {
         IndexComparison offsets = new OffsetIndexComparison(segment);
         IndexComparison times = new TimeIndexComparison(segment, offsets.isEmpty());
-        Batches batches = new Batches(segment.baseOffset(), List.of(new TxnIndexComparison(segment), offsets, times));
+        Batches batches =
+                new Batches(segment.baseOffset(), List.of(new TxnIndexComparison(segment, reader), offsets, times));
         try (FileChannel channel = reader.open(segment.file(SegmentFiles.LOG))) {
             int size = segment.active() ? segment.sizeBytes() : Math.max(segment.sizeBytes(), sizeOf(channel));
             new SegmentWalk(reader.bytesOf(channel, size), segment.baseOffset(), segment.endOffset(), segment.epochs())

@@ -57,6 +57,11 @@ public final class SegmentReader {
         return new SegmentReader(aligned.slice(0, DIRECT_BUFFER_BYTES), pace, true);
     }
 
+    /** A reader at the same pace that may be used during a walk with this one. It reads through the cache. */
+    SegmentReader another() {
+        return new SegmentReader(ByteBuffer.allocate(CACHED_BUFFER_BYTES), pace, false);
+    }
+
     FileChannel open(Path file) throws IOException {
         if (direct && DIRECT != null) {
             FileChannel channel = null;

@@ -3,7 +3,10 @@ package io.highwater.storage.damage;
 import io.highwater.storage.segment.SegmentFiles;
 import java.io.IOException;
 
-/** Each entry must have the largest timestamp up to its batch. That of a closed segment is in the last entry. */
+/**
+ * Each entry must name the first batch with its timestamp, and no batch before has a larger one. The largest timestamp of
+ * a closed segment is in the last entry.
+ */
 final class TimeIndexComparison extends IndexComparison {
     private static final int ENTRY_BYTES = 12;
 
@@ -28,10 +31,11 @@ final class TimeIndexComparison extends IndexComparison {
     @Override
     void compare(StoredBatch batch) {
         hasLegacyBatches |= batch.type() == StoredBatch.Type.LEGACY;
+        boolean isFirst = batch.maxTimestampMs() > largestMs;
         largestMs = Math.max(largestMs, batch.maxTimestampMs());
         while (hasEntry() && entryOffset() < batch.endOffset()) {
             indexedMs = entries.getLong(entries.position());
-            if (!hasLegacyBatches && (indexedMs != largestMs || entryOffset() < batch.firstOffset())) {
+            if (!hasLegacyBatches && (!isFirst || indexedMs != largestMs || entryOffset() < batch.firstOffset())) {
                 wrongEntry();
             }
             nextEntry();

@@ -1,16 +1,18 @@
 package io.highwater.storage.damage;
 
-import io.highwater.storage.producer.SnapshotTransactions;
 import io.highwater.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Each entry must belong to an abort marker, and cover the records of that transaction and no others. A marker needs an
- * entry only while the log has such records.
+ * entry only while the log has such records. Its last stable offset must not pass an open transaction: readers would stop
+ * there, and miss that one's entry.
  */
 final class TxnIndexComparison extends IndexComparison {
     private static final int ENTRY_BYTES = 34;
@@ -19,22 +21,23 @@ final class TxnIndexComparison extends IndexComparison {
     private static final int LAST_OFFSET = 18;
     private static final int LAST_STABLE_OFFSET = 26;
 
-    /** By producer id: the first offset in this segment of its open transaction. */
-    private final Map<Long, Long> open = new HashMap<>();
+    private final SegmentReader reader;
+
+    /** By producer id: the first offset in this segment of its open transaction. The oldest comes first. */
+    private final Map<Long, Long> open = new LinkedHashMap<>();
 
     /** By producer id: its last marker in this segment. */
     private final Map<Long, Long> ended = new HashMap<>();
 
-    /** By producer id: where the transactions began that were open at the segment's start. Read when needed. */
-    private @Nullable Map<Long, Long> openAtStart;
+    /** Read at the first abort. */
+    private @Nullable EarlierTransactions earlier;
 
-    private boolean hasSnapshot;
+    /** The producers whose transactions may have begun before this segment and may still be open, by first offset. */
+    private final NavigableMap<Long, Long> older = new TreeMap<>();
 
-    /** By the entries so far, no later one begins below it. Readers rely on that. */
-    private long stableOffset;
-
-    TxnIndexComparison(SegmentFacts segment) throws IOException {
+    TxnIndexComparison(SegmentFacts segment, SegmentReader reader) throws IOException {
         super(segment, SegmentFiles.TXN_INDEX, ENTRY_BYTES);
+        this.reader = reader;
     }
 
     @Override
@@ -69,52 +72,65 @@ final class TxnIndexComparison extends IndexComparison {
     }
 
     private void compareAbort(StoredBatch marker, boolean isIndexed) throws IOException {
-        long firstRecord = firstRecordOf(marker);
-        if (isIndexed ? !fits(marker, firstRecord) : firstRecord < marker.firstOffset()) {
+        long producerId = marker.producerId();
+        Long previous = ended.get(producerId);
+        EarlierTransactions.Start start = previous != null
+                ? new EarlierTransactions.Start(previous + 1, Long.MAX_VALUE)
+                : earlier().startOf(producerId, isIndexed ? field(FIRST_OFFSET) : marker.firstOffset());
+        long firstRecord = Math.min(start.firstRecord(), open.getOrDefault(producerId, marker.firstOffset()));
+        if (isIndexed ? !fits(marker, start.earliest(), firstRecord) : firstRecord < marker.firstOffset()) {
             fail(
                     "has no right entry for the transaction that was aborted at offset " + marker.firstOffset(),
                     firstRecord);
         } else if (isIndexed) {
-            stableOffset = Math.max(stableOffset, field(LAST_STABLE_OFFSET));
+            long passed = firstOpenBelow(field(LAST_STABLE_OFFSET), producerId);
+            if (passed >= 0) {
+                fail("passes the transaction that is open at offset " + passed, passed);
+            }
             nextEntry();
         }
     }
 
-    private boolean fits(StoredBatch marker, long firstRecord) {
+    private boolean fits(StoredBatch marker, long earliest, long firstRecord) {
         return entries.getShort(entries.position()) == 0
                 && field(PRODUCER_ID) == marker.producerId()
                 && field(LAST_OFFSET) == marker.firstOffset()
-                && field(FIRST_OFFSET) >= earliestStartOf(marker)
+                && field(FIRST_OFFSET) >= earliest
                 && field(FIRST_OFFSET) <= firstRecord
                 && field(LAST_STABLE_OFFSET) >= 0
-                && field(LAST_STABLE_OFFSET) <= marker.endOffset()
-                && stableOffset <= firstRecord;
+                && field(LAST_STABLE_OFFSET) <= marker.endOffset();
     }
 
-    /** An entry that began before it would hide committed records. Compaction can outdate a snapshot. */
-    private long earliestStartOf(StoredBatch marker) {
-        Long previous = ended.get(marker.producerId());
-        if (previous != null) {
-            return previous + 1;
+    /** A record below an offset of another producer's open transaction; -1 if there is none. */
+    private long firstOpenBelow(long offset, long producerId) throws IOException {
+        EarlierTransactions before = earlier();
+        for (var others = older.headMap(offset).values().iterator(); others.hasNext(); ) {
+            long other = others.next();
+            boolean isOver = other == producerId || ended.containsKey(other);
+            long firstRecord = isOver
+                    ? Long.MAX_VALUE
+                    : before.startOf(other, segment.baseOffset()).firstRecord();
+            if (firstRecord < offset) {
+                return firstRecord;
+            }
+            if (firstRecord == Long.MAX_VALUE) {
+                others.remove();
+            }
         }
-        return hasSnapshot && segment.gapsBelow() == 0
-                ? Objects.requireNonNull(openAtStart).getOrDefault(marker.producerId(), segment.baseOffset())
-                : 0;
+        return open.entrySet().stream()
+                .filter(txn -> txn.getKey() != producerId)
+                .findFirst()
+                .map(Map.Entry::getValue)
+                .filter(firstRecord -> firstRecord < offset)
+                .orElse(-1L);
     }
 
-    /** The first record of its transaction that the log surely has; the marker itself if there is none. */
-    private long firstRecordOf(StoredBatch marker) throws IOException {
-        long here = open.getOrDefault(marker.producerId(), marker.firstOffset());
-        if (ended.containsKey(marker.producerId())) {
-            return here;
+    private EarlierTransactions earlier() throws IOException {
+        if (earlier == null) {
+            earlier = new EarlierTransactions(segment, reader);
+            earlier.supposedlyOpen().forEach((producerId, firstOffset) -> older.put(firstOffset, producerId));
         }
-        if (openAtStart == null) {
-            Map<Long, Long> stored = SnapshotTransactions.read(segment.directory(), segment.baseOffset());
-            hasSnapshot = stored != null;
-            openAtStart = stored == null ? Map.of() : stored;
-        }
-        long before = openAtStart.getOrDefault(marker.producerId(), here);
-        return before >= Math.max(segment.logStartOffset(), segment.gapsBelow()) ? before : here;
+        return earlier;
     }
 
     private long field(int at) {
