@@ -21,7 +21,6 @@ import java.io.InterruptedIOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -136,19 +135,24 @@ public final class LogCleaning implements CleanableLog {
     private CleaningResult checkAndClean(
             CleanerSettings settings, LogCompaction compaction, DirtyRange range, CleaningPace pace, long nowMs)
             throws IOException, CleaningAbortedException {
-        check(range, pace);
+        // Once gaps are allowed, damage can no longer be repaired by range.
+        List<SegmentLease> sources = compaction.segments().stream()
+                .filter(segment -> segment.baseOffset() < range.endOffset())
+                .toList();
+        check(sources, pace);
         log.damage().allowGapsBelow(range.endOffset());
         log.damage().store();
         try {
             return Cleaner.clean(settings, this, compaction, range, bytes -> takeTurn(pace, bytes), nowMs);
-        } catch (CorruptRecordException e) {
-            check(range, pace);
+        } catch (IOException | RuntimeException e) {
+            if (!DiskFull.causes(e)) {
+                check(compaction.segments(), pace); // damage is no failure of the log or its disk
+            }
             throw e;
         }
     }
 
-    /** A pass would hide damage: it writes new indexes, and its gaps look like missing records. */
-    private void check(DirtyRange range, CleaningPace pace) throws IOException, CleaningAbortedException {
+    private void check(List<SegmentLease> segments, CleaningPace pace) throws IOException, CleaningAbortedException {
         SegmentReader reader = SegmentReader.throughCache(bytes -> {
             try {
                 takeTurn(pace, bytes);
@@ -157,8 +161,8 @@ public final class LogCleaning implements CleanableLog {
             }
         });
         try {
-            for (long offset = log.logStartOffset(); offset < range.endOffset(); ) {
-                offset = log.checks().check(offset, reader);
+            for (SegmentLease segment : segments) {
+                log.checks().check(segment.baseOffset(), reader);
             }
         } catch (InterruptedIOException e) {
             throw new CleaningAbortedException(String.valueOf(e.getMessage()));
@@ -209,6 +213,12 @@ public final class LogCleaning implements CleanableLog {
             throw new CleaningAbortedException("the log is being truncated");
         }
         return batches;
+    }
+
+    /** Not throttled: as a rule the pass has just read them. */
+    @Override
+    public void check(List<SegmentLease> read) throws IOException, CleaningAbortedException {
+        check(read, CleaningPace.FREE);
     }
 
     @Override

@@ -33,6 +33,8 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica's log is being compacted while something else happens to the replica. */
 class CompactionTest {
@@ -156,6 +158,22 @@ class CompactionTest {
             assertThat(produce(node, "more").error()).isEqualTo(Errors.NONE);
             hosted(node).cleaning().clean(SETTINGS, CleaningPace.FREE);
             assertThat(values(node)).hasSizeLessThan(10).contains(last, "more");
+        }
+    }
+
+    @ParameterizedTest(name = "cut: {0}")
+    @ValueSource(booleans = {true, false})
+    void damageAfterTheFirstCheckIsFoundAndFailsNothing(boolean isCut) throws Exception {
+        try (TestNode node = compactedTopic(dir("a"))) {
+            fill(node, 40);
+            Path first = dir("a").resolve("orders-0/" + "0".repeat(20) + ".log");
+            byte[] bytes = Files.readAllBytes(first);
+            bytes[Long.BYTES - 1] ^= 2; // an offset, which no checksum covers
+
+            cleanUntil(node, () -> Files.write(first, isCut ? new byte[0] : bytes));
+
+            assertThat(hosted(node).log().damage().covers(0)).isTrue();
+            assertThat(node.failed).isEmpty();
         }
     }
 

@@ -5,6 +5,7 @@ import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.producer.LastBatch;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentLease;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
@@ -25,6 +26,14 @@ public interface CleanableLog {
      * @throws CleaningAbortedException if that is not known because the log is being truncated
      */
     Map<Long, LastBatch> lastBatches() throws CleaningAbortedException;
+
+    /**
+     * Checks segments that the pass has read. It would hide their damage: it trusts offsets and indexes, writes new
+     * indexes, and its gaps look like missing records.
+     *
+     * @throws CleaningAbortedException if the log is damaged
+     */
+    void check(List<SegmentLease> read) throws IOException, CleaningAbortedException;
 
     /** See {@link LogCompaction#replace}. */
     boolean replace(LogCompaction compaction, List<SegmentLease> sources, Segment compacted);

@@ -69,7 +69,8 @@ public final class Cleaner {
      *
      * @param compaction from before {@code range} was determined
      * @param nowMs wall clock
-     * @throws CleaningAbortedException if {@code pace} ends it, the log was truncated, or its policy has changed
+     * @throws CleaningAbortedException if {@code pace} ends it, the log was truncated or is damaged, or its policy has
+     *     changed
      * @throws IOException if the disk failed
      * @throws RuntimeException if the log cannot be cleaned, because a batch is damaged
      */
@@ -112,15 +113,20 @@ public final class Cleaner {
         OffsetMap newest = OffsetMap.forRange(range.startOffset(), range.endOffset(), settings);
         OpenTransactions transactions = new OpenTransactions();
         transactions.addAborted(compaction.abortedTransactions(range.startOffset(), range.endOffset()));
+        long readUpTo = range.startOffset();
         for (SegmentLease segment : segments) {
             long end = endOf(segment);
             if (end > range.startOffset()) {
-                if (!findNewest(segment, newest, transactions)) {
+                boolean hasRoom = findNewest(segment, newest, transactions);
+                log.check(List.of(segment)); // while it is in the page cache
+                readUpTo = end;
+                if (!hasRoom) {
                     break;
                 }
                 newest.completeUpTo(end);
             }
         }
+        log.check(compaction.withAbortsBehind(readUpTo));
         return newest;
     }
 
@@ -217,7 +223,10 @@ public final class Cleaner {
             for (AbortedTxn aborted : transactions.takeKept()) {
                 target.addAborted(aborted);
             }
-            target.finish(group.get(group.size() - 1).modifiedMs());
+            SegmentLease last = group.get(group.size() - 1);
+            target.finish(last.modifiedMs());
+            log.check(group);
+            log.check(compaction.withAbortsBehind(endOf(last)));
             isReplaced = log.replace(compaction, group, target);
         } finally {
             if (!isReplaced) {

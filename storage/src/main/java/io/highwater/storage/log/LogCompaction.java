@@ -91,6 +91,21 @@ public final class LogCompaction implements AutoCloseable {
         return found;
     }
 
+    /** The segments from an offset on whose indexes {@link #abortedTransactions} uses for the records below it. */
+    public List<SegmentLease> withAbortsBehind(long offset) throws IOException {
+        List<SegmentLease> found = new ArrayList<>();
+        for (int i = 0; i < leases.size(); i++) {
+            SegmentLease lease = leases.get(i);
+            if (lease.baseOffset() >= offset && segments.get(i).condition().hasAborted()) {
+                found.add(lease);
+                if (lease.collectAborted(offset, offset, new ArrayList<>())) {
+                    break;
+                }
+            }
+        }
+        return found;
+    }
+
     /** Creates an empty segment for the records to keep; call {@link Segment#finish} or {@link Segment#discard}. */
     public Segment create(long baseOffset, long nowMs) throws IOException {
         return SegmentFactory.createCleaned(

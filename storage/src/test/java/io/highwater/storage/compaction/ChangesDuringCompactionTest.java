@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.storage.log.BackgroundTasks;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -79,6 +81,29 @@ class ChangesDuringCompactionTest {
 
         assertThat(log.contents()).isEqualTo(before);
         log.close();
+    }
+
+    /** The last segment has the entry for an aborted record in the one before it. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"00000000000000000009.log,7", "00000000000000000013.txnindex,9"})
+    void damageDuringThePassEndsItBeforeItReplacesAnything(String file, int at) throws Exception {
+        TestLog undisturbed = filled("undisturbed", "1000000");
+        int steps = clean(undisturbed, -1, () -> {});
+        undisturbed.close();
+
+        for (int step : List.of(0, steps - 1)) {
+            TestLog log = filled("step-" + step, "1000000");
+            long sizeBytes = log.log().sizeBytes();
+            Path damaged = log.log().directory().resolve(file);
+            byte[] bytes = Files.readAllBytes(damaged);
+            bytes[at] ^= 2;
+
+            assertThatThrownBy(() -> clean(log, step, () -> Files.write(damaged, bytes, StandardOpenOption.WRITE)))
+                    .hasMessageContaining("the log has [damaged");
+
+            assertThat(log.log().sizeBytes()).isEqualTo(sizeBytes);
+            log.close();
+        }
     }
 
     /** Each segment ends inside a transaction that is aborted in the next one, where the same producer then commits. */

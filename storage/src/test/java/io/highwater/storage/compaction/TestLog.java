@@ -1,5 +1,6 @@
 package io.highwater.storage.compaction;
 
+import io.highwater.storage.damage.SegmentReader;
 import io.highwater.storage.log.AppendOrigin;
 import io.highwater.storage.log.AppendResult;
 import io.highwater.storage.log.BackgroundTasks;
@@ -249,6 +250,16 @@ final class TestLog implements CleanableLog, BackgroundTasks {
     @Override
     public Map<Long, LastBatch> lastBatches() {
         return log.producers().lastBatches();
+    }
+
+    @Override
+    public void check(List<SegmentLease> read) throws IOException, CleaningAbortedException {
+        for (SegmentLease segment : read) {
+            log.checks().check(segment.baseOffset(), SegmentReader.throughCache(SegmentReader.Pace.FREE));
+        }
+        if (!log.damage().isEmpty()) {
+            throw new CleaningAbortedException("the log has " + log.damage().list());
+        }
     }
 
     @Override
