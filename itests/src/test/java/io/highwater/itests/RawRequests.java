@@ -13,6 +13,8 @@ import org.apache.kafka.common.requests.RequestHeader;
 
 /** Sends any request to one broker, without a client. */
 final class RawRequests {
+    private static final int TIMEOUT_MS = 60_000;
+
     private RawRequests() {}
 
     /** Sends one request on a new connection and returns its response. */
@@ -22,6 +24,7 @@ final class RawRequests {
         int port = Integer.parseInt(broker.address().substring(colon + 1));
         RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "raw", 1);
         try (Socket socket = new Socket(host, port)) {
+            socket.setSoTimeout(TIMEOUT_MS);
             ByteBuffer frame = request.serializeWithHeader(header);
             DataOutputStream out = new DataOutputStream(socket.getOutputStream());
             out.writeInt(frame.remaining());

@@ -2,6 +2,7 @@ package io.highwater.broker.verify;
 
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.BootstrapConfiguration;
@@ -18,6 +19,7 @@ import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.LogContext;
@@ -65,26 +67,42 @@ final class BrokerConnections implements AutoCloseable {
                 false);
     }
 
+    /** A broker that cannot send one partition's file closes the connection, but may serve the others. */
     ApiMessage send(Node broker, AbstractRequest.Builder<?> request) throws IOException {
         for (int attempt = 1; !silent.containsKey(broker); attempt++) {
             try {
-                Utils.sleep(client.throttleDelayMs(broker, Time.SYSTEM.milliseconds()));
-                if (!NetworkClientUtils.awaitReady(client, broker, Time.SYSTEM, timeoutMs)) {
-                    throw new IOException("no connection within " + timeoutMs + " ms");
-                }
-                ClientRequest sent =
-                        client.newClientRequest(broker.idString(), request, Time.SYSTEM.milliseconds(), true);
-                return NetworkClientUtils.sendAndReceive(client, sent, Time.SYSTEM)
-                        .responseBody()
-                        .data();
+                return sendOnce(broker, request);
             } catch (IOException e) {
-                if (attempt == ATTEMPTS) {
-                    silent.put(
-                            broker, new IOException("broker " + broker.id() + " does not answer: " + e.getMessage()));
+                if (attempt < ATTEMPTS) {
+                    continue;
                 }
+                if (answers(broker)) {
+                    throw new IOException("broker " + broker.id() + " cannot send it: " + e.getMessage(), e);
+                }
+                silent.put(broker, new IOException("broker " + broker.id() + " does not answer: " + e.getMessage()));
             }
         }
         throw silent.get(broker);
+    }
+
+    private boolean answers(Node broker) {
+        try {
+            ApiMessage unused = sendOnce(broker, new MetadataRequest.Builder(List.of(), false));
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private ApiMessage sendOnce(Node broker, AbstractRequest.Builder<?> request) throws IOException {
+        Utils.sleep(client.throttleDelayMs(broker, Time.SYSTEM.milliseconds()));
+        if (!NetworkClientUtils.awaitReady(client, broker, Time.SYSTEM, timeoutMs)) {
+            throw new IOException("no connection within " + timeoutMs + " ms");
+        }
+        ClientRequest sent = client.newClientRequest(broker.idString(), request, Time.SYSTEM.milliseconds(), true);
+        return NetworkClientUtils.sendAndReceive(client, sent, Time.SYSTEM)
+                .responseBody()
+                .data();
     }
 
     @Override

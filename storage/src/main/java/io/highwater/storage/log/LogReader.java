@@ -56,7 +56,7 @@ final class LogReader {
         }
         while (segment != null) {
             try {
-                LogSlice slice = checks || segment.isDamaged()
+                LogSlice slice = checks || segment.isDamaged() || (!isHot(fetchOffset) && segment.isCut())
                         ? checked.read(segment, fetchOffset, maxBytes, bound, minOneBatch)
                         : segment.read(fetchOffset, maxBytes, bound, minOneBatch);
                 if (slice != null) {

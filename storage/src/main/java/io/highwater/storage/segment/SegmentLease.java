@@ -105,6 +105,16 @@ public final class SegmentLease implements AutoCloseable {
         return segment.logFile().isDamaged();
     }
 
+    /**
+     * Whether something else has cut the open file; costs a system call. Its mapping must not be touched then: the JVM
+     * throws the error some time later, in whatever the thread does by then.
+     */
+    public boolean isCut() throws IOException {
+        int sizeBytes = sizeBytes(); // first: the file may grow
+        return handles().isOpen()
+                && handles().get(() -> segment.logFile().channel().size() < sizeBytes);
+    }
+
     /** Reads from a position until the buffer is full or the file ends, which something else may have cut. */
     public void readExisting(ByteBuffer buffer, int position) throws IOException {
         handles().run(() -> {

@@ -261,4 +261,13 @@ class FindingDamageTest {
                         .isRefused())
                 .isFalse();
     }
+
+    @Test
+    void aReadDoesNotTouchTheMappingOfAFileThatWasCut() throws IOException {
+        assertThat(damaged.read(20)).hasSize(20);
+        damaged.cut(20, 2 * DamagedLog.BATCH_BYTES);
+
+        assertThat(damaged.read(20)).containsExactly(20L, 21L, 22L, 23L);
+        assertThat(damaged.failedReads).containsExactly(20L);
+    }
 }
