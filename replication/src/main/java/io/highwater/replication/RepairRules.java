@@ -3,6 +3,7 @@ package io.highwater.replication;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 
 /** Decides how a replica with damaged records gets them back. None of the rules gives up a good record. */
 public final class RepairRules {
@@ -47,12 +48,29 @@ public final class RepairRules {
         REPORT_LOSS
     }
 
+    /** What a read of another replica's whole log has shown. */
+    public enum Verdict {
+        /** No damage. */
+        WHOLE,
+
+        /** It refuses some offsets, so it knows of its damage. */
+        KNOWN_DAMAGE,
+
+        /** It sends bad batches, or skips some. */
+        UNKNOWN_DAMAGE,
+
+        /** It has not answered to the end, and may be whole. */
+        SILENT
+    }
+
     /**
-     * Whether a damaged leader lets another in-sync replica lead. It does so once, because all may be damaged; but
-     * nothing is committed behind damage that followers have yet to fetch.
+     * Whether a damaged leader lets another in-sync replica lead. It does so once for each damage, because all may be
+     * damaged; but nothing is committed behind damage that followers have yet to fetch.
+     *
+     * @param isNew whether it has not handed over for this damage before
      */
-    public static boolean handsOver(boolean isFirstAttempt, long damageEndOffset, long highWatermark) {
-        return isFirstAttempt || damageEndOffset > highWatermark;
+    public static boolean handsOver(boolean isNew, long damageEndOffset, long highWatermark) {
+        return isNew || damageEndOffset > highWatermark;
     }
 
     /**
@@ -98,13 +116,26 @@ public final class RepairRules {
     }
 
     /**
+     * Whether a new copy of the log would be whole. It comes from the leader, which must be undamaged, or know of its
+     * damage and so hand over to a whole replica. If this replica leads, any other in-sync one may be next.
+     *
+     * @param verdicts of the other in-sync replicas, by id
+     */
+    public static boolean mayCopy(int localId, int leaderId, Map<Integer, Verdict> verdicts) {
+        Collection<Verdict> ofLeaders =
+                leaderId == localId ? verdicts.values() : List.of(verdicts.getOrDefault(leaderId, Verdict.SILENT));
+        return verdicts.containsValue(Verdict.WHOLE)
+                && ofLeaders.stream().allMatch(each -> each == Verdict.WHOLE || each == Verdict.KNOWN_DAMAGE);
+    }
+
+    /**
      * Decides the step.
      *
      * @param shortfalls of all other replicas
-     * @param hasWholePeer whether the log of an in-sync replica was read from start to end without damage
+     * @param mayCopy see {@link #mayCopy}
      */
-    public static Step next(Collection<Shortfall> shortfalls, boolean hasWholePeer) {
-        if (hasWholePeer) {
+    public static Step next(Collection<Shortfall> shortfalls, boolean mayCopy) {
+        if (mayCopy) {
             return Step.COPY_ANEW;
         }
         return shortfalls.contains(Shortfall.SILENT) ? Step.WAIT : Step.REPORT_LOSS;

@@ -2,7 +2,9 @@ package io.highwater.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.replication.RepairRules.Verdict;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,6 +33,31 @@ class RepairRulesTest {
         assertThat(RepairRules.usable(
                         List.of(batch(10, 11, true), batch(9, 10, true)), 10, 11, RepairRules.Fit.COMPLETE))
                 .isZero();
+    }
+
+    @ParameterizedTest(name = "leader {0}, broker 2 {1}, broker 3 {2}: {3}")
+    @CsvSource({
+        "2,WHOLE,UNKNOWN_DAMAGE,true",
+        "2,WHOLE,SILENT,true",
+        "2,KNOWN_DAMAGE,WHOLE,true",
+        "2,UNKNOWN_DAMAGE,WHOLE,false",
+        "2,SILENT,WHOLE,false",
+        "2,KNOWN_DAMAGE,KNOWN_DAMAGE,false",
+        "2,KNOWN_DAMAGE,SILENT,false",
+        "1,WHOLE,WHOLE,true",
+        "1,WHOLE,KNOWN_DAMAGE,true",
+        "1,WHOLE,UNKNOWN_DAMAGE,false",
+        "1,WHOLE,SILENT,false",
+        "-1,WHOLE,WHOLE,false"
+    })
+    void broker1CopiesOnlyIfItsLeaderWillBeWhole(int leaderId, Verdict second, Verdict third, boolean mayCopy) {
+        assertThat(RepairRules.mayCopy(1, leaderId, Map.of(2, second, 3, third)))
+                .isEqualTo(mayCopy);
+    }
+
+    @Test
+    void theOnlyInSyncReplicaDoesNotCopy() {
+        assertThat(RepairRules.mayCopy(1, 1, Map.of())).isFalse();
     }
 
     @Test

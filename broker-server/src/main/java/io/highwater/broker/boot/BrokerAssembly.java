@@ -292,14 +292,10 @@ final class BrokerAssembly {
         steps.done("reads for repairs", reads::close);
         RepairEvents counted = new RepairEvents(events);
         node.metrics().add(counted.metrics());
-        Repairs repairs = new Repairs(new RepairServices(
-                config,
-                node.controlPlane()::image,
+        Repairs repairs = new Repairs(
+                new RepairServices(config, node.controlPlane()::image, counted, coordinators::onRepaired, Clock.SYSTEM),
                 partitions,
-                reads,
-                counted,
-                coordinators::onRepaired,
-                Clock.SYSTEM));
+                reads);
         steps.done("repairs", repairs::close);
         return repairs;
     }

@@ -3,12 +3,15 @@ package io.highwater.broker.partition;
 import io.highwater.broker.time.Clock;
 import io.highwater.storage.log.LogCompaction;
 import io.highwater.storage.log.PartitionLog;
+import io.highwater.storage.repair.BatchSource;
+import io.highwater.storage.repair.Hole;
 import io.highwater.storage.repair.RepairAbortedException;
 import io.highwater.storage.repair.RepairableLog;
 import io.highwater.storage.repair.SegmentRepair;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /** The repair of a replica's segments. Like a compaction, it runs beside appends and reads. For the thread of repairs. */
@@ -27,14 +30,8 @@ public final class LogRepairing implements RepairableLog {
         this.tasks = tasks;
     }
 
-    /** What is done with a damaged segment. */
-    public interface Work {
-        /** The segment is closed and flushed, and no compaction runs. */
-        void run(SegmentRepair segment) throws IOException;
-    }
-
-    /** Works on the segment with this base offset. */
-    public void with(long baseOffset, Work work) throws IOException {
+    /** Closes and flushes the segment with this base offset; then see {@link SegmentRepair#rewrite}. */
+    public List<Hole> rewrite(long baseOffset, BatchSource source) throws IOException {
         tasks.beginCompaction();
         try {
             checkNotEnding();
@@ -47,7 +44,7 @@ public final class LogRepairing implements RepairableLog {
                 if (leases == null) {
                     throw new RepairAbortedException("segments are being deleted");
                 }
-                work.run(new SegmentRepair(log, this, leases, baseOffset));
+                return new SegmentRepair(log, this, leases, baseOffset).rewrite(source, clock.wallMs());
             }
         } catch (IOException e) {
             if (log.isBroken()) {

@@ -5,7 +5,6 @@ import io.highwater.replication.RepairRules;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.repair.BatchSource;
 import io.highwater.storage.repair.Hole;
-import io.highwater.storage.repair.RepairAbortedException;
 import java.io.IOException;
 import java.lang.annotation.Target;
 import java.nio.ByteBuffer;
@@ -24,18 +23,11 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 final class PeerCopies implements BatchSource {
     private static final int READ_BYTES = 1 << 20;
 
-    private static final Target NOWHERE = new Target() {
-        @Override
-        public void onBatches(ByteBuffer batches) {}
-
-        @Override
-        public void onLoss(Hole lost) {}
-    };
-
     private final PartitionLog log;
     private final List<PeerLog> peers;
     private final Predicate<Hole> isAccepted;
 
+    private final List<Hole> filled = new ArrayList<>();
     private final Set<Integer> sources = new TreeSet<>();
     private final List<Hole> givenUp = new ArrayList<>();
     private final Set<RepairRules.Shortfall> shortfalls = EnumSet.noneOf(RepairRules.Shortfall.class);
@@ -51,36 +43,42 @@ final class PeerCopies implements BatchSource {
     /** The parts of these holes that no replica gives, and whose loss was not accepted. */
     List<Hole> missingOf(List<Hole> holes) throws IOException {
         List<Hole> missing = new ArrayList<>();
+        Target nowhere = new Target() {
+            @Override
+            public void onBatches(ByteBuffer batches) {}
+
+            @Override
+            public void onLoss(Hole lost) {}
+
+            @Override
+            public void onMissing(Hole part) {
+                missing.add(part);
+            }
+        };
         for (Hole hole : holes) {
-            collect(hole, NOWHERE).stream().filter(isAccepted.negate()).forEach(missing::add);
+            fill(hole, nowhere);
         }
         return missing;
     }
 
     @Override
     public void fill(Hole hole, Target target) throws IOException {
-        List<Hole> lost = collect(hole, target);
-        if (!lost.stream().allMatch(isAccepted)) {
-            throw new RepairAbortedException("offsets " + lost + " are no longer available: " + reasons);
-        }
-        givenUp.addAll(lost);
-    }
-
-    /** Returns what no replica gives. */
-    private List<Hole> collect(Hole hole, Target target) throws IOException {
-        List<Hole> lost = new ArrayList<>();
+        filled.add(hole);
         Hole rest = hole;
         while (startOf(rest) < rest.endOffset()) {
             long next = copyStart(rest, target);
             if (next < 0) {
                 Hole part = new Hole(startOf(rest), nextAvailable(rest));
-                target.onLoss(part);
-                lost.add(part);
+                if (isAccepted.test(part)) {
+                    target.onLoss(part);
+                    givenUp.add(part);
+                } else {
+                    target.onMissing(part);
+                }
                 next = part.endOffset();
             }
             rest = new Hole(next, hole.endOffset());
         }
-        return lost;
     }
 
     /** Copies the first batches of a hole from any replica. Returns their end, or -1 if none has them. */
@@ -145,15 +143,11 @@ final class PeerCopies implements BatchSource {
         return good;
     }
 
-    /**
-     * Reads all committed records of a replica.
-     *
-     * @return NONE if they are whole, KAFKA_STORAGE_ERROR if the replica knows of damage, else another error
-     */
-    Errors verify(PeerLog peer, long highWatermark) throws IOException {
+    /** Reads all committed records of a replica. */
+    RepairRules.Verdict verify(PeerLog peer, long highWatermark) throws IOException {
         PeerLog.Read bounds = peer.read(highWatermark, 1);
         if (bounds.error() != Errors.NONE) {
-            return bounds.error();
+            return bounds.verdictIfUseless();
         }
         long offset = Math.max(log.logStartOffset(), bounds.logStartOffset());
         while (offset < bounds.highWatermark()) {
@@ -171,11 +165,11 @@ final class PeerCopies implements BatchSource {
                             Long.MAX_VALUE,
                             mayHaveGaps ? RepairRules.Fit.ANY : RepairRules.Fit.COMPLETE);
             if (count == 0 || offered.get(count - 1).endOffset() <= offset) {
-                return read.error() == Errors.NONE ? Errors.CORRUPT_MESSAGE : read.error();
+                return read.verdictIfUseless();
             }
             offset = offered.get(count - 1).endOffset();
         }
-        return Errors.NONE;
+        return RepairRules.Verdict.WHOLE;
     }
 
     private OfferedBatch offer(RecordBatch batch) {
@@ -207,6 +201,11 @@ final class PeerCopies implements BatchSource {
 
     private long startOf(Hole hole) {
         return Math.max(hole.firstOffset(), log.logStartOffset());
+    }
+
+    /** The holes that were asked for. */
+    List<Hole> filled() {
+        return filled;
     }
 
     /** The brokers that have given batches. */

@@ -52,6 +52,15 @@ interface PeerLog {
             return new Read(error, logStartOffset, highWatermark, records.buffer(), valid);
         }
 
+        /** What it says about the replica, if it does not continue the log. */
+        RepairRules.Verdict verdictIfUseless() {
+            return switch (error) {
+                case NONE, CORRUPT_MESSAGE -> RepairRules.Verdict.UNKNOWN_DAMAGE;
+                case KAFKA_STORAGE_ERROR -> RepairRules.Verdict.KNOWN_DAMAGE;
+                default -> RepairRules.Verdict.SILENT;
+            };
+        }
+
         /** Why it has not helped. */
         RepairRules.Shortfall shortfall() {
             if (!batches.isEmpty()) {

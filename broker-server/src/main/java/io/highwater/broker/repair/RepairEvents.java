@@ -21,13 +21,13 @@ public final class RepairEvents {
         this.events = events;
     }
 
-    void onRewritten(Partition partition, long baseOffset, List<Hole> holes, PeerCopies copies) {
+    void onRewritten(Partition partition, long baseOffset, PeerCopies copies) {
         segments.increment();
         givenUp.add(offsetsIn(copies.givenUp()));
         String text = "Repaired segment " + baseOffset
                 + (copies.sources().isEmpty()
                         ? " from its own records"
-                        : ": offsets " + holes + " from brokers " + copies.sources())
+                        : ": offsets " + copies.filled() + " from brokers " + copies.sources())
                 + (copies.givenUp().isEmpty()
                         ? ""
                         : "; the loss of offsets " + copies.givenUp() + " was accepted, and readers skip them");

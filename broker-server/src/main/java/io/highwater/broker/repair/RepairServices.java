@@ -2,8 +2,6 @@ package io.highwater.broker.repair;
 
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.partition.Partition;
-import io.highwater.broker.peer.PeerRequests;
-import io.highwater.broker.replicas.Partitions;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ClusterImage;
 import java.util.function.Consumer;
@@ -18,8 +16,6 @@ import java.util.function.Supplier;
 public record RepairServices(
         LiveConfig config,
         Supplier<ClusterImage> image,
-        Partitions partitions,
-        PeerRequests requests,
         RepairEvents events,
         Consumer<Partition> onWhole,
         Clock clock) {}

@@ -1,11 +1,15 @@
 package io.highwater.broker.repair;
 
 import io.highwater.broker.partition.Partition;
+import io.highwater.broker.peer.PeerRequests;
+import io.highwater.broker.replicas.Partitions;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +26,7 @@ public final class Repairs implements AutoCloseable {
     private static final int PAUSE_FACTOR = 4;
 
     private final RepairServices services;
+    private final Function<Partition, Surroundings> surroundings;
 
     /** Each has one task in {@link #thread}. */
     private final Map<Partition, ReplicaRepair> damaged = new ConcurrentHashMap<>();
@@ -37,16 +42,22 @@ public final class Repairs implements AutoCloseable {
             new ThreadPoolExecutor.DiscardPolicy());
 
     /** Starts no thread before the first damage. */
-    public Repairs(RepairServices services) {
+    public Repairs(RepairServices services, Partitions partitions, PeerRequests requests) {
+        this(services, partition -> new BrokerSurroundings(partition, services.image(), partitions, requests));
+    }
+
+    Repairs(RepairServices services, Function<Partition, Surroundings> surroundings) {
+        this.surroundings = surroundings;
         this.services = services;
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     /** The replica's log has new known damage. */
     public void onDamage(Partition partition) {
-        ReplicaRepair repair = new ReplicaRepair(partition, services);
-        if (damaged.putIfAbsent(partition, repair) == null) {
-            repair.handOverIfDue(true);
+        ReplicaRepair repair = new ReplicaRepair(partition, services, surroundings.apply(partition));
+        ReplicaRepair running = damaged.putIfAbsent(partition, repair);
+        Objects.requireNonNullElse(running, repair).handOverIfDue();
+        if (running == null) {
             thread.execute(() -> attempt(partition, repair, MIN_PAUSE_MS));
         }
     }

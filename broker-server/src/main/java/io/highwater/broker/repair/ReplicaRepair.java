@@ -1,17 +1,17 @@
 package io.highwater.broker.repair;
 
 import io.highwater.broker.config.AcceptedLoss;
+import io.highwater.broker.disk.DiskFull;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.recopy.RecopyOutcome;
-import io.highwater.broker.replicas.ImageMembership;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.RepairRules;
+import io.highwater.replication.RepairRules.Verdict;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.repair.Hole;
 import io.highwater.storage.repair.RepairAbortedException;
 import java.io.IOException;
-import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +21,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,25 +33,35 @@ final class ReplicaRepair {
     /** Further ranges are named once these are repaired or given up. */
     private static final int MAX_NAMED = 200;
 
+    private static final String WAITS_TO_COPY = "Waits to copy its damaged log anew: ";
+    private static final String NO_ROOM = "the disk has no room";
+
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRepair.class);
 
     private final Partition partition;
     private final PartitionLog log;
     private final RepairServices services;
+    private final Surroundings around;
     private final int nodeId;
     private final long sinceMs;
 
     /** By segment. As long as no replica has these offsets, the segment is not read again. */
     private final Map<Long, List<Hole>> missing = new TreeMap<>();
 
+    private final HandOvers handOvers;
     private String reported = "";
+
+    /** Whether all was ready for a new copy, except the disk. */
+    private boolean lacksRoomToCopy;
 
     // Of the current attempt.
     private final Set<RepairRules.Shortfall> shortfalls = EnumSet.noneOf(RepairRules.Shortfall.class);
     private final Set<String> reasons = new TreeSet<>();
     private List<PeerLog> peers = List.of();
 
-    ReplicaRepair(Partition partition, RepairServices services) {
+    ReplicaRepair(Partition partition, RepairServices services, Surroundings around) {
+        this.around = around;
+        this.handOvers = new HandOvers(partition, around);
         this.partition = partition;
         this.log = partition.log();
         this.services = services;
@@ -61,12 +70,8 @@ final class ReplicaRepair {
     }
 
     /** Any thread. Lets another replica lead, if this one does and the rules say so. */
-    void handOverIfDue(boolean isFirstAttempt) {
-        if (log.damage().list().stream()
-                .anyMatch(damage -> !damage.isEmpty()
-                        && RepairRules.handsOver(isFirstAttempt, damage.endOffset(), partition.highWatermark()))) {
-            services.partitions().handOverLeadership(partition);
-        }
+    void handOverIfDue() {
+        handOvers.ifDue();
     }
 
     /** Repairs what can be repaired now, and reports the rest. */
@@ -79,7 +84,7 @@ final class ReplicaRepair {
         reasons.clear();
         peers = view.replicas().stream()
                 .filter(id -> id != nodeId)
-                .<PeerLog>map(id -> new FetchedPeerLog(id, isActive(id), partition, services.requests()))
+                .map(around::peer)
                 .toList();
         List<Long> segments = log.damage().list().stream()
                 .map(Damage::segmentBaseOffset)
@@ -88,10 +93,10 @@ final class ReplicaRepair {
                 .toList();
         missing.keySet().retainAll(segments);
         segments.forEach(this::repair);
-        if (partition.isGone() || (missing.isEmpty() && reasons.isEmpty())) {
+        if (partition.isGone() || log.damage().isEmpty() || (missing.isEmpty() && reasons.isEmpty())) {
             return;
         }
-        handOverIfDue(false);
+        handOverIfDue();
         try {
             continueWithoutRanges();
         } catch (IOException e) {
@@ -100,74 +105,65 @@ final class ReplicaRepair {
     }
 
     private void repair(long baseOffset) {
-        PeerCopies copies = copies();
         try {
-            if (isAvailable(baseOffset, missing.getOrDefault(baseOffset, List.of()), copies)) {
-                partition.cleaning().repairing().with(baseOffset, segment -> {
-                    List<Hole> holes = segment.holes();
-                    if (isAvailable(baseOffset, holes, copies)) {
-                        segment.rewrite(copies, services.clock().wallMs());
-                        services.events().onRewritten(partition, baseOffset, holes, copies);
-                    }
-                });
+            PeerCopies copies = copies();
+            List<Hole> parts = copies.missingOf(missing.getOrDefault(baseOffset, List.of()));
+            if (parts.isEmpty()) {
+                missing.remove(baseOffset);
+                copies = copies();
+                parts = partition.cleaning().repairing().rewrite(baseOffset, copies);
             }
+            if (parts.isEmpty()) {
+                services.events().onRewritten(partition, baseOffset, copies);
+                return;
+            }
+            missing.put(baseOffset, parts);
+            shortfalls.addAll(copies.shortfalls());
+            reasons.addAll(peers.isEmpty() ? Set.of("there is no other replica") : copies.reasons());
         } catch (RepairAbortedException e) {
             reasons.add(e.getMessage());
         } catch (IOException | RuntimeException e) {
             LOG.debug("[{}] Segment {} cannot be written anew", partition.topicPartition(), baseOffset, e);
             reasons.add("segment " + baseOffset + " cannot be written anew: " + e);
-            shortfalls.add(RepairRules.Shortfall.UNFIT);
+            if (!DiskFull.causes(e)) {
+                shortfalls.add(RepairRules.Shortfall.UNFIT);
+            }
         }
-    }
-
-    private boolean isAvailable(long baseOffset, List<Hole> holes, PeerCopies copies) throws IOException {
-        List<Hole> parts = copies.missingOf(holes);
-        if (parts.isEmpty()) {
-            missing.remove(baseOffset);
-            return true;
-        }
-        missing.put(baseOffset, parts);
-        shortfalls.addAll(copies.shortfalls());
-        reasons.addAll(peers.isEmpty() ? Set.of("there is no other replica") : copies.reasons());
-        return false;
     }
 
     private void continueWithoutRanges() throws IOException {
-        Map<Integer, Errors> verified =
+        if (lacksRoomToCopy && !partition.role().leading() && !around.hasRoomToCopy()) {
+            reportOnce(WAITS_TO_COPY + NO_ROOM, List.of());
+            return; // it would read the logs of the others in vain
+        }
+        lacksRoomToCopy = false;
+        Map<Integer, Verdict> verdicts =
                 shortfalls.contains(RepairRules.Shortfall.UNFIT) ? verifyInSyncPeers() : Map.of();
-        switch (RepairRules.next(shortfalls, mayCopyFrom(verified))) {
+        switch (RepairRules.next(
+                shortfalls, RepairRules.mayCopy(nodeId, partition.role().leaderId(), verdicts))) {
             case WAIT -> report("Waits for a good copy of offsets ", List.of());
             case REPORT_LOSS -> report("No replica has a good copy of offsets ", allMissing());
             case COPY_ANEW -> {
-                verified.values().removeIf(error -> error != Errors.KAFKA_STORAGE_ERROR);
-                copyAnew(verified.keySet());
+                verdicts.values().removeIf(verdict -> verdict != Verdict.KNOWN_DAMAGE);
+                copyAnew(verdicts.keySet());
             }
         }
     }
+
     /** A replica that cannot be verified now may be whole, and so counts as silent. */
-    private Map<Integer, Errors> verifyInSyncPeers() throws IOException {
-        Map<Integer, Errors> verified = new HashMap<>();
+    private Map<Integer, Verdict> verifyInSyncPeers() throws IOException {
+        Map<Integer, Verdict> verdicts = new HashMap<>();
         for (PeerLog peer : peers) {
             PartitionView view = view();
             if (view != null && view.inSyncReplicas().contains(peer.brokerId())) {
-                verified.put(peer.brokerId(), copies().verify(peer, partition.highWatermark()));
+                verdicts.put(peer.brokerId(), copies().verify(peer, partition.highWatermark()));
             }
-            Errors error = verified.get(peer.brokerId());
-            if (error != Errors.KAFKA_STORAGE_ERROR && error != Errors.CORRUPT_MESSAGE) {
+            Verdict verdict = verdicts.get(peer.brokerId());
+            if (verdict != Verdict.KNOWN_DAMAGE && verdict != Verdict.UNKNOWN_DAMAGE) {
                 shortfalls.add(RepairRules.Shortfall.SILENT);
             }
         }
-        return verified;
-    }
-
-    /** The log is copied from the leader, which must be undamaged, or know of its damage and so hand over. */
-    private boolean mayCopyFrom(Map<Integer, Errors> verified) {
-        int leaderId = partition.role().leaderId();
-        Collection<Errors> ofLeaders = leaderId == nodeId
-                ? verified.values()
-                : List.of(verified.getOrDefault(leaderId, Errors.LEADER_NOT_AVAILABLE));
-        return verified.containsValue(Errors.NONE)
-                && ofLeaders.stream().allMatch(error -> error == Errors.NONE || error == Errors.KAFKA_STORAGE_ERROR);
+        return verdicts;
     }
 
     private void copyAnew(Set<Integer> damagedPeers) {
@@ -177,18 +173,18 @@ final class ReplicaRepair {
         }
         String obstacle = "another replica goes first";
         if (RepairRules.isNextToCopy(nodeId, damagedPeers)
-                && view.replicas().stream().noneMatch(id -> id != nodeId && view.isHandedOver(id) && isActive(id))) {
-            RecopyOutcome outcome = services.partitions()
-                    .copyAnew(
-                            partition, "it has damage that cannot be repaired in place: " + String.join("; ", reasons))
-                    .await();
+                && view.replicas().stream()
+                        .noneMatch(id -> id != nodeId && view.isHandedOver(id) && around.isActive(id))) {
+            RecopyOutcome outcome =
+                    around.copyAnew("it has damage that cannot be repaired in place: " + String.join("; ", reasons));
             if (outcome == RecopyOutcome.STARTED) {
                 return;
             }
-            obstacle = outcome == RecopyOutcome.NO_ROOM ? "the disk has no room" : "no other replica is in sync";
+            lacksRoomToCopy = outcome == RecopyOutcome.NO_ROOM;
+            obstacle = lacksRoomToCopy ? NO_ROOM : "no other replica is in sync";
         }
-        services.partitions().handOverLeadership(partition); // nobody can copy from this one
-        reportOnce("Waits to copy its damaged log anew: " + obstacle, List.of());
+        boolean unused = around.handOver(); // nobody can copy from this one
+        reportOnce(WAITS_TO_COPY + obstacle, List.of());
     }
 
     private void report(String verdict, List<Hole> lost) {
@@ -233,10 +229,6 @@ final class ReplicaRepair {
                 hole.firstOffset(),
                 hole.endOffset() - 1,
                 partition.topicId().toString());
-    }
-
-    private boolean isActive(int brokerId) {
-        return new ImageMembership(services.image()).isActive(brokerId);
     }
 
     private @Nullable PartitionView view() {

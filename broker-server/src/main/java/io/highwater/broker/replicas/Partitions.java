@@ -319,12 +319,27 @@ public final class Partitions implements ImageListener, AutoCloseable {
         }));
     }
 
-    /** If this replica leads and another one is in sync, that one leads instead. This one then joins the ISR again. */
-    public void handOverLeadership(Partition partition) {
+    /** Whether {@link #copyAnew} would find room on the disk. */
+    public Future<Boolean> hasRoomToCopy(Partition partition) {
+        return Future.future(hasRoom -> applier.execute(() -> {
+            try {
+                hasRoom.complete(images.recopying().hasRoom(partition));
+            } catch (IOException | RuntimeException e) {
+                hasRoom.tryFail(e);
+            }
+        }));
+    }
+
+    /**
+     * If this replica leads and another one is in sync, that one leads instead. This one then joins the ISR again.
+     *
+     * @return whether the controller was asked
+     */
+    public boolean handOverLeadership(Partition partition) {
         PartitionView view = map.view(partition);
-        if (view != null && RecopyRules.hasSource(view, shared.partitions().nodeId())) {
-            shared.placement().handOverLeadership(view);
-        }
+        return view != null
+                && RecopyRules.hasSource(view, shared.partitions().nodeId())
+                && shared.placement().handOverLeadership(view);
     }
 
     /** The log directories. */

@@ -159,10 +159,8 @@ final class ReplicaPlacement {
     }
 
     /** For a cause that all replicas may share: they hand over one after the other, and the last one stays leader. */
-    void handOverLeadership(PartitionView view) {
-        if (view.leader() == services.nodeId()) {
-            handOver(view);
-        }
+    boolean handOverLeadership(PartitionView view) {
+        return view.leader() == services.nodeId() && handOver(view);
     }
 
     /** The controller looks for a leader before it applies an assignment, so only a second one can elect this replica. */

@@ -81,13 +81,7 @@ final class ReplicaRecopying {
             return RecopyOutcome.NO_OTHER_IN_SYNC;
         }
         long sizeBytes = partition.log().sizeBytes();
-        long promisedBytes = copies.values().stream()
-                .filter(copy -> copy.directory == directory
-                        && !copy.old.topicPartition().equals(name))
-                .mapToLong(Copy::sizeBytes)
-                .sum();
-        if (!RecopyRules.fits(
-                sizeBytes + promisedBytes, DiskSpace.of(directory.files().path()))) {
+        if (!hasRoom(partition)) {
             if (withoutRoom.add(name)) {
                 LOG.warn(
                         "{} waits for {} free bytes in {} to copy its log anew: {}", name, sizeBytes, directory, cause);
@@ -102,6 +96,20 @@ final class ReplicaRecopying {
         partition.stop(Errors.NOT_LEADER_OR_FOLLOWER); // or its next fetch would bring it back into the ISR
         applyNewest.accept(name);
         return RecopyOutcome.STARTED;
+    }
+
+    /** Whether a copy of the log fits into its directory, beside those that have begun. */
+    boolean hasRoom(Partition partition) throws IOException {
+        DataDirectory directory = shared.directories().of(partition);
+        long promisedBytes = copies.values().stream()
+                .filter(copy -> copy.directory == directory
+                        && !copy.old.topicPartition().equals(partition.topicPartition()))
+                .mapToLong(Copy::sizeBytes)
+                .sum();
+        return directory != null
+                && RecopyRules.fits(
+                        partition.log().sizeBytes() + promisedBytes,
+                        DiskSpace.of(directory.files().path()));
     }
 
     /** Takes the next step that the metadata allow. Returns true if nothing else is to be done with the replica. */

@@ -188,7 +188,7 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
     }
 
     /** As {@link #delete}, but the files may still be there when this returns. */
-    void beginDelete(String name) {
+    public void beginDelete(String name) {
         TopicView gone = Objects.requireNonNull(topics.remove(name));
         apply(List.of(gone), Set.of());
     }
@@ -201,14 +201,14 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
     }
 
     /** There is room again, and what could not be opened, or has broken, is tried once more. */
-    void retryWithRoom() throws IOException {
+    public void retryWithRoom() throws IOException {
         freeRoom();
         partitions.retryFailed();
         awaitWork();
     }
 
     /** Until disk workers have done what images so far have asked of them. */
-    void awaitWork() {
+    public void awaitWork() {
         ReplicaWork work = partitions.shared().work();
         partitions.applied().await();
         do { // one may end with the beginning of another

@@ -15,5 +15,8 @@ public interface BatchSource {
 
         /** Offsets whose loss was accepted. */
         void onLoss(Hole lost) throws IOException;
+
+        /** Offsets that the source lacks, and that must not be given up. */
+        void onMissing(Hole missing);
     }
 }

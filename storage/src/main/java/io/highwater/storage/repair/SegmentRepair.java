@@ -58,20 +58,14 @@ public final class SegmentRepair {
         }
     }
 
-    /** What the segment lacks; nothing if only an index is damaged. Reads all of it. */
-    public List<Hole> holes() throws IOException {
-        List<Hole> holes = new ArrayList<>();
-        forEachPart(batch -> {}, holes::add);
-        return holes;
-    }
-
-    /** Writes the segment anew, with its holes filled from {@code source}. */
-    public void rewrite(BatchSource source, long nowMs) throws IOException {
+    /**
+     * Writes the segment anew, with its holes filled from {@code source}, which is asked once for each.
+     *
+     * @return the offsets that the source lacks. Unless it is empty, nothing has changed
+     */
+    public List<Hole> rewrite(BatchSource source, long nowMs) throws IOException {
         SegmentLease damaged = segments.get(index);
-        long maxBytes = damaged.isEmpty() ? log.settings().segment().bytes() : damaged.sizeBytes();
-        if (!leases.hasRoomFor(maxBytes)) {
-            throw new RepairAbortedException("the disk has no room for " + maxBytes + " bytes more");
-        }
+        checkRoomFor(damaged.sizeBytes());
         Segment target = leases.create(damaged.baseOffset(), nowMs);
         boolean isReplaced = false;
 
@@ -81,6 +75,9 @@ public final class SegmentRepair {
             forEachPart(
                     batch -> filling.append(bytes.copy(batch.position(), batch.sizeBytes())),
                     hole -> source.fill(hole, filling));
+            if (!filling.missing.isEmpty()) {
+                return filling.missing;
+            }
             AbortSearch transactions = followTransactions(target);
             if (filling.hasRestored && !filling.hasLoss && !agreesWithNextSnapshot(transactions)) {
                 throw new IOException("the later transactions were recovered without the damaged batches");
@@ -106,6 +103,13 @@ public final class SegmentRepair {
         leases.deleteReplaced();
         known.forEach(log.damage()::remove);
         log.damage().store();
+        return List.of();
+    }
+
+    private void checkRoomFor(long sizeBytes) throws IOException {
+        if (!leases.hasRoomFor(sizeBytes)) {
+            throw new RepairAbortedException("the disk has no room for " + sizeBytes + " bytes more");
+        }
     }
 
     private boolean agreesWithNextSnapshot(AbortSearch transactions) throws IOException {
@@ -177,6 +181,7 @@ public final class SegmentRepair {
 
     private final class Filling implements BatchSource.Target {
         private final Segment target;
+        private final List<Hole> missing = new ArrayList<>();
         private boolean hasRestored;
         private boolean hasLoss;
 
@@ -186,11 +191,22 @@ public final class SegmentRepair {
 
         @Override
         public void onBatches(ByteBuffer batches) throws IOException {
+            // A file that was cut grows, and one that was lost may grow to any size.
+            boolean isUnknownSize = !hasRestored && segments.get(index).isEmpty();
+            checkRoomFor(isUnknownSize ? log.settings().segment().bytes() : batches.remaining());
             hasRestored = true;
             append(batches);
         }
 
+        @Override
+        public void onMissing(Hole part) {
+            missing.add(part);
+        }
+
         void append(ByteBuffer batches) throws IOException {
+            if (!missing.isEmpty()) {
+                return; // it goes on only to name all that is missing
+            }
             if (batches.remaining() > Integer.MAX_VALUE - target.sizeBytes()) {
                 throw new IOException("the missing records do not fit into one segment");
             }
