@@ -125,7 +125,7 @@ public final class RepairRules {
         Collection<Verdict> ofLeaders =
                 leaderId == localId ? verdicts.values() : List.of(verdicts.getOrDefault(leaderId, Verdict.SILENT));
         return verdicts.containsValue(Verdict.WHOLE)
-                && ofLeaders.stream().allMatch(each -> each == Verdict.WHOLE || each == Verdict.KNOWN_DAMAGE);
+                && List.of(Verdict.WHOLE, Verdict.KNOWN_DAMAGE).containsAll(ofLeaders);
     }
 
     /**
