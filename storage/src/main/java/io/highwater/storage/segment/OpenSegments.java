@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -8,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The segments of a broker whose files are open or mapped. If there are too many, those that were not used lately are
- * closed. One that is being read or written is never closed, so each such user may exceed the limit by one. Any thread.
+ * closed. One that is being read or written is never closed, so each such user may exceed the limit by one. A
+ * segment with a transaction index counts twice, because it keeps two files open. Any thread.
  */
 public final class OpenSegments {
     /** How many segments are looked at to make room. In the first half, those that were used lately are spared. */
@@ -18,6 +20,9 @@ public final class OpenSegments {
 
     /** The next candidate comes first. Guarded by this, which is taken after the lock of a member. */
     private final Set<SegmentHandles> open = new LinkedHashSet<>();
+
+    /** Those of {@link #open} with a second file. Guarded by this. */
+    private final Set<SegmentHandles> withTxnIndex = new HashSet<>();
 
     private final LongAdder evictions = new LongAdder();
 
@@ -58,15 +63,24 @@ public final class OpenSegments {
                 evictions.increment();
             }
         }
-        return count() < max;
+        return !isFull();
     }
 
-    synchronized void add(SegmentHandles handles) {
+    /** May be called again, when the segment has got a transaction index. */
+    synchronized void add(SegmentHandles handles, boolean hasTxnIndex) {
         open.add(handles);
+        if (hasTxnIndex) {
+            withTxnIndex.add(handles);
+        }
     }
 
     synchronized void remove(SegmentHandles handles) {
         open.remove(handles);
+        withTxnIndex.remove(handles);
+    }
+
+    private synchronized boolean isFull() {
+        return open.size() + withTxnIndex.size() >= max;
     }
 
     private synchronized List<SegmentHandles> all() {
@@ -74,7 +88,7 @@ public final class OpenSegments {
     }
 
     private synchronized @Nullable SegmentHandles nextIfFull() {
-        if (open.size() < max) {
+        if (!isFull()) {
             return null;
         }
         SegmentHandles first = open.iterator().next();

@@ -21,6 +21,7 @@ final class SegmentHandles {
     private volatile boolean open;
     private int pins;
     private boolean idle;
+    private boolean isTxnIndexCounted;
     private boolean hasSecondChance;
 
     /** Null once it is done. It runs under the lock of {@link #indexes}. */
@@ -111,9 +112,11 @@ final class SegmentHandles {
             pins++;
             idle = false;
             hasSecondChance = true;
-            if (!open) {
+            boolean hasTxnIndex = indexes.txns().exists();
+            if (!open || hasTxnIndex != isTxnIndexCounted) {
                 open = true;
-                cache.add(this);
+                isTxnIndexCounted = hasTxnIndex;
+                cache.add(this, hasTxnIndex);
             }
         }
     }

@@ -59,6 +59,23 @@ class PartitionLogTransactionsTest {
     }
 
     @Test
+    void aSegmentWithAbortedTransactionsTakesTheRoomOfTwo() throws IOException {
+        PartitionLog log = fixture.openClean();
+        transactional(log, 7, 0, "a");
+        end(log, 7, ControlRecordType.ABORT);
+        log.roll(NOW);
+        fixture.append(log, 0, "b");
+        fixture.runTasks();
+        fixture.openSegments.closeUnused();
+
+        assertThat(aborted(log)).hasSize(1);
+        assertThat(LogFixture.readAll(log, 2)).hasSize(1);
+
+        assertThat(fixture.openSegments.count()).as("with room for two").isOne();
+        log.close();
+    }
+
+    @Test
     void abortedTransactionsAreListedForTheSlicesWithTheirRecords() throws IOException {
         PartitionLog log = fixture.openClean();
         transactional(log, 7, 0, "a");
