@@ -115,6 +115,7 @@ final class SeededDamage {
     /**
      * Whether the changed files are still a valid segment, which nothing can tell from the original: an index has fewer or
      * other right entries, or a batch has moved within a gap of compaction. Never so for the records of other logs.
+     * {@code UnnoticedIndexDamageTest} shows that such an index gives the same answers.
      */
     boolean isStillValid(boolean isCompacted) throws IOException {
         Path log = withSuffix(file, ".log");

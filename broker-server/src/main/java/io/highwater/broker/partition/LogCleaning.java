@@ -161,8 +161,11 @@ public final class LogCleaning implements CleanableLog {
             }
         });
         try {
+            long checkedBelow = 0; // some may have been deleted or merged since
             for (SegmentLease segment : segments) {
-                log.checks().check(segment.baseOffset(), reader);
+                if (segment.baseOffset() >= checkedBelow) {
+                    checkedBelow = log.checks().check(segment.baseOffset(), reader);
+                }
             }
         } catch (InterruptedIOException e) {
             throw new CleaningAbortedException(String.valueOf(e.getMessage()));
