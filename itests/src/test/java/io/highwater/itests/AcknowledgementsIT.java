@@ -23,6 +23,9 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.requests.InitProducerIdRequest;
+import org.apache.kafka.common.requests.InitProducerIdResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -212,6 +215,32 @@ class AcknowledgementsIT {
             assertThat(cluster.state(topic, 0).inSyncReplicas()).containsExactlyInAnyOrder(leader, second);
         }
         cluster.await(topic, 0, inSyncReplicas(leader, second, third).and(highWatermark(1)));
+    }
+
+    /** A broker that has just started has no producer ids, and asks the controller for them. */
+    @Test
+    void aProposalThatIsNotAnsweredHoldsUpNoNewProducer() {
+        cluster.broker(second).restart();
+        create(second, leader, third);
+        cluster.broker(third).stop();
+        cluster.await(topic, 0, inSyncReplicasAtLeader(second, leader));
+        try (HeldRequests proposals = cluster.broker(leader)
+                .requests("ALTER_PARTITION")
+                .fromBroker(second)
+                .hold()) {
+            cluster.broker(third).start();
+            proposals.await(1);
+
+            InitProducerIdResponse response = RawRequests.ask(
+                    cluster.broker(second),
+                    new InitProducerIdRequest.Builder(new InitProducerIdRequestData()
+                                    .setTransactionalId(null)
+                                    .setTransactionTimeoutMs(1))
+                            .build(),
+                    InitProducerIdResponse.class);
+
+            assertThat(response.data().producerId()).isNotNegative();
+        }
     }
 
     private void create(Integer... replicas) {

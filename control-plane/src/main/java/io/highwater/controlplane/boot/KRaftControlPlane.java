@@ -237,7 +237,7 @@ public final class KRaftControlPlane implements ControlPlane {
                 new ForwardedRequests(channels.forward(), new Envelopes(), config.requestTimeoutMs()),
                 session,
                 new ProducerIdRequests(settings.nodeId(), this::brokerEpoch, channels.ask(), executor),
-                new IsrProposals(settings.nodeId(), this::brokerEpoch, channels.ask(), executor),
+                new IsrProposals(settings.nodeId(), this::brokerEpoch, channels.isr(), executor),
                 new DirectoryAssignments(
                         settings.nodeId(), this::brokerEpoch, images::image, channels.ask(), executor));
     }

@@ -4,10 +4,12 @@ package io.highwater.controlplane.quorum;
  * The connections to the active controller, one for each purpose, so that no request waits for one of another kind.
  *
  * @param lifecycle for registration and heartbeats
+ * @param isr for changes of in-sync replicas
  * @param ask for other requests of this node
  * @param forward for clients' requests
  */
-public record ControllerChannels(ControllerChannel lifecycle, ControllerChannel ask, ControllerChannel forward)
+public record ControllerChannels(
+        ControllerChannel lifecycle, ControllerChannel isr, ControllerChannel ask, ControllerChannel forward)
         implements AutoCloseable {
     /** Forwarded requests are answered in order; at most this many may be unanswered. */
     private static final int FORWARDED_IN_FLIGHT = 32;
@@ -20,6 +22,8 @@ public record ControllerChannels(ControllerChannel lifecycle, ControllerChannel 
                 new ControllerChannel(
                         clients.client("lifecycle", 1, config.heartbeatTimeoutMs()), quorum::leaderNode, executor),
                 new ControllerChannel(
+                        clients.client("isr", 1, config.requestTimeoutMs()), quorum::leaderNode, executor),
+                new ControllerChannel(
                         clients.client("ask", 1, config.requestTimeoutMs()), quorum::leaderNode, executor),
                 new ControllerChannel(
                         clients.client("forward", FORWARDED_IN_FLIGHT, config.requestTimeoutMs()),
@@ -30,6 +34,7 @@ public record ControllerChannels(ControllerChannel lifecycle, ControllerChannel 
     /** See {@link ControllerChannel#controllerMayHaveChanged}. */
     public void controllerMayHaveChanged() {
         lifecycle.controllerMayHaveChanged();
+        isr.controllerMayHaveChanged();
         ask.controllerMayHaveChanged();
         forward.controllerMayHaveChanged();
     }
@@ -37,6 +42,7 @@ public record ControllerChannels(ControllerChannel lifecycle, ControllerChannel 
     @Override
     public void close() {
         lifecycle.close();
+        isr.close();
         ask.close();
         forward.close();
     }
