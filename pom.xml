@@ -92,16 +92,20 @@
       <properties>
         <forkCount>1</forkCount>
         <groups>measure</groups>
+        <test.timeout>30d</test.timeout>
+        <surefire.timeout>0</surefire.timeout>
         <test.skipped.tag />
       </properties>
     </profile>
     <profile>
-      <!-- Tests that are chosen by name run even if they are long. -->
+      <!-- Tests that are chosen by name run even if they are long, and for as long as they are told to. -->
       <id>named-tests</id>
       <activation>
         <property><name>test</name></property>
       </activation>
       <properties>
+        <test.timeout>30d</test.timeout>
+        <surefire.timeout>0</surefire.timeout>
         <test.skipped.tag />
       </properties>
     </profile>
@@ -252,8 +256,14 @@
     <excludedGroups>${test.skipped.tag}</excludedGroups>
     <!-- The tests of a module share two JVMs, each class runs in one of them. -->
     <forkCount>2</forkCount>
+    <!-- A test that hangs fails with a dump of all threads. Its JVM is ended if it ignores the interrupt. -->
+    <test.timeout>10m</test.timeout>
+    <surefire.timeout>1800</surefire.timeout>
+    <failsafe.timeout>${surefire.timeout}</failsafe.timeout>
     <!-- Assertions are on, so that every invariant is checked. -->
-    <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dio.netty.leakDetection.level=advanced</test.jvm>
+    <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dio.netty.leakDetection.level=advanced
+      -Djunit.jupiter.execution.timeout.default=${test.timeout} -Djunit.jupiter.execution.timeout.threaddump.enabled=true
+      -Djunit.jupiter.execution.timeout.mode=disabled_on_debug</test.jvm>
   </properties>
 
   <dependencyManagement>

@@ -142,6 +142,8 @@
     <profile>
       <id>takeover</id>
       <properties>
+        <test.timeout>30d</test.timeout>
+        <surefire.timeout>0</surefire.timeout>
         <excludedGroups>measure,upgrade</excludedGroups>
         <groups>takeover</groups>
       </properties>
@@ -179,6 +181,8 @@
     <profile>
       <id>upgrade</id>
       <properties>
+        <test.timeout>30d</test.timeout>
+        <surefire.timeout>0</surefire.timeout>
         <excludedGroups>measure,takeover</excludedGroups>
         <groups>upgrade</groups>
       </properties>
@@ -194,6 +198,8 @@
     <profile>
       <id>soak</id>
       <properties>
+        <test.timeout>30d</test.timeout>
+        <surefire.timeout>0</surefire.timeout>
         <test.skipped.tag />
         <highwater.kills>50</highwater.kills>
         <highwater.soak.faults>90</highwater.soak.faults>
@@ -204,6 +210,8 @@
     <profile>
       <id>lifecycle</id>
       <properties>
+        <test.timeout>30d</test.timeout>
+        <surefire.timeout>0</surefire.timeout>
         <test.skipped.tag />
         <highwater.lifecycle.minutes>60</highwater.lifecycle.minutes>
       </properties>
