@@ -34,6 +34,7 @@ import io.highwater.controlplane.SupportedFeatures;
 import io.highwater.controlplane.access.PluginFailure;
 import io.highwater.controlplane.boot.KRaftControlPlane;
 import io.highwater.controlplane.format.NodeFormat;
+import io.highwater.controlplane.monitoring.TelemetryExporters;
 import io.highwater.storage.dir.DirectoryRefusedException;
 import io.highwater.storage.dir.LogDirectory;
 import io.highwater.wire.api.ListenerRole;
@@ -298,6 +299,7 @@ public final class Broker {
                 network,
                 controlPlane,
                 certificates,
+                new TelemetryExporters(),
                 () -> versions(identity, controlPlane),
                 testHooks);
         PluginAssembly.start(node, controlPlane, steps);

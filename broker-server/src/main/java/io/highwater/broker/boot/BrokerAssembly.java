@@ -20,6 +20,7 @@ import io.highwater.broker.api.groups.StreamsGroupApis;
 import io.highwater.broker.api.records.BatchWorkers;
 import io.highwater.broker.api.records.ProducerIds;
 import io.highwater.broker.api.records.RecordsApis;
+import io.highwater.broker.api.telemetry.TelemetryApis;
 import io.highwater.broker.api.txn.TransactionApis;
 import io.highwater.broker.cleaner.LogCleaner;
 import io.highwater.broker.config.BrokerConfig;
@@ -53,6 +54,7 @@ import io.highwater.broker.replicas.Partitions;
 import io.highwater.broker.scrub.DamageEventLog;
 import io.highwater.broker.scrub.Scrubber;
 import io.highwater.broker.status.StateCensus;
+import io.highwater.broker.telemetry.TelemetryService;
 import io.highwater.broker.time.Clock;
 import io.highwater.broker.time.DeadlineWheel;
 import io.highwater.broker.txn.CoordinatorClient;
@@ -100,6 +102,7 @@ final class BrokerAssembly {
     private final ReadReplicas readReplicas;
     private final LongAnswers longAnswers;
     private final LimitAssembly limits;
+    private final TelemetryService telemetry;
     private final RequestRouter router;
 
     /** Creates all parts, and adds to {@code steps} how to stop each of them. */
@@ -233,6 +236,7 @@ final class BrokerAssembly {
         steps.done("batch workers", batchWorkers::close);
         limits = new LimitAssembly(
                 node, new StateCensus(atStart.nodeId(), controlPlane::image, partitions, groups, transactions), steps);
+        telemetry = TelemetryAssembly.start(node, deadlines, steps);
         router = router(batchWorkers);
         feed = new ImageDispatcher(
                 new DynamicConfigListener(config),
@@ -244,7 +248,8 @@ final class BrokerAssembly {
                         status.journal(),
                         status.isrHistory(),
                         node.metrics().replicas().isrChanges()),
-                node.network()::follow);
+                node.network()::follow,
+                telemetry);
         steps.done("following the metadata", feed::stop);
         status.serves(partitions, groups, transactions);
     }
@@ -340,6 +345,7 @@ final class BrokerAssembly {
                         longAnswers),
                 creation,
                 admission);
+        TelemetryApis.addTo(routes, telemetry);
         SecurityApi.addTo(routes, controlPlane, longAnswers);
         ConfigsApis.addTo(routes, node.configs(longAnswers, ListenerRole.BROKER));
         GroupApi.addTo(

@@ -22,6 +22,7 @@ final class ImageDispatcher implements ImageListener {
     private final GroupCoordination groups;
     private final IsrWatch isrWatch;
     private final Consumer<ClientQuotas> quotas;
+    private final ImageListener telemetry;
     private boolean stopped;
 
     ImageDispatcher(
@@ -30,13 +31,15 @@ final class ImageDispatcher implements ImageListener {
             Coordinators coordinators,
             GroupCoordination groups,
             IsrWatch isrWatch,
-            Consumer<ClientQuotas> quotas) {
+            Consumer<ClientQuotas> quotas,
+            ImageListener telemetry) {
         this.config = config;
         this.partitions = partitions;
         this.coordinators = coordinators;
         this.groups = groups;
         this.isrWatch = isrWatch;
         this.quotas = quotas;
+        this.telemetry = telemetry;
     }
 
     /** Ignores all further changes, because the broker stops. Waits for a change that is being handled. */
@@ -52,6 +55,7 @@ final class ImageDispatcher implements ImageListener {
         inOrder(
                 () -> isrWatch.onChange(change),
                 () -> config.onChange(change),
+                () -> telemetry.onChange(change),
                 () -> coordinators.onChange(change),
                 () -> configureGroups(change),
                 () -> partitions.onChange(change),

@@ -13,6 +13,7 @@ import io.highwater.broker.security.Certificates;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.access.PluginThreads;
+import io.highwater.controlplane.monitoring.TelemetryExporters;
 import io.highwater.wire.api.ListenerRole;
 import io.vertx.core.Vertx;
 import java.util.function.Supplier;
@@ -28,6 +29,7 @@ record NodeParts(
         NetworkContext network,
         ControlPlane controlPlane,
         Certificates certificates,
+        TelemetryExporters exporters,
         Supplier<BrokerVersions> versions,
         TestHooks testHooks) {
 

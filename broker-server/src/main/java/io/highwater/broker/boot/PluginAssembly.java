@@ -19,8 +19,8 @@ final class PluginAssembly {
                 PluginSettings.follow(node.live(), plugin);
             }
         }
-        KafkaMonitoring monitoring =
-                new KafkaMonitoring(node.live(), node.metrics(), controlPlane::registries, controlPlane::image);
+        KafkaMonitoring monitoring = new KafkaMonitoring(
+                node.live(), node.metrics(), controlPlane::registries, controlPlane::image, node.exporters());
         steps.done("MBeans and metric reporters", monitoring::close);
         // The agents of a test's JVM are there for coverage or mocks.
         monitoring.start(node.testHooks().equals(TestHooks.NONE) && KafkaMonitoring.isJmxOn());

@@ -27,7 +27,6 @@ public record Fate(Kind kind, String reason) {
         UNUSED("controllers send no requests to brokers"),
         SHARE("Highwater has no share groups"),
         TIERING("Highwater has no tiered storage"),
-        TELEMETRY("Highwater collects no client telemetry"),
         UNSTABLE("only stable versions are offered"),
         METRICS("Highwater records its metrics in its own way");
 

@@ -9,6 +9,7 @@ import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.access.PluginThreads;
 import io.highwater.controlplane.monitoring.KafkaRegistries;
 import io.highwater.controlplane.monitoring.MetricReporters;
+import io.highwater.controlplane.monitoring.TelemetryExporters;
 import java.lang.management.ManagementFactory;
 import java.util.HashSet;
 import java.util.List;
@@ -41,6 +42,7 @@ public final class KafkaMonitoring implements AutoCloseable {
     private final Metrics metrics;
     private final Supplier<KafkaRegistries> registries;
     private final Supplier<ClusterImage> image;
+    private final TelemetryExporters exporters;
     private final Set<String> followed = new HashSet<>();
 
     /** A reporter may wait for the cluster while it starts, so the metadata must not wait for it. */
@@ -56,7 +58,12 @@ public final class KafkaMonitoring implements AutoCloseable {
 
     /** Does nothing before {@link #start}. */
     public KafkaMonitoring(
-            LiveConfig live, Metrics metrics, Supplier<KafkaRegistries> registries, Supplier<ClusterImage> image) {
+            LiveConfig live,
+            Metrics metrics,
+            Supplier<KafkaRegistries> registries,
+            Supplier<ClusterImage> image,
+            TelemetryExporters exporters) {
+        this.exporters = exporters;
         this.live = live;
         this.metrics = metrics;
         this.registries = registries;
@@ -127,7 +134,7 @@ public final class KafkaMonitoring implements AutoCloseable {
         MBeanNames names = new MBeanNames(id -> Optional.ofNullable(image.get().broker(id))
                 .flatMap(broker -> broker.node(config.interBrokerListenerName())));
         MBeanView view = new MBeanView(metrics, in, names, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_BEAN);
-        return new Started(in.newReporters(), in.showNode(config.isBroker()), new MBeanRefresher(view));
+        return new Started(in.newReporters(exporters), in.showNode(config.isBroker()), new MBeanRefresher(view));
     }
 
     /** Closes the reporters, which can still read the last values, and removes the MBeans. */

@@ -15,6 +15,9 @@ import java.util.function.Consumer;
  * dialects are never equal, so several can be used together. Immutable.
  */
 public final class Dialects {
+    /** Clients choose the labels of their telemetry. */
+    private static final int MAX_REMEMBERED_LABELS = 10_000;
+
     private final Set<Dialect> wanted;
     private final Map<String, List<String>> labelNames = new ConcurrentHashMap<>();
 
@@ -85,6 +88,9 @@ public final class Dialects {
      * Names of a label: in the dialect that has them in lower case both are written, so that no series is there twice.
      */
     List<String> labelNames(String name) {
+        if (labelNames.size() > MAX_REMEMBERED_LABELS) {
+            labelNames.clear();
+        }
         return labelNames.computeIfAbsent(name, this::namesOf);
     }
 

@@ -5,12 +5,12 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.micrometer.registry.otlp.OtlpMeterRegistry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,9 +47,9 @@ final class Meters implements AutoCloseable {
         broker.add(registry);
     }
 
-    /** Sends all meters to a collector from now on, once a minute. */
-    synchronized void sendTo(String otlpUrl) {
-        make(new OtlpMeterRegistry(new OtlpTarget(otlpUrl, brokerId), io.micrometer.core.instrument.Clock.SYSTEM));
+    /** Sends all meters and the series of clients to a collector from now on, once a minute. */
+    synchronized void sendTo(String otlpUrl, Supplier<List<ClientSeries>> pushed) {
+        make(OtlpRegistry.start(otlpUrl, brokerId, pushed));
     }
 
     /** All meters in Prometheus' text format 0.0.4. */

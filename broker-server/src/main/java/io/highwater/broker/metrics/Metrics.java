@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,8 @@ public final class Metrics implements AutoCloseable {
 
     /** Null until there is a registry. Guarded by this. */
     private @Nullable Meters meters;
+
+    private volatile Supplier<List<ClientSeries>> ofClients = List::of;
 
     private final NetworkMetrics network = new NetworkMetrics();
     private final TrafficMetrics traffic = new TrafficMetrics();
@@ -53,6 +56,12 @@ public final class Metrics implements AutoCloseable {
         sources.add(source);
     }
 
+    /** Adds the series that clients push, which also go to a collector. */
+    public void addTelemetry(TelemetryMetrics telemetry) {
+        add(telemetry);
+        ofClients = telemetry::pushed;
+    }
+
     /** Adds ordinary meters. They are made when there is a registry. */
     public synchronized void addMeters(MeterBinder binder) {
         binders.add(binder);
@@ -75,7 +84,7 @@ public final class Metrics implements AutoCloseable {
      * @param otlpUrl such as {@code http://localhost:4318/v1/metrics}
      */
     public void sendMetersTo(String otlpUrl) {
-        meters().sendTo(otlpUrl);
+        meters().sendTo(otlpUrl, () -> ofClients.get());
     }
 
     private synchronized Meters meters() {

@@ -11,7 +11,6 @@ import org.apache.kafka.clients.admin.GroupListing;
  * @param features the finalized levels
  * @param brokers the settings of each running broker, without defaults; secret ones have no value
  * @param topics the own settings of each topic
- * @param subscriptions the names of subscriptions to client metrics
  * @param otherNodes nodes of the quorum that are no running brokers
  * @param failures one sentence for each part that could not be read
  */
@@ -21,6 +20,5 @@ public record ClusterFacts(
         Map<Integer, List<ConfigEntry>> brokers,
         Map<String, List<ConfigEntry>> topics,
         List<GroupListing> groups,
-        List<String> subscriptions,
         List<Integer> otherNodes,
         List<String> failures) {}

@@ -17,7 +17,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
 import org.apache.kafka.clients.admin.DescribeClusterResult;
-import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.common.KafkaFuture;
@@ -65,7 +64,6 @@ public final class ClusterSurvey {
                 brokers,
                 topics(ids),
                 List.copyOf(await("the groups", admin.listGroups().all()).orElse(List.of())),
-                subscriptions(),
                 otherNodes(ids),
                 List.copyOf(failures));
     }
@@ -113,14 +111,6 @@ public final class ClusterSurvey {
                             name, config.entries().stream().filter(wanted).toList()));
         }
         return found;
-    }
-
-    private List<String> subscriptions() throws InterruptedException {
-        var response =
-                admin.listConfigResources(Set.of(ConfigResource.Type.CLIENT_METRICS), new ListConfigResourcesOptions());
-        return await("the subscriptions to client metrics", response.all()).orElse(List.of()).stream()
-                .map(ConfigResource::name)
-                .toList();
     }
 
     private List<Integer> otherNodes(List<Integer> brokers) throws InterruptedException {

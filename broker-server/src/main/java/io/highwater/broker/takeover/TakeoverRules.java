@@ -45,8 +45,6 @@ public final class TakeoverRules {
         }
         facts.topics().forEach((name, entries) -> entries.forEach(entry -> topic(name, entry)));
         facts.groups().forEach(this::group);
-        facts.subscriptions()
-                .forEach(name -> warnings.add("subscription", name, "Highwater collects no client metrics"));
         facts.otherNodes()
                 .forEach(id ->
                         warnings.add("node", id, "not checked, because only running brokers show their settings"));

@@ -19,6 +19,7 @@ import io.highwater.broker.security.Certificates;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.access.Authorizer;
+import io.highwater.controlplane.monitoring.TelemetryExporters;
 import io.highwater.wire.api.ApiSupport;
 import io.highwater.wire.api.ListenerRole;
 import io.vertx.core.Future;
@@ -160,6 +161,7 @@ class RegisteredHandlersTest {
                 NetworkSettings.context(config, metrics, Authorizer.ALLOWS_EVERYTHING),
                 controlPlane,
                 new Certificates(config),
+                new TelemetryExporters(),
                 RegisteredHandlersTest::versions,
                 TestHooks.NONE);
 

@@ -98,6 +98,6 @@ class TakeoverRulesTest {
 
     private TakeoverRules rules() {
         return new TakeoverRules(
-                new ClusterFacts("id", features, Map.of(1, broker), topics, groups, List.of(), List.of(9), List.of()));
+                new ClusterFacts("id", features, Map.of(1, broker), topics, groups, List.of(9), List.of()));
     }
 }

@@ -39,9 +39,9 @@ public final class KafkaRegistries {
         this.identity = identity;
     }
 
-    /** No reporters yet. */
-    public MetricReporters newReporters() {
-        return new MetricReporters(newer, identity);
+    /** No reporters yet. Those that take the metrics of clients will be in {@code exporters}. */
+    public MetricReporters newReporters(TelemetryExporters exporters) {
+        return new MetricReporters(newer, identity, exporters);
     }
 
     /** Obeys {@code metrics.jmx.include} and {@code metrics.jmx.exclude} for the older registry. */

@@ -17,22 +17,20 @@ import org.apache.kafka.common.metrics.KafkaMetricsContext;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.metrics.MetricsReporter;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.server.telemetry.ClientTelemetry;
-import org.apache.kafka.server.telemetry.ClientTelemetryExporterProvider;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.apache.kafka.server.telemetry.ClientTelemetryExporter;
 
 /** The plugins of {@code metric.reporters} of one node. Any thread, but no event loop: plugins may wait. */
 public final class MetricReporters implements AutoCloseable {
     private static final String SETTING = "metric.reporters";
     private static final String CONTEXT_PREFIX = "metrics.context.";
-    private static final Logger LOG = LoggerFactory.getLogger(MetricReporters.class);
 
     private final Metrics metrics;
     private final NodeIdentity identity;
+    private final TelemetryExporters exporters;
     private final Map<String, MetricsReporter> byClass = new ConcurrentHashMap<>();
 
-    MetricReporters(Metrics metrics, NodeIdentity identity) {
+    MetricReporters(Metrics metrics, NodeIdentity identity, TelemetryExporters exporters) {
+        this.exporters = exporters;
         this.metrics = metrics;
         this.identity = identity;
     }
@@ -54,7 +52,7 @@ public final class MetricReporters implements AutoCloseable {
                     byClass.put(
                             name,
                             PluginLoader.start(
-                                    SETTING, name, MetricsReporter.class, reporter -> start(reporter, settings)));
+                                    SETTING, name, MetricsReporter.class, reporter -> start(name, reporter, settings)));
                 }
             } catch (ControlPlaneException e) {
                 failures.add(e);
@@ -95,24 +93,18 @@ public final class MetricReporters implements AutoCloseable {
         };
     }
 
-    private MetricsReporter start(MetricsReporter reporter, Map<String, ?> settings) {
+    private MetricsReporter start(String name, MetricsReporter reporter, Map<String, ?> settings) {
         reporter.configure(PluginLoader.withNodeId(settings, identity.nodeId()));
         reporter.contextChange(context(settings));
         if (reporter instanceof ClusterResourceListener listener) {
             listener.onUpdate(new ClusterResource(identity.clusterId()));
         }
+        ClientTelemetryExporter exporter = TelemetryExporters.exporterOf(reporter);
         metrics.addReporter(reporter);
-        if (wantsTelemetry(reporter)) {
-            LOG.warn(
-                    "{} gets the metrics of this node, but no telemetry of clients",
-                    reporter.getClass().getName());
+        if (exporter != null) {
+            exporters.add(name, exporter);
         }
         return reporter;
-    }
-
-    @SuppressWarnings("removal") // plugins for Kafka before 4.2 have only this interface
-    private static boolean wantsTelemetry(MetricsReporter reporter) {
-        return reporter instanceof ClientTelemetry || reporter instanceof ClientTelemetryExporterProvider;
     }
 
     private KafkaMetricsContext context(Map<String, ?> settings) {
@@ -124,6 +116,7 @@ public final class MetricReporters implements AutoCloseable {
     }
 
     private void stop(String name) {
+        exporters.remove(name);
         Utils.closeQuietly(() -> metrics.removeReporter(byClass.remove(name)), "the metrics reporter " + name);
     }
 

@@ -1,6 +1,7 @@
 package io.highwater.controlplane.security;
 
 import io.highwater.controlplane.access.ClientRequest;
+import io.highwater.controlplane.access.PluginRequests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

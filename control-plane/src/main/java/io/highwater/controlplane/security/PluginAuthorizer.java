@@ -4,6 +4,7 @@ import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
 import io.highwater.controlplane.access.ClientRequest;
+import io.highwater.controlplane.access.PluginRequests;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
  * that it reads. Snappy cannot compress data to less than 1/{@value #INFLATION_MAX} of its size, so a frame that claims
  * more is corrupt.
  */
-final class SnappyFraming {
+public final class SnappyFraming {
     static final int INFLATION_MAX = 32;
 
     private static final int STREAM_HEADER_BYTES = 16;
@@ -21,7 +21,7 @@ final class SnappyFraming {
      *
      * @throws IOException if one is longer than the stream, or claims an impossible size after decompression
      */
-    static void check(ByteBuffer stream) throws IOException {
+    public static void check(ByteBuffer stream) throws IOException {
         if (!startsWithMagic(stream)) {
             checkBlock(stream.duplicate());
             return;

@@ -83,6 +83,8 @@ final class VersionTable {
                 .add(LIST_TRANSACTIONS, 0, 2)
                 .add(CONSUMER_GROUP_HEARTBEAT, 0, 1)
                 .add(CONSUMER_GROUP_DESCRIBE, 0, 1)
+                .add(GET_TELEMETRY_SUBSCRIPTIONS, 0, 0)
+                .add(PUSH_TELEMETRY, 0, 0)
                 .add(STREAMS_GROUP_HEARTBEAT, 0, 1)
                 .add(STREAMS_GROUP_DESCRIBE, 0, 1)
                 .add(STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE, 0, 0)

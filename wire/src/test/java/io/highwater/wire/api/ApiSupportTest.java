@@ -15,8 +15,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ApiSupportTest {
     /** APIs of Kafka's broker listener that are not answered yet. */
     private static final Set<ApiKeys> NOT_YET = EnumSet.of(
-            ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS,
-            ApiKeys.PUSH_TELEMETRY,
             ApiKeys.SHARE_GROUP_HEARTBEAT,
             ApiKeys.SHARE_GROUP_DESCRIBE,
             ApiKeys.SHARE_FETCH,

@@ -36,6 +36,8 @@ final class ClientMetricsChanges {
             Object value = GroupChanges.parse(setting, entry.getValue());
             if (value instanceof Integer interval) {
                 requireInterval(interval);
+            } else if (value instanceof List<?> values && values.contains("")) {
+                throw new RefusedException(Errors.INVALID_CONFIG, setting.name() + " must not have empty values");
             } else if (setting.name().equals("match") && value instanceof List<?> patterns) {
                 for (Object pattern : patterns) {
                     requirePattern(String.valueOf(pattern));
@@ -56,7 +58,9 @@ final class ClientMetricsChanges {
     /** {@code client property=regular expression}. */
     private static void requirePattern(String pattern) throws RefusedException {
         String[] propertyAndExpression = pattern.split("=", -1);
-        boolean fine = propertyAndExpression.length == 2 && CLIENT_PROPERTIES.contains(propertyAndExpression[0].trim());
+        boolean fine = propertyAndExpression.length == 2
+                && !propertyAndExpression[1].isEmpty()
+                && CLIENT_PROPERTIES.contains(propertyAndExpression[0].trim());
         try {
             fine = fine && Pattern.compile(propertyAndExpression[1].trim()) != null;
         } catch (PatternSyntaxException e) {

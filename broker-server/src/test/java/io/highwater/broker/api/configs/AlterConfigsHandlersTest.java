@@ -127,6 +127,8 @@ class AlterConfigsHandlersTest {
                 arguments(metrics, "m", "interval.ms", "x", config, "not a value of type int"),
                 arguments(metrics, "m", "interval.ms", "1", request, "between 100 and 3600000"),
                 arguments(metrics, "m", "match", "client_id", config, "Illegal client matching pattern: client_id"),
+                arguments(metrics, "m", "match", "client_id=", config, "Illegal client matching pattern"),
+                arguments(metrics, "m", "metrics", "a,,b", config, "empty"),
                 arguments(metrics, "m", "match", "shoe_size=9", config, "Illegal client matching pattern"),
                 arguments(metrics, "m", "match", "client_id=[", config, "Illegal client matching pattern"),
                 arguments(ConfigResource.Type.UNKNOWN, "x", "a", "1", request, "cannot be changed"));

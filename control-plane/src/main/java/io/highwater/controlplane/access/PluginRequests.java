@@ -1,9 +1,5 @@
-package io.highwater.controlplane.security;
+package io.highwater.controlplane.access;
 
-import io.highwater.controlplane.access.Caller;
-import io.highwater.controlplane.access.ClientConnection;
-import io.highwater.controlplane.access.ClientRequest;
-import io.highwater.controlplane.access.PrincipalPlugin;
 import java.util.Optional;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.requests.RequestContext;
@@ -11,13 +7,14 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipalSerde;
 import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 
-/** Requests as Kafka's authorizers see them. Some rely on the class that Kafka passes, and not only on its interface. */
-final class PluginRequests {
+/** Requests as Kafka's plugins see them. Some rely on the class that Kafka passes, and not only on its interface. */
+public final class PluginRequests {
     private static final KafkaPrincipalSerde DEFAULT_SERDE = new DefaultKafkaPrincipalBuilder(null, null);
 
     private PluginRequests() {}
 
-    static RequestContext of(ClientRequest request) {
+    /** Without the body. */
+    public static RequestContext of(ClientRequest request) {
         Caller caller = request.caller();
         ClientConnection connection = caller.connection();
         PrincipalPlugin plugin = caller.principalPlugin();

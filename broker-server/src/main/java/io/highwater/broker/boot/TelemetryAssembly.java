@@ -1,0 +1,39 @@
+package io.highwater.broker.boot;
+
+import io.highwater.broker.metrics.TelemetryMetrics;
+import io.highwater.broker.telemetry.TelemetryService;
+import io.highwater.broker.time.Clock;
+import io.highwater.broker.time.Deadlines;
+
+/** Connects client telemetry with the settings, plugins and metrics of a broker. */
+final class TelemetryAssembly {
+    /** A series takes at most 4 KiB, and as a rule a tenth of that. */
+    private static final long HEAP_BYTES_PER_SERIES = 32 * 1024;
+
+    private TelemetryAssembly() {}
+
+    /** Creates it, and adds to {@code steps} how to stop it. */
+    static TelemetryService start(NodeParts node, Deadlines deadlines, StartSteps steps) {
+        int maxSeries = node.config().getInt("highwater.telemetry.max.series");
+        TelemetryService telemetry = new TelemetryService(
+                node.config().getInt("telemetry.max.bytes"),
+                maxSeries >= 0
+                        ? maxSeries
+                        : (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_SERIES),
+                node.exporters()::current,
+                Clock.SYSTEM,
+                (delayMs, task) -> deadlines.set(deadlineOf(task), delayMs));
+        steps.done("client telemetry", telemetry::close);
+        node.metrics().addTelemetry(new TelemetryMetrics(telemetry::sample, telemetry::series));
+        return telemetry;
+    }
+
+    private static Deadlines.Deadline deadlineOf(Runnable task) {
+        return new Deadlines.Deadline() {
+            @Override
+            protected void onPassed() {
+                task.run();
+            }
+        };
+    }
+}
