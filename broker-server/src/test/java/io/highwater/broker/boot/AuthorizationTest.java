@@ -211,6 +211,14 @@ class AuthorizationTest {
         assertThat(described.groups().get(0).errorCode()).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED.code());
     }
 
+    @Test
+    void theErrorForAnInvalidTopicOfAnyLengthCanBeSent() throws IOException {
+        AUTHORIZER.clientsMay = access -> true;
+
+        assertThat(joinStreams("long", "x".repeat(Short.MAX_VALUE), 1).errorCode())
+                .isEqualTo(Errors.STREAMS_INVALID_TOPOLOGY.code());
+    }
+
     private static ConditionFactory await() {
         return Awaitility.await().atMost(Duration.ofMinutes(1));
     }

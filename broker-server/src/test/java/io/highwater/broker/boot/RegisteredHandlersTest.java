@@ -28,6 +28,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
@@ -63,9 +64,11 @@ import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every API in the compatibility statement has a handler. */
@@ -84,6 +87,20 @@ class RegisteredHandlersTest {
     @Test
     void brokersHandleEveryApiOfTheTable() {
         assertThat(clientRouter().support().apis()).isEqualTo(ApiSupport.known(ListenerRole.BROKER));
+    }
+
+    /** The empty image has no {@code streams.version}. */
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "STREAMS_GROUP_.*")
+    void aClientWithoutRightsLearnsThatStreamsGroupsAreOff(ApiKeys api) {
+        short version = api.latestVersion();
+        ApiMessage body = SampleRequests.of(api, version, Map.of("topic", Uuid.ONE_UUID));
+
+        Future<?> answer =
+                clientRouter().route(Requests.request(api, version, body, Requests.allowing(access -> false)));
+
+        assertThat(DeniedRequests.errorCounts((ApiMessage) answer.result(), version))
+                .containsOnlyKeys(Errors.UNSUPPORTED_VERSION);
     }
 
     @ParameterizedTest

@@ -1,6 +1,5 @@
 package io.highwater.broker.api.groups;
 
-import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.cluster.TopicAutoCreation;
 import io.highwater.broker.limits.StateLimit;
@@ -8,8 +7,8 @@ import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.AccessRule;
 import io.highwater.controlplane.access.ErrorAnswers;
+import io.highwater.controlplane.access.Rejection;
 import io.highwater.coordination.group.GroupCoordination;
-import io.vertx.core.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
@@ -44,33 +43,37 @@ public final class StreamsGroupApis {
         router.handle(
                         ApiKeys.STREAMS_GROUP_HEARTBEAT,
                         StreamsGroupHeartbeatRequestData.class,
-                        AccessRule.group(AclOperation.READ, StreamsGroupHeartbeatRequestData::groupId),
-                        when(
-                                enabled,
-                                admission.before(
-                                        new StreamsGroupHeartbeatHandler(groups, new StreamsTopics(creation)))))
+                        when(enabled, AccessRule.group(AclOperation.READ, StreamsGroupHeartbeatRequestData::groupId)),
+                        admission.before(new StreamsGroupHeartbeatHandler(groups, new StreamsTopics(creation))))
                 .handle(
                         ApiKeys.STREAMS_GROUP_DESCRIBE,
                         StreamsGroupDescribeRequestData.class,
-                        AccessRule.each(
-                                StreamsGroupDescribeRequestData::groupIds,
-                                id -> Access.toGroup(AclOperation.DESCRIBE, id),
-                                StreamsGroupDescribeResponseData::groups),
-                        when(enabled, new StreamsGroupDescribeHandler(groups)))
+                        when(
+                                enabled,
+                                AccessRule.each(
+                                        StreamsGroupDescribeRequestData::groupIds,
+                                        id -> Access.toGroup(AclOperation.DESCRIBE, id),
+                                        StreamsGroupDescribeResponseData::groups)),
+                        new StreamsGroupDescribeHandler(groups))
                 .handle(
                         ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
                         StreamsGroupTopologyDescriptionUpdateRequestData.class,
-                        AccessRule.group(AclOperation.READ, StreamsGroupTopologyDescriptionUpdateRequestData::groupId),
                         when(
                                 enabled,
-                                (request, body) -> GroupApi.answer(
-                                        groups.updateTopologyDescription(GroupApi.caller(request), body))));
+                                AccessRule.group(
+                                        AclOperation.READ, StreamsGroupTopologyDescriptionUpdateRequestData::groupId)),
+                        (request, body) ->
+                                GroupApi.answer(groups.updateTopologyDescription(GroupApi.caller(request), body)));
     }
 
-    private static <Q extends ApiMessage> ApiHandler<Q> when(BooleanSupplier enabled, ApiHandler<Q> handler) {
+    /** As in Kafka, a client learns that the protocol is off whatever its rights are. */
+    private static <Q extends ApiMessage> AccessRule<Q> when(BooleanSupplier enabled, AccessRule<Q> rule) {
         return (request, body) -> enabled.getAsBoolean()
-                ? handler.handle(request, body)
-                : Future.succeededFuture(ErrorAnswers.of(
-                        request.api(), request.version(), body, Errors.UNSUPPORTED_VERSION.exception()));
+                ? rule.check(request, body)
+                : new Rejection(
+                        Errors.UNSUPPORTED_VERSION,
+                        "streams groups are not enabled",
+                        ErrorAnswers.of(request.api(), request.version(), body, Errors.UNSUPPORTED_VERSION.exception()),
+                        null);
     }
 }

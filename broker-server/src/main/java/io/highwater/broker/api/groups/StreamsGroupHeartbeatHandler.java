@@ -38,7 +38,8 @@ final class StreamsGroupHeartbeatHandler implements ApiHandler<StreamsGroupHeart
         if (!unusable.isEmpty()) {
             return refuse(
                     Errors.STREAMS_INVALID_TOPOLOGY,
-                    "The topology has invalid topic names, or Kafka's internal topics: " + unusable);
+                    "The topology has invalid topic names, or Kafka's internal topics: "
+                            + StreamsTopics.listed(unusable));
         }
         if (!names.stream().allMatch(name -> request.allows(Access.toTopic(AclOperation.DESCRIBE, name)))) {
             return refuse(

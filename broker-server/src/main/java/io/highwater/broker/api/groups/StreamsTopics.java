@@ -28,6 +28,8 @@ final class StreamsTopics {
             StreamsGroupHeartbeatResponse.Status.MISSING_INTERNAL_TOPICS.code();
     private static final int MAX_FAILURES = 10_000;
     private static final int MAX_NAMED_FAILURES = 3;
+    private static final int MAX_NAMED_TOPICS = 20;
+    private static final int MAX_NAME_CHARS = 300;
 
     private final TopicAutoCreation creation;
 
@@ -56,7 +58,7 @@ final class StreamsTopics {
                         .filter(name -> !request.allows(Access.toTopic(AclOperation.CREATE, name)))
                         .toList();
         if (!denied.isEmpty()) {
-            return explained(response, "The client may not create the topics " + denied + ".");
+            return explained(response, "The client may not create the topics " + listed(denied) + ".");
         }
         Map<String, Failure> failed = failures().getAllPresent(names);
         Duration twoHeartbeats = Duration.ofMillis(2L * response.heartbeatIntervalMs());
@@ -75,6 +77,16 @@ final class StreamsTopics {
                 .collect(Collectors.joining(", "));
         int others = failed.size() - MAX_NAMED_FAILURES;
         return explained(response, "Could not create " + causes + (others > 0 ? " and " + others + " more." : "."));
+    }
+
+    /** The first names, for a message: a string of the protocol holds 32 KiB. */
+    static String listed(List<String> names) {
+        List<String> first = names.stream()
+                .limit(MAX_NAMED_TOPICS)
+                .map(name -> name.length() > MAX_NAME_CHARS ? name.substring(0, MAX_NAME_CHARS) + "..." : name)
+                .toList();
+        int others = names.size() - first.size();
+        return others > 0 ? first + " and " + others + " more" : first.toString();
     }
 
     /** Made on first use, because its classes would delay each start. */
