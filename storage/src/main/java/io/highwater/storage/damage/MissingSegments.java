@@ -4,9 +4,10 @@ import io.highwater.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -24,25 +25,34 @@ public final class MissingSegments {
      * @param isStartExact whether that history is up to date; otherwise the log may begin later
      */
     public static NavigableSet<Long> among(
-            Path directory, Collection<String> names, long logStartOffset, long flushedOffset, boolean isStartExact)
+            Path directory, Set<String> names, long logStartOffset, long flushedOffset, boolean isStartExact)
             throws IOException {
         NavigableSet<Long> present = new TreeSet<>();
         NavigableSet<Long> missing = new TreeSet<>();
         NavigableSet<Long> deleted = new TreeSet<>();
+        NavigableSet<Long> swapping = new TreeSet<>();
+        Set<Long> replaced = new HashSet<>();
         for (String name : names) {
             long base = SegmentFiles.baseOffset(name);
             if (base < 0) {
                 continue;
             }
             if (name.endsWith(SegmentFiles.SWAP)) {
-                return new TreeSet<>(); // segments were being replaced
+                swapping.add(base);
             } else if (name.endsWith(SegmentFiles.LOG + SegmentFiles.DELETED)) {
                 deleted.add(base);
             } else if (name.endsWith(SegmentFiles.LOG)) {
                 present.add(base);
             } else if (name.endsWith(SegmentFiles.OFFSET_INDEX) || name.endsWith(SegmentFiles.TIME_INDEX)) {
                 missing.add(base);
+                if (names.contains(name + SegmentFiles.DELETED)) {
+                    replaced.add(base);
+                }
             }
+        }
+        deleted.removeAll(replaced); // those are the files of an older segment with this name
+        if (!swapping.isEmpty()) {
+            missing.tailSet(swapping.first()).clear(); // these may have been on their way out
         }
         missing.removeAll(present);
         missing.removeAll(deleted);
@@ -52,14 +62,18 @@ public final class MissingSegments {
                 .toList()) {
             missing.subSet(before, endOf(directory, before)).clear(); // a compaction has merged these
         }
+        present.addAll(swapping);
+        long firstPresent = present.isEmpty() ? Long.MAX_VALUE : present.first();
+        // A recovery sees the gap that an unflushed segment leaves, unless that was the first one.
+        long boundOffset = present.isEmpty() ? flushedOffset : Math.max(flushedOffset, firstPresent);
         present.addAll(missing);
         Long first = present.floor(logStartOffset);
         if (first != null) {
             missing.headSet(first).clear();
-        } else if (isStartExact && deleted.isEmpty()) {
+        } else if (isStartExact && deleted.lower(firstPresent) == null && logStartOffset < flushedOffset) {
             missing.add(logStartOffset);
         }
-        return missing.headSet(flushedOffset, false);
+        return missing.headSet(boundOffset, false);
     }
 
     private static long endOf(Path directory, long baseOffset) throws IOException {

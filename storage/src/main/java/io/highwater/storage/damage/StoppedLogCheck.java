@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -26,9 +28,9 @@ public record StoppedLogCheck(
         Path directory, long logStartOffset, long recoveryPoint, boolean compacted, boolean cleanShutdown) {
     /** The damage in the order of the segments. */
     public List<Damage> run(SegmentReader reader) throws IOException {
-        List<String> names;
+        Set<String> names;
         try (Stream<Path> files = Files.list(directory)) {
-            names = files.map(file -> file.getFileName().toString()).toList();
+            names = files.map(file -> file.getFileName().toString()).collect(Collectors.toSet());
         }
         KnownDamage known = KnownDamage.open(directory, names);
         List<LeaderEpoch> epochs = epochs();

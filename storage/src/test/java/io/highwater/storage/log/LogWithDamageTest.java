@@ -65,6 +65,45 @@ class LogWithDamageTest {
         assertThat(damaged.fixture.append(damaged.log, 5, "next").firstOffset()).isEqualTo(END);
     }
 
+    /** A compaction or repair leaves the old files for a minute. */
+    @ParameterizedTest(name = "{1} of segment {0}, after segment {2} was replaced")
+    @CsvSource({"0,.log,0", "20,.log,20", "0," + ALL_FILES + ",40"})
+    void theFilesOfAReplacedSegmentHideNoMissingOne(int base, String kinds, int replaced) throws IOException {
+        damaged.crash(END, () -> {
+            for (String kind : List.of(".log", ".index", ".timeindex")) {
+                Files.copy(damaged.file(replaced, kind), damaged.file(replaced, kind + ".deleted"));
+            }
+            damaged.delete(base, kinds);
+        });
+
+        assertThat(damaged.known()).containsExactly("RECORDS " + base + "-" + (base + 20));
+    }
+
+    @Test
+    void aSwapHidesNoMissingSegmentBeforeIt() throws IOException {
+        damaged.crash(END, () -> {
+            Files.move(damaged.file(40, ".log"), damaged.file(40, ".log.swap"));
+            damaged.delete(0, ".log");
+        });
+
+        damaged.assertRefusesOnly(0, 20);
+    }
+
+    @Test
+    void aMissingFirstSegmentIsKnownDamageAlsoIfItWasNotFlushed() throws IOException {
+        damaged.crash(0, () -> damaged.delete(0, ".log"));
+
+        damaged.assertRefusesOnly(0, 20);
+    }
+
+    @Test
+    void aDeletionThatWasInterruptedIsNoDamage() throws IOException {
+        damaged.crash(END, () -> Files.move(damaged.file(0, ".log"), damaged.file(0, ".log.deleted")));
+
+        assertThat(damaged.scrub()).isEmpty();
+        assertThat(damaged.log.logStartOffset()).isEqualTo(20);
+    }
+
     @Test
     void anIndexThatACompactionLeftBehindIsNoMissingSegment() throws IOException {
         damaged.restart(() -> Files.createFile(damaged.file(30, ".index")));
