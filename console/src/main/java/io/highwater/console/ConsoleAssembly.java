@@ -9,6 +9,7 @@ import io.highwater.console.http.ApiRoutes;
 import io.highwater.console.http.LivePage;
 import io.highwater.console.http.LiveStreams;
 import io.highwater.console.http.PeerSteps;
+import io.highwater.console.http.WhyRoute;
 import io.highwater.console.step.ClusterSteps;
 import io.highwater.console.step.StepCommand;
 import io.highwater.console.step.StepMode;
@@ -38,7 +39,10 @@ public final class ConsoleAssembly implements ConsolePlugin {
                 Clock.SYSTEM::wallMs,
                 thread);
         return new Console(
-                List.of(new ApiRoutes(view, steps, new LiveStreams(view, thread), thread), new LivePage(node.vertx())),
+                List.of(
+                        new WhyRoute(node.why(), thread),
+                        new ApiRoutes(view, steps, new LiveStreams(view, thread), thread),
+                        new LivePage(node.vertx())),
                 stepMode,
                 (verb, follower) -> steps.here(new StepCommand(verb, follower)));
     }

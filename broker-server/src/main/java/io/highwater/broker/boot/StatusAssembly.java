@@ -24,7 +24,10 @@ import io.highwater.broker.replicas.Partitions;
 import io.highwater.broker.security.HttpLogins;
 import io.highwater.broker.status.BrokerStatus;
 import io.highwater.broker.status.GroupLagSource;
+import io.highwater.broker.status.RebalanceSeries;
 import io.highwater.broker.time.Clock;
+import io.highwater.broker.why.Inquiry;
+import io.highwater.broker.why.SetbackWatch;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.txn.TransactionCoordination;
@@ -46,6 +49,7 @@ final class StatusAssembly {
     private final HttpPeers peers;
     private final AnswerThread thread;
     private final LintWatch lint;
+    private final Inquiry why;
     private final Console console;
     private final @Nullable HttpLogins logins;
 
@@ -67,6 +71,7 @@ final class StatusAssembly {
         TopicSettings settings = new TopicSettings(name -> node.live().current().value(name));
         lint = new LintWatch(status, controlPlane::image, settings, Clock.SYSTEM::wallMs);
         node.metrics().add(lint);
+        why = new Inquiry(status, peers, controlPlane::image, Clock.SYSTEM::wallMs, thread);
         console = config.http().port() < 0
                 ? Console.NONE
                 : console(new ConsoleContext(
@@ -77,6 +82,7 @@ final class StatusAssembly {
                         controlPlane::image,
                         () -> controlPlane.controllerId().orElse(-1),
                         settings,
+                        why,
                         thread));
     }
 
@@ -140,7 +146,9 @@ final class StatusAssembly {
     /** Adds the parts that only brokers have. */
     void serves(Partitions partitions, GroupCoordination groups, TransactionCoordination transactions) {
 
-        status.serves(partitions, groups, transactions);
+        status.serves(partitions, groups, transactions, node.metrics().traffic().missedReads());
         var unused = thread.every(LintWatch.PERIOD_MS, lint::look);
+        node.metrics().add(new RebalanceSeries(groups));
+        var unusedToo = thread.every(SetbackWatch.PERIOD_MS, new SetbackWatch(why, groups)::look);
     }
 }

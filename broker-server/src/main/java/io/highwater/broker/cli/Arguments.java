@@ -157,7 +157,7 @@ record Arguments(
                 + (settings.isEmpty() ? "" : ", and " + settings.size() + " from the command line");
     }
 
-    private static String value(String[] words, int at) throws WrongUsageException {
+    static String value(String[] words, int at) throws WrongUsageException {
         if (at + 1 == words.length) {
             throw new WrongUsageException(words[at] + " needs a value");
         }

@@ -20,6 +20,7 @@ public final class Commands {
             "  format    format empty log directories; needed before the first start of several controllers",
             "  doctor    check settings, log directories, certificates, logins and plugins of a stopped node",
             "  verify    look for damage in the log directories of a stopped node, or compare running replicas",
+            "  why       say why a group rebalances or stands still: why group NAME, why topic NAME",
             "  version   print the versions of Highwater, of Kafka's protocol, and of Java",
             "  apis      print the supported versions of each Kafka API, as Markdown",
             "  cluster   run several brokers on this machine in the background: highwater cluster help",
@@ -44,6 +45,11 @@ public final class Commands {
             "  DIRECTORY...                 log directories, Kafka's too; without any, those of the settings; or",
             "  --bootstrap-server HOST:PORT compare the replicas of this cluster; takes --command-config FILE",
             "  --json                       print the result as JSON",
+            "",
+            "with why, after the name:",
+            "  --url URL                    the HTTP port of any broker; http://127.0.0.1:9404 by default",
+            "  --command-config FILE        a client's ssl.* and sasl.jaas.config, or highwater.http.token",
+            "  --json                       print the answer as JSON, with all events",
             "",
             "with start, and with doctor to check such a start:",
             "  --format                     format empty log directories first. Only for a node's first start:",
@@ -75,7 +81,7 @@ public final class Commands {
             loader.setDaemon(true);
             loader.start();
         }
-        if (words.length > 0 && words[0].equals("doctor")) {
+        if (words.length > 0 && (words[0].equals("doctor") || words[0].equals("why"))) {
             System.getProperties().putIfAbsent("highwater.log.level", "WARN");
         }
         if (words.length > 0 && words[0].equals("verify")) {
@@ -102,6 +108,9 @@ public final class Commands {
                     || List.of(words).contains("-h")) {
                 USAGE.forEach(out::println);
                 return 0;
+            }
+            if (words[0].equals("why")) {
+                return new WhyCommand(out).run(words);
             }
             Command command = command(words[0], out, err);
             Arguments arguments = Arguments.parse(words, 1);

@@ -4,6 +4,8 @@ import io.highwater.broker.inspection.CoordinatedGroup;
 import io.highwater.broker.inspection.CoordinatedTransaction;
 import io.highwater.broker.inspection.EventFilter;
 import io.highwater.broker.inspection.EventPage;
+import io.highwater.broker.inspection.GroupFacts;
+import io.highwater.broker.inspection.GroupQuery;
 import io.highwater.broker.inspection.InspectionRequest;
 import io.highwater.broker.inspection.InspectionRequest.Position;
 import io.highwater.broker.inspection.InspectionResponse;
@@ -40,7 +42,8 @@ final class LocalFormat {
             @Nullable IsrFilter isrChanges,
             boolean groups,
             boolean transactions,
-            boolean acks) {}
+            boolean acks,
+            @Nullable GroupQuery groupFacts) {}
 
     record Response(
             int version,
@@ -52,7 +55,8 @@ final class LocalFormat {
             List<IsrChange> isrChanges,
             List<CoordinatedGroup> groups,
             List<CoordinatedTransaction> transactions,
-            List<TopicAcks> acks) {}
+            List<TopicAcks> acks,
+            @Nullable GroupFacts groupFacts) {}
 
     static Request request(InspectionRequest request) {
         List<Replica> replicas = request.replicas().stream()
@@ -66,7 +70,8 @@ final class LocalFormat {
                 request.isrChanges(),
                 request.groups(),
                 request.transactions(),
-                request.acks());
+                request.acks(),
+                request.groupFacts());
     }
 
     static Response response(int brokerId, String clusterId, InspectionResponse response) {
@@ -80,7 +85,8 @@ final class LocalFormat {
                 response.isrChanges(),
                 response.groups(),
                 response.transactions(),
-                response.acks());
+                response.acks(),
+                response.groupFacts());
     }
 
     /** The version in which a request is answered. Releases 151b9bd and b8b1a7e4 name none. */

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param groups whether the groups that it coordinates are wanted
  * @param transactions whether the open transactions that it coordinates are wanted
  * @param acks whether topics are wanted that clients write to without acks=all
+ * @param groupFacts what is wanted about why groups rebalance or stand still; null for nothing
  */
 public record InspectionRequest(
         List<PartitionName> replicas,
@@ -21,7 +22,8 @@ public record InspectionRequest(
         @Nullable IsrFilter isrChanges,
         boolean groups,
         boolean transactions,
-        boolean acks) {
+        boolean acks,
+        @Nullable GroupQuery groupFacts) {
     /** More in one request are cut off. */
     public static final int MOST_REPLICAS = 1_000;
 
@@ -31,6 +33,18 @@ public record InspectionRequest(
     /** Only whether it answers. */
     public static final InspectionRequest NOTHING =
             new InspectionRequest(List.of(), List.of(), null, null, false, false, false);
+
+    /** Without a question about why groups rebalance. */
+    public InspectionRequest(
+            List<PartitionName> replicas,
+            List<Position> positions,
+            @Nullable EventFilter events,
+            @Nullable IsrFilter isrChanges,
+            boolean groups,
+            boolean transactions,
+            boolean acks) {
+        this(replicas, positions, events, isrChanges, groups, transactions, acks, null);
+    }
 
     /**
      * A place in a partition.
@@ -69,6 +83,11 @@ public record InspectionRequest(
     /** Asks for the groups that it coordinates. */
     public static InspectionRequest coordinatedGroups() {
         return new InspectionRequest(List.of(), List.of(), null, null, true, false, false);
+    }
+
+    /** Asks why groups rebalance or stand still. */
+    public static InspectionRequest groupFacts(GroupQuery query) {
+        return new InspectionRequest(List.of(), List.of(), null, null, false, false, false, query);
     }
 
     /** Asks for the open transactions that it coordinates. */

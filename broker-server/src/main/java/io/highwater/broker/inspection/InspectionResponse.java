@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param groups those that it coordinates
  * @param transactions the open ones that it coordinates
  * @param acks of the partitions that it leads
+ * @param groupFacts also null if it runs a release that does not have them
  */
 public record InspectionResponse(
         List<ReplicaAnswer> replicas,
@@ -22,7 +23,25 @@ public record InspectionResponse(
         List<IsrChange> isrChanges,
         List<CoordinatedGroup> groups,
         List<CoordinatedTransaction> transactions,
-        List<TopicAcks> acks) {
+        List<TopicAcks> acks,
+        @Nullable GroupFacts groupFacts) {
+    /** Without facts about groups. */
+    public InspectionResponse(
+            List<ReplicaAnswer> replicas,
+            List<Unread> unread,
+            @Nullable EventPage events,
+            List<IsrChange> isrChanges,
+            List<CoordinatedGroup> groups,
+            List<CoordinatedTransaction> transactions,
+            List<TopicAcks> acks) {
+        this(replicas, unread, events, isrChanges, groups, transactions, acks, null);
+    }
+
+    /** The same with these. */
+    public InspectionResponse with(GroupFacts facts) {
+        return new InspectionResponse(replicas, unread, events, isrChanges, groups, transactions, acks, facts);
+    }
+
     /**
      * One replica, or why there is none that works.
      *

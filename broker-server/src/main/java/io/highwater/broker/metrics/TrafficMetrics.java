@@ -1,5 +1,6 @@
 package io.highwater.broker.metrics;
 
+import io.highwater.broker.journal.MissedReads;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,6 +38,7 @@ public final class TrafficMetrics implements SeriesSource {
                     "Batches for compacted topics with records without a key",
                     topic -> topic.keyless));
 
+    private final MissedReads missedReads = new MissedReads();
     private final Map<String, TopicTraffic> topics = new ConcurrentHashMap<>();
 
     /**
@@ -91,6 +93,11 @@ public final class TrafficMetrics implements SeriesSource {
         if (added) {
             reassignmentOut.add(sizeBytes);
         }
+    }
+
+    /** The fetches of consumers whose records were deleted. */
+    public MissedReads missedReads() {
+        return missedReads;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.highwater.broker.http.AnswerThread;
 import io.highwater.broker.http.HttpPeers;
 import io.highwater.broker.lint.TopicSettings;
 import io.highwater.broker.status.BrokerStatus;
+import io.highwater.broker.why.Inquiry;
 import io.highwater.controlplane.ClusterImage;
 import io.vertx.core.Vertx;
 import java.util.function.IntSupplier;
@@ -19,6 +20,7 @@ import java.util.function.Supplier;
  * @param image the cluster's metadata, the newest
  * @param controllerId the active controller, -1 if it is not known
  * @param topicSettings how topics are set
+ * @param why says why groups rebalance or stand still
  * @param thread where answers are put together
  */
 public record ConsoleContext(
@@ -29,4 +31,5 @@ public record ConsoleContext(
         Supplier<ClusterImage> image,
         IntSupplier controllerId,
         TopicSettings topicSettings,
+        Inquiry why,
         AnswerThread thread) {}

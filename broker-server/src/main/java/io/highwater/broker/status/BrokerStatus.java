@@ -5,6 +5,7 @@ import io.highwater.broker.inspection.CoordinatedTransaction;
 import io.highwater.broker.inspection.EventFilter;
 import io.highwater.broker.inspection.EventPage;
 import io.highwater.broker.inspection.EventReport;
+import io.highwater.broker.inspection.GroupQuery;
 import io.highwater.broker.inspection.InspectionRequest;
 import io.highwater.broker.inspection.InspectionRequest.Position;
 import io.highwater.broker.inspection.InspectionResponse;
@@ -17,6 +18,7 @@ import io.highwater.broker.journal.IsrChange;
 import io.highwater.broker.journal.IsrHistory;
 import io.highwater.broker.journal.Journal;
 import io.highwater.broker.journal.JournalEntry;
+import io.highwater.broker.journal.MissedReads;
 import io.highwater.broker.partition.AcksSeen;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.PartitionLookup;
@@ -50,7 +52,11 @@ public final class BrokerStatus {
     /** Null until the node serves as a broker, and on one that is only a controller. */
     private volatile @Nullable Hosted hosted;
 
-    private record Hosted(Partitions partitions, CoordinatedGroups groups, CoordinatedTransactions transactions) {}
+    private record Hosted(
+            Partitions partitions,
+            CoordinatedGroups groups,
+            CoordinatedTransactions transactions,
+            GroupFactSource groupFacts) {}
 
     /** Of a node that has no replicas yet. */
     public BrokerStatus(int nodeId, String clusterId, Journal journal, IsrHistory isrHistory) {
@@ -61,8 +67,16 @@ public final class BrokerStatus {
     }
 
     /** From now on it has these. */
-    public void serves(Partitions partitions, GroupCoordination groups, TransactionCoordination transactions) {
-        hosted = new Hosted(partitions, new CoordinatedGroups(groups), new CoordinatedTransactions(transactions));
+    public void serves(
+            Partitions partitions,
+            GroupCoordination groups,
+            TransactionCoordination transactions,
+            MissedReads missedReads) {
+        hosted = new Hosted(
+                partitions,
+                new CoordinatedGroups(groups),
+                new CoordinatedTransactions(transactions),
+                new GroupFactSource(groups, missedReads));
     }
 
     /** The id of this node. */
@@ -78,6 +92,19 @@ public final class BrokerStatus {
     /** Answers. Never fails; completes at once, unless it is asked for groups or transactions. */
     public CompletionStage<InspectionResponse> answer(InspectionRequest request) {
         Hosted here = hosted;
+        GroupQuery query = request.groupFacts();
+        CompletionStage<InspectionResponse> rest = answer(here, request);
+        if (query == null) {
+            return rest;
+        }
+        return rest.thenCombine(
+                here == null
+                        ? CompletableFuture.completedFuture(GroupFactSource.NOT_READY)
+                        : here.groupFacts.answer(query),
+                InspectionResponse::with);
+    }
+
+    private CompletionStage<InspectionResponse> answer(@Nullable Hosted here, InspectionRequest request) {
         EventFilter events = request.events();
         IsrFilter isrChanges = request.isrChanges();
         InspectionResponse own = new InspectionResponse(

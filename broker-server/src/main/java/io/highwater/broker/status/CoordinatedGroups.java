@@ -9,14 +9,16 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
-import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
@@ -66,8 +68,41 @@ public final class CoordinatedGroups {
             return CompletableFuture.completedFuture(List.of());
         }
         return groups.listGroups(caller(ApiKeys.LIST_GROUPS, LIST_VERSION), new ListGroupsRequestData())
-                .thenCompose(this::describe)
+                .thenCompose(listed -> describe(listed.groups(), ConcurrentHashMap.newKeySet()))
                 .exceptionally(failure -> List.of());
+    }
+
+    /**
+     * Some of the groups.
+     *
+     * @param isReady false if groups are still being loaded
+     * @param isCut whether a limit was reached
+     * @param pendingOffsets those whose offsets an open transaction is about to change
+     */
+    record Listing(boolean isReady, boolean isCut, List<CoordinatedGroup> groups, Set<String> pendingOffsets) {}
+
+    /** Those with these ids. Fails if the coordinator is closed. */
+    CompletableFuture<Listing> matching(Predicate<String> ids) {
+        if (!groups.isInUse()) {
+            return CompletableFuture.completedFuture(new Listing(true, false, List.of(), Set.of()));
+        }
+        return groups.listGroups(caller(ApiKeys.LIST_GROUPS, LIST_VERSION), new ListGroupsRequestData())
+                .thenCompose(listed -> {
+                    List<ListedGroup> wanted = listed.groups().stream()
+                            .filter(group -> ids.test(group.groupId()))
+                            .toList();
+                    Set<String> pending = ConcurrentHashMap.newKeySet();
+                    return describe(wanted, pending)
+                            .thenApply(found -> new Listing(
+                                    listed.errorCode() == Errors.NONE.code(),
+                                    wanted.size() > mostGroups || offsetCount(found) == mostOffsets,
+                                    found,
+                                    pending));
+                });
+    }
+
+    private static int offsetCount(List<CoordinatedGroup> found) {
+        return found.stream().mapToInt(group -> group.committed().size()).sum();
     }
 
     /** How many there are; the library's own gauges are up to a minute old. Fails while the coordinator loads. */
@@ -82,8 +117,9 @@ public final class CoordinatedGroups {
                 });
     }
 
-    private CompletableFuture<List<CoordinatedGroup>> describe(ListGroupsResponseData listed) {
-        List<ListedGroup> some = listed.groups().stream()
+    /** @param pending gets the groups whose offsets an open transaction is about to change */
+    private CompletableFuture<List<CoordinatedGroup>> describe(List<ListedGroup> listed, Set<String> pending) {
+        List<ListedGroup> some = listed.stream()
                 .sorted((one, other) -> one.groupId().compareTo(other.groupId()))
                 .limit(mostGroups)
                 .toList();
@@ -114,7 +150,7 @@ public final class CoordinatedGroups {
                                         group -> group.members().size(),
                                         Math::max))));
         List<CompletableFuture<OffsetFetchResponseGroup>> offsets =
-                some.stream().map(this::offsets).toList();
+                some.stream().map(group -> offsets(group, pending)).toList();
         return CompletableFuture.allOf(
                         CompletableFuture.allOf(classic, consumer, streams),
                         CompletableFuture.allOf(offsets.toArray(new CompletableFuture<?>[0])))
@@ -159,10 +195,19 @@ public final class CoordinatedGroups {
         return committed;
     }
 
-    private CompletableFuture<OffsetFetchResponseGroup> offsets(ListedGroup group) {
+    private CompletableFuture<OffsetFetchResponseGroup> offsets(ListedGroup group, Set<String> pending) {
         OffsetFetchRequestGroup all =
                 new OffsetFetchRequestGroup().setGroupId(group.groupId()).setTopics(null);
-        return groups.fetchOffsets(caller(ApiKeys.OFFSET_FETCH, OFFSETS_BY_NAME_VERSION), all, false)
+        GroupRequestContext caller = caller(ApiKeys.OFFSET_FETCH, OFFSETS_BY_NAME_VERSION);
+        return groups.fetchOffsets(caller, all, true)
+                .thenCompose(stable -> {
+                    if (GroupCoordination.hasUnstable(stable)) {
+                        pending.add(group.groupId());
+                    } else if (stable.errorCode() == Errors.NONE.code()) {
+                        return CompletableFuture.completedFuture(stable);
+                    }
+                    return groups.fetchOffsets(caller, all, false);
+                })
                 .exceptionally(failure -> new OffsetFetchResponseGroup().setGroupId(group.groupId()));
     }
 

@@ -264,7 +264,7 @@ public final class ApiRoutes implements HttpRoutes {
         return new BadRequestException(
                 NOT_FOUND,
                 "there are /api/cluster, /api/topics/NAME, /api/partitions/TOPIC/NUMBER, /api/events, /api/isr-changes,"
-                        + " /api/groups, /api/transactions, /api/lint, /api/live and /api/step");
+                        + " /api/groups, /api/why, /api/transactions, /api/lint, /api/live and /api/step");
     }
 
     private @Nullable PartitionName partitionParameter(HttpServerRequest request) throws BadRequestException {

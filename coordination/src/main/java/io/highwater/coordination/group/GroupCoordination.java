@@ -2,6 +2,7 @@ package io.highwater.coordination.group;
 
 import com.yammer.metrics.core.Gauge;
 import com.yammer.metrics.core.MetricsRegistry;
+import io.highwater.coordination.history.GroupHistory;
 import io.highwater.coordination.runtime.Coordinator;
 import io.highwater.coordination.runtime.CoordinatorMetric;
 import io.highwater.coordination.runtime.StateTopic;
@@ -78,6 +79,7 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     private final int nodeId;
     private final GroupSettings settings;
     private final TopicFilter topicFilter;
+    private final GroupHistory history;
     private final MetricsRegistry groupCounts = new MetricsRegistry();
 
     /**
@@ -104,6 +106,7 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
             BiPredicate<GroupRequestContext, String> mayDescribe) {
         super("group-coordinator", offsets);
         this.nodeId = nodeId;
+        this.history = new GroupHistory(nodeId);
         this.topicFilter = new TopicFilter(mayDescribe);
         this.settings = new GroupSettings(settings);
     }
@@ -165,6 +168,11 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
         return all;
     }
 
+    /** Why its groups rebalance. */
+    public GroupHistory history() {
+        return history;
+    }
+
     // -- the library
 
     @Override
@@ -173,8 +181,9 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
         GroupCoordinatorService service = new GroupCoordinatorService.Builder(nodeId, config)
                 .withTime(Time.SYSTEM)
                 .withTimer(newTimer())
-                .withLoader(newLoader(new GroupCoordinatorRecordSerde(), config.offsetsLoadBufferSize()))
-                .withWriter(newWriter())
+                .withLoader(history.observe(
+                        newLoader(new GroupCoordinatorRecordSerde(), config.offsetsLoadBufferSize()), partitionCount))
+                .withWriter(history.observe(newWriter()))
                 .withCoordinatorRuntimeMetrics(new GroupCoordinatorRuntimeMetrics(registry()))
                 .withGroupCoordinatorMetrics(new GroupCoordinatorMetrics(groupCounts, registry()))
                 .withGroupConfigManager(new GroupConfigManager(config, settings.shareGroups()))
@@ -193,12 +202,14 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
 
     @Override
     protected void unload(GroupCoordinatorService service, int partition, OptionalInt leaderEpoch) {
+        history.onUnloaded(partition);
         service.onResignation(partition, leaderEpoch);
     }
 
     /** Waits until the offsets of deleted topics are removed. */
     @Override
     protected void update(GroupCoordinatorService service, MetadataDelta delta, MetadataImage image) {
+        history.onTopics(image.topics());
         service.onMetadataUpdate(delta, image);
     }
 
@@ -216,30 +227,39 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
      */
     public CompletableFuture<JoinGroupResponseData> joinGroup(
             GroupRequestContext caller, JoinGroupRequestData request) {
-        return ask(service -> service.joinGroup(caller.asContext(), request, BufferSupplier.NO_CACHING));
+        return ask(service -> history.join(
+                request,
+                caller.apiVersion(),
+                caller.clientId(),
+                caller.clientAddress(),
+                caller.correlationId(),
+                () -> service.joinGroup(caller.asContext(), request, BufferSupplier.NO_CACHING)));
     }
 
     /** Completes when the group's leader has brought the assignment. */
     public CompletableFuture<SyncGroupResponseData> syncGroup(
             GroupRequestContext caller, SyncGroupRequestData request) {
-        return ask(service -> service.syncGroup(caller.asContext(), request, BufferSupplier.NO_CACHING));
+        return ask(service ->
+                history.sync(request, () -> service.syncGroup(caller.asContext(), request, BufferSupplier.NO_CACHING)));
     }
 
     /** Heartbeat of the classic protocol. */
     public CompletableFuture<HeartbeatResponseData> heartbeat(
             GroupRequestContext caller, HeartbeatRequestData request) {
-        return ask(service -> service.heartbeat(caller.asContext(), request));
+        return ask(service -> history.heartbeat(request, () -> service.heartbeat(caller.asContext(), request)));
     }
 
     /** Removes members of the classic protocol, or static ones of either. */
     public CompletableFuture<LeaveGroupResponseData> leaveGroup(
             GroupRequestContext caller, LeaveGroupRequestData request) {
+        history.onLeave(request, caller.correlationId());
         return ask(service -> service.leaveGroup(caller.asContext(), request));
     }
 
     /** Heartbeat, join and leave of KIP-848. */
     public CompletableFuture<ConsumerGroupHeartbeatResponseData> consumerGroupHeartbeat(
             GroupRequestContext caller, ConsumerGroupHeartbeatRequestData request) {
+        history.onEpochHeartbeat(request.groupId(), request.memberId(), request.memberEpoch());
         return ask(service -> service.consumerGroupHeartbeat(caller.asContext(), request));
     }
 
@@ -299,7 +319,8 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
                 failure -> OffsetFetchResponse.groupError(request, Errors.forException(failure), caller.apiVersion()));
     }
 
-    private static boolean hasUnstable(OffsetFetchResponseGroup group) {
+    /** Whether an open transaction is about to change one of these offsets, which were required to be stable. */
+    public static boolean hasUnstable(OffsetFetchResponseGroup group) {
         return group.topics().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .anyMatch(partition -> partition.errorCode() == Errors.UNSTABLE_OFFSET_COMMIT.code());
@@ -332,9 +353,13 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     /** Heartbeat, join and leave of a streams group (KIP-1071). */
     public CompletableFuture<StreamsHeartbeat> streamsGroupHeartbeat(
             GroupRequestContext caller, StreamsGroupHeartbeatRequestData request) {
+        history.onEpochHeartbeat(request.groupId(), request.memberId(), request.memberEpoch());
         return ask(service -> service.streamsGroupHeartbeat(caller.asContext(), request))
-                .thenApply(result -> new StreamsHeartbeat(
-                        result.data(), List.copyOf(result.creatableTopics().values())));
+                .thenApply(result -> {
+                    history.onStreamsResponse(request.groupId(), result.data());
+                    return new StreamsHeartbeat(
+                            result.data(), List.copyOf(result.creatableTopics().values()));
+                });
     }
 
     /** Describes streams groups; one entry per id asked for. */

@@ -1,6 +1,7 @@
 package io.highwater.broker.api.fetch;
 
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.journal.MissedRead;
 import io.highwater.broker.partition.DelayedFetch;
 import io.highwater.broker.partition.FetchOutcome;
 import io.highwater.broker.partition.FetchSpec;
@@ -12,6 +13,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -326,6 +328,9 @@ final class FetchOperation {
             int sizeBytes = outcome.slice().sizeBytes();
             if (outcome.error() != Errors.NONE) {
                 partition.traffic().fetchFailed();
+                if (consumer && outcome.error() == Errors.OFFSET_OUT_OF_RANGE) {
+                    reportIfDeleted(partition, wanted.get(i).fetchOffset());
+                }
             } else if (consumer) {
                 partition.traffic().fetched(sizeBytes);
             } else {
@@ -338,6 +343,23 @@ final class FetchOperation {
                     services.throttle().record(sizeBytes);
                 }
             }
+        }
+    }
+
+    /** A follower may have deleted what its leader still has. */
+    private void reportIfDeleted(Partition partition, long offset) {
+        long logStartOffset = partition.logStartOffset();
+        if (offset >= 0 && offset < logStartOffset && partition.role().leading()) {
+            services.traffic()
+                    .missedReads()
+                    .add(new MissedRead(
+                            System.currentTimeMillis(),
+                            partition.topicPartition().topic(),
+                            partition.topicPartition().partition(),
+                            offset,
+                            logStartOffset,
+                            Objects.requireNonNullElse(request.clientId(), ""),
+                            request.client().address().getAddress().getHostAddress()));
         }
     }
 

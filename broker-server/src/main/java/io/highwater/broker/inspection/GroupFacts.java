@@ -1,0 +1,43 @@
+package io.highwater.broker.inspection;
+
+import io.highwater.broker.journal.MissedRead;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one broker knows about why groups rebalance or stand still.
+ *
+ * @param ready false while it starts or loads groups, so that some may be missing
+ * @param more whether it has more groups or offsets than it has looked at
+ * @param groups those that it coordinates
+ * @param events also of a group that it coordinated earlier
+ * @param missedReads in the partitions that it has led
+ */
+public record GroupFacts(
+        boolean ready,
+        boolean more,
+        List<GroupDetails> groups,
+        List<GroupEventReport> events,
+        List<MissedRead> missedReads) {
+    /**
+     * One group.
+     *
+     * @param topics what its members subscribe
+     * @param members the first {@link #MAX_MEMBERS}
+     * @param rebalance the one that is running; null if there is none
+     * @param holdUps the first members that hold it up, or are silent
+     * @param status why a streams group cannot work, in quotes; null if it can
+     * @param pendingOffsets whether an open transaction is about to change its offsets
+     */
+    public record GroupDetails(
+            CoordinatedGroup group,
+            List<String> topics,
+            List<GroupMember> members,
+            @Nullable GroupEventReport rebalance,
+            List<GroupEventReport> holdUps,
+            @Nullable String status,
+            boolean pendingOffsets) {
+        /** More members are not listed. */
+        public static final int MAX_MEMBERS = 1_000;
+    }
+}

@@ -1,0 +1,62 @@
+package io.highwater.broker.why;
+
+import io.highwater.broker.inspection.GroupMember;
+import io.highwater.broker.inspection.PartitionName;
+import io.highwater.broker.why.WhyReport.Finding;
+import io.highwater.controlplane.PartitionView;
+import io.highwater.coordination.history.Phrases;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+
+/** Words that answers about groups and about topics share. */
+final class Sentences {
+    private Sentences() {}
+
+    /** "1 record", "12,345 records". */
+    static String count(long number, String noun) {
+        return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
+    }
+
+    /** A clause as a sentence. */
+    static String of(String clause) {
+        return clause.isEmpty() ? "" : Character.toUpperCase(clause.charAt(0)) + clause.substring(1) + ".";
+    }
+
+    static String member(GroupMember member) {
+        return "member " + Phrases.quoted(member.clientId()) + " on " + member.host();
+    }
+
+    static String names(Collection<?> items) {
+        return Phrases.list(items.stream().map(Object::toString).toList());
+    }
+
+    /** "broker 3", "brokers 2 and 3". */
+    static String brokers(Collection<Integer> ids) {
+        return (ids.size() == 1 ? "broker " : "brokers ") + names(ids);
+    }
+
+    /** Adds a finding if some of these partitions have no leader. */
+    static void addOffline(Evidence evidence, Collection<PartitionName> partitions, List<Finding> findings) {
+        List<PartitionName> offline =
+                partitions.stream().filter(evidence::isOffline).toList();
+        if (offline.isEmpty()) {
+            return;
+        }
+        List<Integer> replicas = offline.stream()
+                .map(name -> evidence.image().partition(name.topic(), name.partition()))
+                .filter(Objects::nonNull)
+                .map(PartitionView::replicas)
+                .flatMap(List::stream)
+                .distinct()
+                .sorted()
+                .toList();
+        findings.add(new Finding(
+                "PARTITION_OFFLINE",
+                true,
+                null,
+                (offline.size() == 1 ? "Partition " : "Partitions ") + names(offline)
+                        + " cannot be read or written: no replica on " + brokers(replicas) + " can lead."));
+    }
+}

@@ -1,0 +1,56 @@
+package io.highwater.console.http;
+
+import io.highwater.broker.http.AnswerThread;
+import io.highwater.broker.http.Answers;
+import io.highwater.broker.http.BadRequestException;
+import io.highwater.broker.http.HttpRoutes;
+import io.highwater.broker.http.JsonAnswers;
+import io.highwater.broker.why.Inquiry;
+import io.highwater.broker.why.WhyReport;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code /api/why?group=NAME} and {@code /api/why?topic=NAME}. The name is a parameter because a group can have any
+ * name, also one that no path can hold. Event loops.
+ */
+public final class WhyRoute implements HttpRoutes {
+    private static final int BAD_REQUEST = 400;
+    private static final int NOT_FOUND = 404;
+
+    private final Inquiry why;
+    private final JsonAnswers answers;
+
+    /** Answers are made on {@code thread}. */
+    public WhyRoute(Inquiry why, AnswerThread thread) {
+        this.why = why;
+        this.answers = new JsonAnswers(thread);
+    }
+
+    @Override
+    public boolean take(HttpServerRequest request) {
+        if (!request.path().equals("/api/why")
+                || !(request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD))) {
+            return false;
+        }
+        String group = request.getParam("group");
+        String topic = request.getParam("topic");
+        if (group != null && topic == null) {
+            answers.answer(request, () -> why.group(group).thenApply(report -> found(report, "group " + group)));
+        } else if (topic != null && group == null) {
+            answers.answer(request, () -> why.topic(topic).thenApply(report -> found(report, "topic " + topic)));
+        } else {
+            Answers.error(request, BAD_REQUEST, "ask /api/why?group=NAME or /api/why?topic=NAME");
+        }
+        return true;
+    }
+
+    private static WhyReport found(@Nullable WhyReport report, String subject) {
+        if (report == null) {
+            throw new CompletionException(new BadRequestException(NOT_FOUND, "there is no " + subject));
+        }
+        return report;
+    }
+}

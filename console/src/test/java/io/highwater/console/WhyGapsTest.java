@@ -1,0 +1,68 @@
+package io.highwater.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.highwater.broker.inspection.InspectionRequest;
+import io.highwater.broker.inspection.InspectionResponse;
+import io.highwater.broker.journal.IsrHistory;
+import io.highwater.broker.journal.Journal;
+import io.highwater.broker.status.BrokerStatus;
+import io.highwater.broker.why.Inquiry;
+import io.highwater.broker.why.WhyReport;
+import io.highwater.controlplane.BrokerView;
+import io.highwater.controlplane.ClusterImage;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Asked at a controller. Broker 2 is a Kafka and coordinates all groups, 3 runs an older release, 4 is silent. */
+class WhyGapsTest {
+    private final ClusterImage image = ClusterImage.builder()
+            .broker(TestImages.broker(2, false))
+            .broker(TestImages.brokerWithHttp(3))
+            .broker(TestImages.brokerWithHttp(4))
+            .topic(TestImages.topic("orders", 1, 3))
+            .topic(TestImages.topic("__consumer_offsets", 1, 2))
+            .build();
+    private final Inquiry why = new Inquiry(
+            new BrokerStatus(1, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5)),
+            WhyGapsTest::ask,
+            () -> image,
+            () -> 5,
+            Runnable::run);
+
+    @Test
+    void anAnswerNamesTheBrokersThatCannotBeAsked() throws Exception {
+        WhyReport report = await(why.topic("orders"));
+
+        assertThat(report.summary()).isEqualTo("Topic \"orders\" has 1 partition. No group is known to read it.");
+        assertThat(report.gaps())
+                .satisfiesExactly(
+                        gap -> assertThat(gap).contains("Broker 2 cannot be asked: it is a Kafka broker"),
+                        gap -> assertThat(gap).contains("Broker 3 runs an older release"),
+                        gap -> assertThat(gap).contains("Broker 4 does not answer"));
+    }
+
+    @Test
+    void aGroupOfSuchACoordinatorIsNotCalledMissing() throws Exception {
+        assertThat(await(why.group("billing")).summary())
+                .isEqualTo("The state of group \"billing\" is not known: its coordinator is broker 2.");
+    }
+
+    private static WhyReport await(CompletionStage<@Nullable WhyReport> answer) throws Exception {
+        return Objects.requireNonNull(answer.toCompletableFuture().get(30, TimeUnit.SECONDS));
+    }
+
+    private static CompletionStage<@Nullable InspectionResponse> ask(BrokerView broker, InspectionRequest request) {
+        CompletableFuture<@Nullable InspectionResponse> answer = new CompletableFuture<>();
+        answer.complete(
+                broker.id() == 3
+                        ? new InspectionResponse(List.of(), List.of(), null, List.of(), List.of(), List.of(), List.of())
+                        : null);
+        return answer;
+    }
+}

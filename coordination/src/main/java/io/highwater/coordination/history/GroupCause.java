@@ -1,0 +1,28 @@
+package io.highwater.coordination.history;
+
+/** What makes a group rebalance or holds it back. The names are part of the HTTP API and of the metrics. */
+public enum GroupCause {
+    MEMBER_JOINED,
+    MEMBER_LEFT,
+    SESSION_TIMED_OUT,
+    POLL_INTERVAL_EXCEEDED,
+    REBALANCE_TIMED_OUT,
+    SUBSCRIPTION_CHANGED,
+    PARTITIONS_ADDED,
+    TOPICS_CHANGED,
+    MEMBER_REJOINED,
+    OTHER,
+    REBALANCE_HELD_UP,
+    COORDINATOR_MOVED,
+    OPEN_TRANSACTION,
+    UNACKNOWLEDGED_RECORD,
+    RECORDS_DELETED,
+
+    /** Never an event: the member comes back, or its session times out. */
+    MEMBER_SILENT;
+
+    /** Whether a rebalance can have this cause. */
+    public boolean startsRebalance() {
+        return compareTo(OTHER) <= 0;
+    }
+}

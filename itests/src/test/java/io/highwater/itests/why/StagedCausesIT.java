@@ -1,0 +1,359 @@
+package io.highwater.itests.why;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
+import io.highwater.itests.Clients;
+import io.highwater.testkit.HighwaterCluster;
+import io.highwater.testkit.HighwaterTestCluster;
+import io.highwater.testkit.TestBroker;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.kstream.Consumed;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Stages each cause of trouble in a group of its own, and expects {@code highwater why} to name it. The stages mostly
+ * wait for timeouts, so they run side by side. Those that kill a broker come last.
+ */
+@Tag("long")
+@HighwaterCluster(
+        brokers = 3,
+        config = {
+            "highwater.http.port=0",
+            "auto.create.topics.enable=false",
+            "offsets.topic.num.partitions=3",
+            "transaction.state.log.num.partitions=1",
+            "group.min.session.timeout.ms=1000",
+            "group.consumer.min.session.timeout.ms=1000",
+            "group.consumer.min.heartbeat.interval.ms=300",
+            "group.consumer.heartbeat.interval.ms=300",
+            "group.streams.max.session.timeout.ms=600000",
+            "group.streams.session.timeout.ms=600000",
+            "group.streams.min.heartbeat.interval.ms=300",
+            "group.streams.heartbeat.interval.ms=300"
+        })
+class StagedCausesIT {
+    private static final String HERE = " on 127\\.0\\.0\\.1";
+    private static final Map<String, String> SHORT_POLL_INTERVAL = Map.of("max.poll.interval.ms", "4000");
+
+    @TempDir
+    static Path directory;
+
+    private interface Script {
+        void play(Stage stage) throws Exception;
+    }
+
+    @TestFactory
+    List<DynamicTest> whyNamesEachCause(HighwaterTestCluster cluster) {
+        Map<String, Script> scripts = new LinkedHashMap<>();
+        scripts.put("open-transaction-kcat", StagedCausesIT::anOpenTransaction);
+        scripts.put("pending-offsets", StagedCausesIT::offsetsInAnOpenTransaction);
+        scripts.put("join-and-leave-kcat", StagedCausesIT::kcatJoinsAndLeaves);
+        scripts.put("session-timeout-kcat", StagedCausesIT::kcatIsKilled);
+        scripts.put("session-timeout-consumer", StagedCausesIT::heartbeatsAreLost);
+        scripts.put(
+                "partitions-added-kcat",
+                stage -> partitionsAreAdded(stage, () -> stage.kcat("a").awaitAssignment()));
+        scripts.put("flapping-kcat", StagedCausesIT::kcatFlaps);
+        scripts.put("records-deleted-kcat", StagedCausesIT::recordsAreDeletedWhileNobodyReads);
+        scripts.put("missing-source-streams", StagedCausesIT::aSourceTopicIsMissing);
+        scripts.put("partitions-added-streams", stage -> partitionsAreAdded(stage, () -> streamsJoins(stage)));
+        for (String protocol : List.of("classic", "consumer")) {
+            scripts.put("join-and-leave-" + protocol, stage -> javaJoinsAndLeaves(stage, protocol));
+            scripts.put("poll-interval-" + protocol, stage -> aMemberDoesNotPoll(stage, protocol));
+            scripts.put("subscription-" + protocol, stage -> aSubscriptionChanges(stage, protocol));
+            scripts.put("hold-up-" + protocol, stage -> aMemberHoldsTheRebalanceUp(stage, protocol));
+            scripts.put(
+                    "partitions-added-" + protocol,
+                    stage -> partitionsAreAdded(
+                            stage, () -> stage.java(protocol, "a").awaitPartitions(2)));
+        }
+        ExecutorService threads = Executors.newCachedThreadPool();
+        List<DynamicTest> tests = new ArrayList<>();
+        scripts.forEach((name, script) -> {
+            Future<?> played = threads.submit(() -> play(cluster, name, script));
+            tests.add(dynamicTest(name, () -> played.get(5, TimeUnit.MINUTES)));
+        });
+        threads.shutdown();
+        tests.add(dynamicTest(
+                "coordinator-moved, offline-partition",
+                () -> play(cluster, "broker-dies", StagedCausesIT::aBrokerDies)));
+        return tests;
+    }
+
+    private static boolean play(HighwaterTestCluster cluster, String name, Script script) throws Exception {
+        try (Stage stage = new Stage(cluster, directory, name)) {
+            script.play(stage);
+            return true;
+        }
+    }
+
+    private static void javaJoinsAndLeaves(Stage stage, String protocol) {
+        stage.createTopic();
+        JavaMember first = stage.java(protocol, "a").awaitPartitions(2);
+
+        JavaMember second = stage.java(protocol, "b").awaitPartitions(1);
+        stage.awaitCause("MEMBER_JOINED", "it rebalanced for .* because member \"b\"" + HERE + " joined");
+
+        second.close();
+        first.awaitPartitions(2);
+        stage.awaitCause("MEMBER_LEFT", "it rebalanced for .* because member \"b\"" + HERE + " left");
+        JsonObject left = stage.awaitEvent("MEMBER_LEFT");
+        assertThat(left.getBoolean("rebalance")).isTrue();
+        assertThat(left.getLong("durationMs")).isNotNegative();
+        assertThat(left.getJsonObject("member").getString("host")).isEqualTo("127.0.0.1");
+        stage.awaitSummary("is stable with 1 member.* Nothing in the cluster holds it back");
+    }
+
+    private static void kcatJoinsAndLeaves(Stage stage) {
+        stage.createTopic();
+        stage.kcat("a").awaitAssignment();
+
+        KcatMember second = stage.kcat("b").awaitAssignment();
+        stage.awaitCause("MEMBER_JOINED", "it rebalanced for .* because member \"b\"" + HERE + " joined");
+
+        second.close();
+        stage.awaitCause("MEMBER_LEFT", "it rebalanced for .* because member \"b\"" + HERE + " left");
+    }
+
+    private static void kcatIsKilled(Stage stage) {
+        stage.createTopic();
+        stage.java("classic", "a").awaitPartitions(2);
+        KcatMember victim = stage.kcat("b", "session.timeout.ms=3000").awaitAssignment();
+
+        victim.kill();
+
+        stage.awaitCause("SESSION_TIMED_OUT", "member \"b\"" + HERE + " sent no heartbeat for 3 s");
+    }
+
+    private static void heartbeatsAreLost(Stage stage) throws Exception {
+        stage.createTopic();
+        AlterConfigOp shortSession =
+                new AlterConfigOp(new ConfigEntry("consumer.session.timeout.ms", "3000"), AlterConfigOp.OpType.SET);
+        get(Clients.admin(stage.cluster)
+                .incrementalAlterConfigs(
+                        Map.of(new ConfigResource(ConfigResource.Type.GROUP, stage.name), List.of(shortSession)))
+                .all());
+        stage.cluster.awaitSameMetadata();
+
+        stage.java("consumer", "unheard").awaitPartitions(2);
+
+        for (TestBroker broker : stage.cluster.brokers()) {
+            stage.atEnd(broker.requests("CONSUMER_GROUP_HEARTBEAT")
+                    .fromClient("unheard")
+                    .disconnect()::close);
+        }
+
+        stage.awaitCause("SESSION_TIMED_OUT", "member \"unheard\"" + HERE + " sent no heartbeat");
+    }
+
+    /** Only the classic consumer says why it leaves; the other is recognized when it comes back. */
+    private static void aMemberDoesNotPoll(Stage stage, String protocol) {
+        stage.createTopic();
+        JavaMember slow = stage.java(protocol, "slow", SHORT_POLL_INTERVAL).awaitPartitions(2);
+
+        slow.stall();
+        stage.awaitSummary("is empty");
+        slow.resume();
+
+        stage.awaitCause(
+                "POLL_INTERVAL_EXCEEDED", "member \"slow\"" + HERE + " left.* within its max.poll.interval.ms of 4 s");
+    }
+
+    private static void aSubscriptionChanges(Stage stage, String protocol) {
+        stage.createTopic();
+        stage.cluster.createTopic(stage.name + "-more", 1);
+        JavaMember member = stage.java(protocol, "a").awaitPartitions(2);
+
+        member.subscribe(stage.name, stage.name + "-more");
+
+        stage.awaitCause(
+                "SUBSCRIPTION_CHANGED",
+                "member \"a\"" + HERE + " changed its subscription, adding \"" + stage.name + "-more\"");
+    }
+
+    private static void partitionsAreAdded(Stage stage, Runnable join) throws Exception {
+        stage.createTopic();
+        stage.cluster.awaitSameMetadata();
+        join.run();
+
+        get(Clients.admin(stage.cluster)
+                .createPartitions(Map.of(stage.name, NewPartitions.increaseTo(3)))
+                .all());
+
+        stage.awaitCause("PARTITIONS_ADDED", "topic \"" + stage.name + "\" grew from 2 to 3 partitions");
+    }
+
+    private static void aMemberHoldsTheRebalanceUp(Stage stage, String protocol) {
+        stage.createTopic();
+        JavaMember slow = stage.java(protocol, "slow").awaitPartitions(2);
+
+        slow.stall();
+        JavaMember waiting = stage.java(protocol, "b");
+        stage.awaitCause("REBALANCE_HELD_UP", "Member \"slow\"" + HERE + " has held the rebalance up .* not polling");
+
+        slow.resume();
+        waiting.awaitPartitions(1);
+        assertThat(stage.awaitEvent("REBALANCE_HELD_UP").getJsonObject("member").getString("clientId"))
+                .isEqualTo("slow");
+    }
+
+    private static void kcatFlaps(Stage stage) {
+        stage.createTopic();
+
+        for (int starts = 0; starts < 4; starts++) {
+            stage.kcat("restless").awaitAssignment().close();
+        }
+
+        stage.awaitCause("MEMBER_FLAPS", "Member \"restless\"" + HERE + " flaps: it has gone and come back 3 times");
+    }
+
+    private static void anOpenTransaction(Stage stage) throws Exception {
+        stage.createTopic();
+        stage.write(stage.producer(Map.of()), "before");
+        KcatMember reader = stage.kcat("a").awaitOutput("before");
+        KafkaProducer<String, String> producer = inTransaction(stage);
+
+        stage.write(producer, "within");
+        stage.awaitCause(
+                "OPEN_TRANSACTION",
+                "Transaction \"" + stage.name + "\" has been open for .* at offset 1 of " + stage.name + "-0");
+        stage.await("topic", "OPEN_TRANSACTION", "readers with read_committed stop at offset 1");
+
+        stage.awaitEvent("OPEN_TRANSACTION");
+        producer.commitTransaction();
+        reader.awaitOutput("within");
+        stage.awaitCause("OPEN_TRANSACTION", "ago, transaction \"" + stage.name + "\" held it back at offset 1");
+    }
+
+    private static void offsetsInAnOpenTransaction(Stage stage) {
+        stage.createTopic();
+        stage.cluster.awaitSameMetadata();
+        Map<TopicPartition, OffsetAndMetadata> offsets =
+                Map.of(new TopicPartition(stage.name, 0), new OffsetAndMetadata(0));
+        ConsumerGroupMetadata group;
+        try (KafkaConsumer<String, String> consumer =
+                Clients.consumer(stage.cluster.bootstrapServers(), Map.of("group.id", stage.name))) {
+            consumer.commitSync(offsets);
+            group = consumer.groupMetadata();
+        }
+
+        inTransaction(stage).sendOffsetsToTransaction(offsets, group);
+
+        stage.awaitCause("OPEN_TRANSACTION", "has been open for .* with offsets of the group");
+    }
+
+    private static KafkaProducer<String, String> inTransaction(Stage stage) {
+        KafkaProducer<String, String> producer =
+                stage.producer(Map.of("transactional.id", stage.name, "transaction.timeout.ms", "600000"));
+        producer.initTransactions();
+        producer.beginTransaction();
+        return producer;
+    }
+
+    private static void recordsAreDeletedWhileNobodyReads(Stage stage) throws Exception {
+        stage.createTopic();
+        KafkaProducer<String, String> producer = stage.producer(Map.of());
+        stage.write(producer, "first");
+        KcatMember reader = stage.kcat("a").awaitOutput("first");
+        stage.awaitSummary("has no lag");
+        reader.close();
+
+        stage.write(producer, "lost", "lost", "lost", "last");
+        stage.awaitCause("NO_MEMBERS", "It has no members");
+        stage.awaitSummary("is empty, and 4 records behind");
+
+        get(Clients.admin(stage.cluster)
+                .deleteRecords(Map.of(new TopicPartition(stage.name, 0), RecordsToDelete.beforeOffset(4)))
+                .all());
+        stage.awaitCause("RECORDS_DELETED", "from offset 1 of " + stage.name + "-0 \\(3 offsets\\) were deleted");
+
+        stage.kcat("a").awaitOutput("last");
+        stage.awaitSummary("has no lag");
+        stage.awaitCause("RECORDS_DELETED", "ago, the records from offset 1 .* before member \"a\"" + HERE + " read");
+    }
+
+    /** The application gives up after two heartbeats, but stays a member until its session ends. */
+    private static void aSourceTopicIsMissing(Stage stage) {
+        startStreams(stage);
+
+        stage.awaitCause("STREAMS_NOT_READY", "are told: \"Source topics " + stage.name + " are missing");
+    }
+
+    private static void streamsJoins(Stage stage) {
+        startStreams(stage);
+        stage.awaitCause("MEMBER_JOINED", "member \"app-StreamThread-1-consumer\"" + HERE + " joined");
+        stage.awaitSummary("\\(streams, on broker \\d\\) is stable with 1 member");
+    }
+
+    private static void startStreams(Stage stage) {
+        StreamsBuilder topology = new StreamsBuilder();
+        topology.stream(stage.name, Consumed.with(Serdes.String(), Serdes.String()))
+                .foreach((key, value) -> {});
+        Properties settings = new Properties();
+        settings.putAll(Map.of(
+                "application.id",
+                stage.name,
+                "client.id",
+                "app",
+                "bootstrap.servers",
+                stage.cluster.bootstrapServers(),
+                "group.protocol",
+                "streams",
+                "state.dir",
+                directory.resolve("streams").toString()));
+        KafkaStreams streams = new KafkaStreams(topology.build(), settings);
+        stage.atEnd(() -> streams.close(Duration.ofSeconds(30)));
+        streams.start();
+    }
+
+    private static void aBrokerDies(Stage stage) {
+        int coordinator = stage.cluster
+                .leaderOf("__consumer_offsets", Utils.abs(stage.name.hashCode()) % 3)
+                .id();
+        stage.cluster.createTopic(stage.name, List.of(List.of(coordinator)), Map.of());
+        stage.java("classic", "a").awaitPartitions(1);
+
+        stage.cluster.broker(coordinator).kill();
+        stage.atEnd(stage.cluster::startAll);
+
+        stage.awaitCause("COORDINATOR_MOVED", "its coordinator moved to broker [^" + coordinator + "]");
+        String offline = "Partition " + stage.name + "-0 cannot be read or written: .* broker " + coordinator;
+        stage.awaitCause("PARTITION_OFFLINE", offline);
+        stage.await("topic", "PARTITION_OFFLINE", offline);
+        assertThat(stage.why("group").out()).contains("Broker " + coordinator + " does not answer");
+    }
+
+    private static void get(KafkaFuture<?> future) throws Exception {
+        future.get(2, TimeUnit.MINUTES);
+    }
+}
