@@ -1,6 +1,7 @@
 // Consumer groups and how far behind they are.
 
 import { byId, h, say } from './dom.js';
+import { whyButton } from './why.js';
 import { count, number, UNKNOWN } from './words.js';
 
 /** Not more rows for one group; the API has the rest. */
@@ -39,7 +40,7 @@ class Group {
       h('thead', {}, h('tr', {}, ...['Partition', 'Committed', 'HW', 'Lag'].map((title) => h('th', { scope: 'col' }, title)))),
       this.#rows);
     this.element = h('details', { class: 'group', 'data-group': id, open: true },
-      h('summary', {}, h('h3', {}, id), this.#state, this.#lag), h('div', { class: 'wide' }, table));
+      h('summary', {}, h('h3', {}, id), this.#state, this.#lag, whyButton('group', id)), h('div', { class: 'wide' }, table));
   }
 
   update(group) {

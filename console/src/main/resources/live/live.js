@@ -10,6 +10,7 @@ import { StepMode } from './step.js';
 import { ask, Stream } from './stream.js';
 import { Topics } from './topics.js';
 import { Transactions } from './transactions.js';
+import { WhyDialog } from './why.js';
 
 /** How often the broker looks at the partitions on screen, in times a second. */
 const HZ = 2;
@@ -122,6 +123,7 @@ async function lint() {
 }
 
 byId('retry').addEventListener('click', () => stream.retry());
+new WhyDialog().listen();
 addEventListener('hashchange', choose);
 setInterval(countDown, 1000);
 choose();

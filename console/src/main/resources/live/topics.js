@@ -3,6 +3,7 @@
 import { Painter } from './bars.js';
 import { Card } from './card.js';
 import { byId, h, mark, say } from './dom.js';
+import { whyButton } from './why.js';
 import { count } from './words.js';
 
 /** More partitions are not shown of themselves, and no stream takes more than 300. */
@@ -186,7 +187,7 @@ class Section {
     this.#toggle = h('button', { type: 'button', class: 'toggle', 'aria-expanded': String(open), 'aria-controls': id, onclick: () => this.#flip() },
       h('span', { class: 'topic-name', title: topic.name }, topic.name));
     this.element = h('section', { class: 'topic', 'aria-label': `Topic ${topic.name}` },
-      h('header', {}, h('h3', {}, this.#toggle), this.#state, this.#facts), this.#grid, this.#more);
+      h('header', {}, h('h3', {}, this.#toggle), this.#state, this.#facts, whyButton('topic', topic.name)), this.#grid, this.#more);
     this.fill(false);
   }
 
