@@ -55,7 +55,7 @@ final class TrackedClassicGroup extends TrackedGroup {
 
     // -- requests
 
-    /** @return the member, for {@link #onJoinResponse} */
+    /** Returns the member, for {@link #onJoinResponse}. */
     TrackedMember onJoin(JoinGroupRequestData request, String clientId, String host, int correlationId) {
         long nowMs = nowMs();
         TrackedMember known = find(request.memberId(), request.groupInstanceId());
