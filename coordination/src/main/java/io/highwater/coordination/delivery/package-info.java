@@ -1,0 +1,9 @@
+/**
+ * Which record of a partition belongs to which member of a share group. {@link
+ * io.highwater.coordination.delivery.InFlightRecords} gets events and the time, and says what must be stored; other code
+ * reads the log and writes to the share coordinator. JDK only: no clock, no I/O, no threads.
+ */
+@NullMarked
+package io.highwater.coordination.delivery;
+
+import org.jspecify.annotations.NullMarked;
