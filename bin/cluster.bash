@@ -168,6 +168,8 @@ min.insync.replicas=$((replicas / 2 + 1))
 offsets.topic.replication.factor=$replicas
 transaction.state.log.replication.factor=$replicas
 transaction.state.log.min.isr=$((replicas / 2 + 1))
+share.coordinator.state.topic.replication.factor=$replicas
+share.coordinator.state.topic.min.isr=$((replicas / 2 + 1))
 highwater.cluster.id=$(sed -n 's/^cluster-id=//p' "$dir/cluster")
 highwater.http.port=$(($(port "$id") + 2))
 PROPERTIES

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>coordination</artifactId>
   <name>Highwater coordination</name>
-  <description>Coordinators of groups and transactions, on one runtime.</description>
+  <description>Coordinators of groups, transactions and share groups, on one runtime.</description>
 
   <dependencies>
     <dependency>
@@ -24,6 +24,10 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-transaction-coordinator</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-share-coordinator</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>

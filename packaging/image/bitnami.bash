@@ -103,7 +103,10 @@ apply_bitnami_conventions() {
     # With three controllers or more, internal topics keep their three replicas.
     if [[ ${settings[controller.quorum.voters]:-${settings[controller.quorum.bootstrap.servers]:-}} != *,*,* ]]; then
         default offsets.topic.replication.factor 1
-        for name in replication.factor min.isr; do default "transaction.state.log.$name" 1; done
+        for name in replication.factor min.isr; do
+            default "transaction.state.log.$name" 1
+            default "share.coordinator.state.topic.$name" 1
+        done
     fi
     default_quorum
     secure_listeners

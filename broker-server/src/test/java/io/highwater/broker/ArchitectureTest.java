@@ -79,6 +79,25 @@ class ArchitectureTest {
     }
 
     @Test
+    void deliveryKnowsOnlyTheJdkAndNoClock() {
+        check(noClasses()
+                .that()
+                .resideInAPackage(ROOT + "coordination.delivery")
+                .should()
+                .dependOnClassesThat()
+                .resideOutsideOfPackages(
+                        ROOT + "coordination.delivery",
+                        "java.lang..",
+                        "java.util",
+                        "java.util.function",
+                        "java.util.stream",
+                        "org.jspecify..")
+                .orShould()
+                .dependOnClassesThat()
+                .belongToAnyOf(System.class));
+    }
+
+    @Test
     void wireKnowsKafkaMessagesAndNettyBuffers() {
         check(noClasses()
                 .that()

@@ -13,6 +13,7 @@ final class TestSettings {
     private static final int MOST_REPLICAS = 3;
     private static final String FIRST_ELECTION_MS = "50";
     private static final String ELECTION_MS = "200";
+    private static final String SHARE_HEARTBEAT_MS = "200";
 
     private TestSettings() {}
 
@@ -26,6 +27,13 @@ final class TestSettings {
         settings.put("offsets.topic.replication.factor", replicas);
         settings.put("transaction.state.log.replication.factor", replicas);
         settings.put("transaction.state.log.min.isr", minInSync);
+        settings.put("share.coordinator.state.topic.replication.factor", replicas);
+        settings.put("share.coordinator.state.topic.min.isr", minInSync);
+        // A share consumer gets its partitions with a later heartbeat than its first.
+        settings.put("group.share.min.heartbeat.interval.ms", SHARE_HEARTBEAT_MS);
+        settings.put(
+                "group.share.heartbeat.interval.ms",
+                given.getOrDefault("group.share.min.heartbeat.interval.ms", SHARE_HEARTBEAT_MS));
         settings.put("group.initial.rebalance.delay.ms", "0");
         settings.put("group.streams.initial.rebalance.delay.ms", "0");
         settings.put("highwater.http.port", "-1");
@@ -33,6 +41,7 @@ final class TestSettings {
             // With 50 partitions for each, as in Kafka, the first consumer would wait two seconds longer.
             settings.put("offsets.topic.num.partitions", "1");
             settings.put("transaction.state.log.num.partitions", "1");
+            settings.put("share.coordinator.state.topic.num.partitions", "1");
         } else {
             // All brokers are in one process, so short timeouts are enough to notice a dead one.
             settings.put("controller.quorum.election.backoff.max.ms", "200");

@@ -16,6 +16,7 @@ import io.highwater.broker.api.fetch.FetchServices;
 import io.highwater.broker.api.fetch.FetchSessions;
 import io.highwater.broker.api.fetch.ReadReplicas;
 import io.highwater.broker.api.groups.GroupApi;
+import io.highwater.broker.api.groups.ShareGroupApis;
 import io.highwater.broker.api.groups.StreamsGroupApis;
 import io.highwater.broker.api.records.BatchWorkers;
 import io.highwater.broker.api.records.ProducerIds;
@@ -93,6 +94,7 @@ final class BrokerAssembly {
     private final DeadlineWheel deadlines;
     private final PeerConnector peers;
     private final Partitions partitions;
+    private final ShareAssembly shares;
     private final GroupCoordination groups;
     private final TransactionVerifier verifier;
     private final MarkerWriter markers;
@@ -155,7 +157,7 @@ final class BrokerAssembly {
                         new BatchValidator(),
                         new ImageMembership(controlPlane::image),
                         new ControllerLink(controlPlane, () -> config.current().getLong("log.dir.failure.timeout.ms")),
-                        RoleListener.all(List.of(scrubber, fetchers, coordinators)),
+                        RoleListener.all(List.of(scrubber, fetchers, coordinators, this::onRoleChanged)),
                         events,
                         node.metrics()),
                 cause -> stopRequest.byFault("no log directory can be used any more: " + cause, null));
@@ -205,11 +207,21 @@ final class BrokerAssembly {
                                 atStart.getInt("add.partitions.to.txn.retry.backoff.ms"),
                                 atStart.getInt("add.partitions.to.txn.retry.backoff.max.ms"))),
                 node.metrics().transactions());
+        shares = new ShareAssembly(
+                node,
+                partitions,
+                new LocalStateTopic(partitions, Topic.SHARE_GROUP_STATE_TOPIC_NAME, verifier),
+                disk,
+                deadlines,
+                () -> peerRequests("share-groups"),
+                steps);
+        coordinators.add(shares.coordinator());
         groups = new GroupCoordination(
                 atStart.nodeId(),
                 atStart.raw(),
                 new LocalStateTopic(partitions, Topic.GROUP_METADATA_TOPIC_NAME, verifier),
-                GroupApi.mayDescribe(controlPlane.authorizer()));
+                GroupApi.mayDescribe(controlPlane.authorizer()),
+                shares.forGroups());
         coordinators.add(groups);
         steps.done("groups", groups::close);
         markers = new MarkerWriter(partitions, groups, atStart.getInt("request.timeout.ms"));
@@ -309,6 +321,11 @@ final class BrokerAssembly {
         return new PeerRequests(purpose, node.vertx(), node.config(), peers);
     }
 
+    /** For the partitions, which are created first. */
+    private void onRoleChanged(Partition partition) {
+        shares.partitions().onRoleChanged(partition);
+    }
+
     /** For those that the coordinator itself needs. */
     private TransactionCoordination transactions() {
         return transactions;
@@ -333,7 +350,13 @@ final class BrokerAssembly {
         routes.handle(ApiKeys.FETCH, FetchRequestData.class, new FetchAccess(), fetchHandler());
         PartitionAdmission admission = new PartitionAdmission(limits.limit(), controlPlane::image, config);
         TopicAutoCreation creation = new TopicAutoCreation(
-                controlPlane, config, List.of(groups.stateTopic(), transactions.stateTopic()), admission);
+                controlPlane,
+                config,
+                List.of(
+                        groups.stateTopic(),
+                        transactions.stateTopic(),
+                        shares.coordinator().stateTopic()),
+                admission);
         ClusterApis.addTo(
                 routes,
                 new ClusterServices(
@@ -355,7 +378,10 @@ final class BrokerAssembly {
                 controlPlane,
                 node.config().getList("group.coordinator.rebalance.protocols").contains("consumer"),
                 transactions::stateTopic,
+                shares.stateTopic(),
                 node.config().getInt("request.timeout.ms"));
+        ShareGroupApis.addTo(routes, groups, limits.limit(), controlPlane::image);
+        shares.addTo(routes);
         StreamsGroupApis.addTo(
                 routes,
                 groups,

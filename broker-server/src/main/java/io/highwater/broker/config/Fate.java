@@ -25,7 +25,7 @@ public record Fate(Kind kind, String reason) {
         THREADS("requests run on event loops, without a queue"),
         PURGATORY("a waiting request is removed as soon as it ends"),
         UNUSED("controllers send no requests to brokers"),
-        SHARE("Highwater has no share groups"),
+        SHARE("Highwater stores the state and dead letters of share groups itself"),
         TIERING("Highwater has no tiered storage"),
         UNSTABLE("only stable versions are offered"),
         METRICS("Highwater records its metrics in its own way");
@@ -51,6 +51,6 @@ public record Fate(Kind kind, String reason) {
         if (name.startsWith("remote.") || name.startsWith("local.")) {
             return new Fate(name.equals("remote.storage.enable") ? Kind.REFUSED : Kind.IDLE, Reason.TIERING.words);
         }
-        return name.startsWith("errors.deadletterqueue.") ? new Fate(Kind.IDLE, Reason.SHARE.words) : OBEYED;
+        return OBEYED;
     }
 }

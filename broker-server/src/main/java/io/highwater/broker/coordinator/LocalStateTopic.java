@@ -9,6 +9,7 @@ import io.highwater.broker.txn.TransactionVerifier;
 import io.highwater.coordination.runtime.StateTopic;
 import io.highwater.storage.log.AppendOrigin;
 import io.highwater.storage.producer.VerificationGuards;
+import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** The replicas of a coordinator's state topic on this broker. Any thread. */
 public final class LocalStateTopic implements StateTopic {
+    private static final int DELETE_TIMEOUT_MS = 30_000;
+
     private final Partitions partitions;
     private final String topic;
     private final TransactionVerifier transactions;
@@ -92,6 +95,17 @@ public final class LocalStateTopic implements StateTopic {
     @Override
     public int maxBatchBytes(int partition) {
         return hosted(partition).log().settings().messages().maxBytes();
+    }
+
+    @Override
+    public CompletableFuture<Void> deleteRecords(int partition, int leaderEpoch, long beforeOffset) {
+        return Future.succeededFuture()
+                .compose(now -> led(partition, leaderEpoch).leaderSide().deleteRecords(beforeOffset, DELETE_TIMEOUT_MS))
+                .<Void>compose(outcome -> outcome.error() == Errors.NONE
+                        ? Future.succeededFuture()
+                        : Future.failedFuture(outcome.error().exception()))
+                .toCompletionStage()
+                .toCompletableFuture();
     }
 
     @Override

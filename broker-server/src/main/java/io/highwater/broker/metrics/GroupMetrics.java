@@ -3,7 +3,6 @@ package io.highwater.broker.metrics;
 import io.highwater.broker.metrics.Dialects.Dialect;
 import io.highwater.broker.metrics.GroupSample.Offset;
 import io.highwater.coordination.runtime.CoordinatorMetric;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -15,7 +14,6 @@ import java.util.function.ToLongFunction;
 /** The groups of this coordinator. Each group is in the metrics of one broker only, so they can be added up. */
 public final class GroupMetrics implements SeriesSource {
     private static final String MANAGER = "kafka_coordinator_group_groupmetadatamanager_";
-    private static final String LIBRARY = "kafka_server_group_coordinator_metrics_";
     private static final String EXPORTER = "kafka_consumergroup_";
     private static final String GROUP = "consumergroup";
     private static final double MS_PER_SECOND = 1e3;
@@ -52,7 +50,7 @@ public final class GroupMetrics implements SeriesSource {
     @Override
     public void writeTo(SeriesWriter out) {
         writeCounts(out);
-        writeMeasurements(out);
+        CoordinatorSeries.write(out, "group-coordinator-metrics", view.measurements());
         if (out.isForMBeans()) {
             return;
         }
@@ -76,23 +74,6 @@ public final class GroupMetrics implements SeriesSource {
                                 ? "Committed offsets of groups whose coordinator is here"
                                 : "Groups of the classic protocol whose coordinator is here, by state")
                 .sample(value));
-    }
-
-    private void writeMeasurements(SeriesWriter out) {
-        Map<String, List<CoordinatorMetric>> families = new TreeMap<>();
-        for (CoordinatorMetric each : view.measurements()) {
-            families.computeIfAbsent(each.name(), name -> new ArrayList<>()).add(each);
-        }
-        families.forEach((name, samples) -> {
-            out.gauge(LIBRARY + name.replace('-', '_'), "Kafka's group-coordinator-metrics " + name);
-            for (CoordinatorMetric each : samples) {
-                out.sample(
-                        each.value(),
-                        each.tags().entrySet().stream()
-                                .flatMap(tag -> List.of(tag.getKey().replace('-', '_'), tag.getValue()).stream())
-                                .toArray(String[]::new));
-            }
-        });
     }
 
     private static void writeTimeLag(SeriesWriter out, List<GroupSample> groups) {

@@ -13,9 +13,12 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.ShareFetchResponse;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
@@ -136,7 +139,7 @@ public final class ConnectionQuota {
         }
         user = principal;
         produces |= body instanceof ProduceRequestData;
-        fetches |= body instanceof FetchRequestData;
+        fetches |= body instanceof FetchRequestData || body instanceof ShareFetchRequestData;
         followCallback(nowNanos);
         if (!isOfBroker() && (request.api().clusterAction || isFollower(body))) {
             checkBroker(request);
@@ -148,9 +151,14 @@ public final class ConnectionQuota {
         } else if (produce != null && body instanceof ProduceRequestData) {
             hold(produce.take(sizeBytes, nowNanos), nowNanos);
         } else if (fetch != null && body instanceof FetchRequestData wanted) {
-            int mostBytes = (int) Math.max(1, Math.min(Integer.MAX_VALUE, fetch.perSecond() * FETCH_SECONDS));
-            wanted.setMaxBytes(Math.min(wanted.maxBytes(), mostBytes));
+            wanted.setMaxBytes(Math.min(wanted.maxBytes(), maxFetchBytes(fetch)));
+        } else if (fetch != null && body instanceof ShareFetchRequestData wanted) {
+            wanted.setMaxBytes(Math.min(wanted.maxBytes(), maxFetchBytes(fetch)));
         }
+    }
+
+    private static int maxFetchBytes(Share quota) {
+        return (int) Math.max(1, Math.min(Integer.MAX_VALUE, quota.perSecond() * FETCH_SECONDS));
     }
 
     private void findQuotas(Active now, ClientRequest request, String requestClientId, long nowNanos) {
@@ -234,10 +242,11 @@ public final class ConnectionQuota {
         if (answer == null) {
             return leftNanos(nowNanos);
         }
-        if (awaitsCallback() && answer instanceof FetchResponseData fetched) {
-            uncountedFetchBytes += recordBytes(fetched);
-        } else if (fetch != null && answer instanceof FetchResponseData fetched) {
-            hold(fetch.take((double) recordBytes(fetched), nowNanos), nowNanos);
+        boolean isFetch = answer instanceof FetchResponseData || answer instanceof ShareFetchResponseData;
+        if (awaitsCallback() && isFetch) {
+            uncountedFetchBytes += recordBytes(answer);
+        } else if (fetch != null && isFetch) {
+            hold(fetch.take((double) recordBytes(answer), nowNanos), nowNanos);
         }
         hold(TimeUnit.MILLISECONDS.toNanos(ThrottleTime.byController(answer)), nowNanos);
         long leftNanos = leftNanos(nowNanos);
@@ -248,9 +257,15 @@ public final class ConnectionQuota {
         return leftNanos;
     }
 
-    private static long recordBytes(FetchResponseData answer) {
+    private static long recordBytes(ApiMessage answer) {
+        if (answer instanceof ShareFetchResponseData shared) {
+            return shared.responses().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .mapToLong(ShareFetchResponse::recordsSize)
+                    .sum();
+        }
         long bytes = 0;
-        for (FetchResponseData.FetchableTopicResponse topic : answer.responses()) {
+        for (FetchResponseData.FetchableTopicResponse topic : ((FetchResponseData) answer).responses()) {
             for (FetchResponseData.PartitionData partition : topic.partitions()) {
                 BaseRecords records = partition.records();
                 bytes += records == null ? 0 : records.sizeInBytes();

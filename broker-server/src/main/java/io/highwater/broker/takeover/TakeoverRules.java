@@ -8,7 +8,6 @@ import io.highwater.controlplane.SupportedFeatures;
 import io.highwater.controlplane.access.PluginFailure;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -139,9 +138,8 @@ public final class TakeoverRules {
 
     private void group(GroupListing group) {
         GroupType type = group.type().orElse(GroupType.CLASSIC);
-        if (type != GroupType.CLASSIC && type != GroupType.CONSUMER && type != GroupType.STREAMS) {
-            errors.add(
-                    "group", group.groupId(), "Highwater has no " + type.name().toLowerCase(Locale.ROOT) + " groups");
+        if (type == GroupType.UNKNOWN) {
+            errors.add("group", group.groupId(), "it is of a type that Kafka 4.4 does not have");
         }
     }
 }

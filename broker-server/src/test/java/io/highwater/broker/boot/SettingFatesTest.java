@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.coordinator.share.ShareCoordinatorConfig;
 import org.apache.kafka.coordinator.transaction.TransactionLogConfig;
 import org.apache.kafka.raft.QuorumConfig;
 import org.apache.kafka.server.config.DelegationTokenManagerConfigs;
@@ -55,6 +56,7 @@ class SettingFatesTest {
         CODE.addAll(CompiledMethod.beside(SslConfigs.class, "common/(security|network)/"));
         CODE.addAll(CompiledMethod.beside(QuorumConfig.class, "kafka/raft/"));
         CODE.addAll(CompiledMethod.beside(GroupCoordinatorConfig.class, "coordinator/group/[A-Z]"));
+        CODE.addAll(CompiledMethod.beside(ShareCoordinatorConfig.class, "coordinator/share/[A-Z]"));
         CODE.addAll(CompiledMethod.beside(TransactionLogConfig.class, "Config"));
         CODE.addAll(CompiledMethod.beside(DelegationTokenManagerConfigs.class, "DelegationTokenManagerConfigs"));
         CODE.removeIf(method -> ONLY_CHECKS.matcher(method.id).find());

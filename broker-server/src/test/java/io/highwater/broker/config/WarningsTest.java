@@ -29,7 +29,9 @@ class WarningsTest {
                 arguments("zookeeper.session.timeout.ms=1", "Kafka 4 no longer has this setting"),
                 arguments("num.io.threads=8", "without effect in Highwater: num.io.threads"),
                 arguments("unstable.feature.versions.enable=true", "without effect in Highwater: unstable.feature"),
-                arguments("group.share.max.size=9", "group.share.max.size (Highwater has no share groups)"),
+                arguments(
+                        "share.fetch.purgatory.purge.interval.requests=9",
+                        "share.fetch.purgatory.purge.interval.requests (a waiting request is removed as soon as it ends)"),
                 arguments(
                         "listener.name.x.num.network.threads=9", "x.num.network.threads (requests run on event loops"),
                 arguments(

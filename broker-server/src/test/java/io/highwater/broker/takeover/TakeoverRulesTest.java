@@ -85,11 +85,12 @@ class TakeoverRulesTest {
     }
 
     @Test
-    void onlyShareGroupsAreObstacles() {
+    void onlyGroupsOfUnknownTypesAreObstacles() {
+        group("future", GroupType.UNKNOWN, GroupState.STABLE);
         group("queue", GroupType.SHARE, GroupState.EMPTY);
         group("counts", GroupType.STREAMS, GroupState.STABLE);
 
-        assertThat(rules().errors()).hasSize(1).asString().contains("group queue", "no share groups");
+        assertThat(rules().errors()).hasSize(1).asString().contains("group future", "type");
     }
 
     private void group(String id, GroupType type, GroupState state) {

@@ -7,6 +7,7 @@ import io.highwater.coordination.runtime.Coordinator;
 import io.highwater.coordination.runtime.CoordinatorMetric;
 import io.highwater.coordination.runtime.StateTopic;
 import io.highwater.coordination.runtime.StateTopicSettings;
+import io.highwater.coordination.share.StatePersister;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -19,11 +20,17 @@ import java.util.function.BiPredicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResultCollection;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -38,6 +45,9 @@ import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
@@ -59,7 +69,6 @@ import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorRuntimeMetrics;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.server.share.persister.NoOpStatePersister;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,6 +89,7 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     private final GroupSettings settings;
     private final TopicFilter topicFilter;
     private final GroupHistory history;
+    private final ShareGroupServices shareGroups;
     private final MetricsRegistry groupCounts = new MetricsRegistry();
 
     /**
@@ -90,7 +100,7 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
      * @throws org.apache.kafka.common.config.ConfigException if a setting is wrong
      */
     public GroupCoordination(int nodeId, Map<String, String> settings, StateTopic offsets) {
-        this(nodeId, settings, offsets, (member, topic) -> true);
+        this(nodeId, settings, offsets, (member, topic) -> true, ShareGroupServices.NONE);
     }
 
     /**
@@ -103,10 +113,12 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
             int nodeId,
             Map<String, String> settings,
             StateTopic offsets,
-            BiPredicate<GroupRequestContext, String> mayDescribe) {
+            BiPredicate<GroupRequestContext, String> mayDescribe,
+            ShareGroupServices shareGroups) {
         super("group-coordinator", offsets);
         this.nodeId = nodeId;
         this.history = new GroupHistory(nodeId);
+        this.shareGroups = shareGroups;
         this.topicFilter = new TopicFilter(mayDescribe);
         this.settings = new GroupSettings(settings);
     }
@@ -187,9 +199,9 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
                 .withCoordinatorRuntimeMetrics(new GroupCoordinatorRuntimeMetrics(registry()))
                 .withGroupCoordinatorMetrics(new GroupCoordinatorMetrics(groupCounts, registry()))
                 .withGroupConfigManager(new GroupConfigManager(config, settings.shareGroups()))
-                .withPersister(new NoOpStatePersister())
+                .withPersister(new StatePersister(shareGroups.states()))
                 .withAuthorizerPlugin(Optional.of(Plugin.wrapInstance(topicFilter, null, "")))
-                .withPartitionMetadataClient(new NoShareGroupOffsets())
+                .withPartitionMetadataClient(shareGroups.asMetadataClient())
                 .build();
         service.startup(() -> partitionCount);
         return service;
@@ -372,6 +384,38 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     public CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponseData> updateTopologyDescription(
             GroupRequestContext caller, StreamsGroupTopologyDescriptionUpdateRequestData request) {
         return ask(service -> service.streamsGroupTopologyDescriptionUpdate(caller.asContext(), request));
+    }
+
+    /** Heartbeat, join and leave of a share group (KIP-932). */
+    public CompletableFuture<ShareGroupHeartbeatResponseData> shareGroupHeartbeat(
+            GroupRequestContext caller, ShareGroupHeartbeatRequestData request) {
+        return ask(service -> service.shareGroupHeartbeat(caller.asContext(), request));
+    }
+
+    /** Describes share groups; one entry per id asked for. */
+    public CompletableFuture<List<ShareGroupDescribeResponseData.DescribedGroup>> shareGroupDescribe(
+            GroupRequestContext caller, List<String> groupIds) {
+        return ask(service -> service.shareGroupDescribe(caller.asContext(), groupIds));
+    }
+
+    /** Start offsets and lag of a share group, also one without members: those asked for, or all if the topics are null. */
+    public CompletableFuture<DescribeShareGroupOffsetsResponseGroup> describeShareGroupOffsets(
+            GroupRequestContext caller, DescribeShareGroupOffsetsRequestGroup request) {
+        return ask(service -> request.topics() == null
+                ? service.describeShareGroupAllOffsets(caller.asContext(), request)
+                : service.describeShareGroupOffsets(caller.asContext(), request));
+    }
+
+    /** Sets start offsets of a share group without members, and creates the group if necessary. */
+    public CompletableFuture<AlterShareGroupOffsetsResponseData> alterShareGroupOffsets(
+            GroupRequestContext caller, AlterShareGroupOffsetsRequestData request) {
+        return ask(service -> service.alterShareGroupOffsets(caller.asContext(), request.groupId(), request));
+    }
+
+    /** Removes topics from a share group without members. */
+    public CompletableFuture<DeleteShareGroupOffsetsResponseData> deleteShareGroupOffsets(
+            GroupRequestContext caller, DeleteShareGroupOffsetsRequestData request) {
+        return ask(service -> service.deleteShareGroupOffsets(caller.asContext(), request));
     }
 
     /** Deletes empty groups with their offsets; one entry per id asked for. */

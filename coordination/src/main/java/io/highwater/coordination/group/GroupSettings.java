@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
@@ -31,8 +32,12 @@ final class GroupSettings {
 
     GroupSettings(Map<String, String> settings) {
         this.config = new LiveConfig(settings);
-        this.coordinator = new GroupCoordinatorConfig(config);
-        this.shareGroups = new ShareGroupConfig(config);
+        try {
+            this.coordinator = new GroupCoordinatorConfig(config);
+            this.shareGroups = new ShareGroupConfig(config);
+        } catch (IllegalArgumentException contradiction) {
+            throw new ConfigException(String.valueOf(contradiction.getMessage()));
+        }
     }
 
     GroupCoordinatorConfig coordinator() {

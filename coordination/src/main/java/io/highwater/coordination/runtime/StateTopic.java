@@ -80,6 +80,12 @@ public interface StateTopic {
      */
     int maxBatchBytes(int partition);
 
+    /**
+     * Deletes the records below an offset that is committed. Completes when all replicas that are alive have done so,
+     * or fails with one of Kafka's own exceptions.
+     */
+    CompletableFuture<Void> deleteRecords(int partition, int leaderEpoch, long beforeOffset);
+
     /** Registers the listener of a partition. A partition has at most one; a new one replaces the old. */
     void listen(int partition, CommitListener listener);
 

@@ -88,8 +88,7 @@ final class StateTopicWriter implements PartitionWriter {
     /** Only the coordinator of share groups deletes records. */
     @Override
     public CompletableFuture<Void> deleteRecords(TopicPartition partition, long beforeOffset) {
-        return CompletableFuture.failedFuture(
-                new IllegalStateException("no coordinator here deletes records of " + partition));
+        return topic.deleteRecords(partition.partition(), terms.writingEpoch(partition.partition()), beforeOffset);
     }
 
     /**

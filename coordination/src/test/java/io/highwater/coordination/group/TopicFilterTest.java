@@ -23,8 +23,8 @@ class TopicFilterTest extends GroupsFixture {
         topics = topics.with(SECRET, "orders-secret", 1);
         Map<String, String> settings = new HashMap<>(QUICK);
         settings.put("offsets.topic.num.partitions", "1");
-        GroupCoordination groups =
-                new GroupCoordination(1, settings, logs, (member, topic) -> !topic.endsWith("secret"));
+        GroupCoordination groups = new GroupCoordination(
+                1, settings, logs, (member, topic) -> !topic.endsWith("secret"), ShareGroupServices.NONE);
         running.add(groups);
         topics.publishTo(groups);
         logs.lead(0, 1);

@@ -138,6 +138,11 @@ public final class MemoryStateTopic implements StateTopic {
     }
 
     @Override
+    public CompletableFuture<Void> deleteRecords(int partition, int leaderEpoch, long beforeOffset) {
+        throw new UnsupportedOperationException("only the share coordinator deletes records");
+    }
+
+    @Override
     public int maxBatchBytes(int partition) {
         return 1_048_588;
     }

@@ -1,6 +1,18 @@
 package io.highwater.wire.api;
 
 import static org.apache.kafka.common.protocol.ApiKeys.*;
+import static org.apache.kafka.common.protocol.ApiKeys.ALTER_SHARE_GROUP_OFFSETS;
+import static org.apache.kafka.common.protocol.ApiKeys.DELETE_SHARE_GROUP_OFFSETS;
+import static org.apache.kafka.common.protocol.ApiKeys.DELETE_SHARE_GROUP_STATE;
+import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS;
+import static org.apache.kafka.common.protocol.ApiKeys.INITIALIZE_SHARE_GROUP_STATE;
+import static org.apache.kafka.common.protocol.ApiKeys.READ_SHARE_GROUP_STATE;
+import static org.apache.kafka.common.protocol.ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY;
+import static org.apache.kafka.common.protocol.ApiKeys.SHARE_ACKNOWLEDGE;
+import static org.apache.kafka.common.protocol.ApiKeys.SHARE_FETCH;
+import static org.apache.kafka.common.protocol.ApiKeys.SHARE_GROUP_DESCRIBE;
+import static org.apache.kafka.common.protocol.ApiKeys.SHARE_GROUP_HEARTBEAT;
+import static org.apache.kafka.common.protocol.ApiKeys.WRITE_SHARE_GROUP_STATE;
 
 import java.util.EnumMap;
 import java.util.Map;
@@ -85,6 +97,18 @@ final class VersionTable {
                 .add(CONSUMER_GROUP_DESCRIBE, 0, 1)
                 .add(GET_TELEMETRY_SUBSCRIPTIONS, 0, 0)
                 .add(PUSH_TELEMETRY, 0, 0)
+                .add(SHARE_GROUP_HEARTBEAT, 1, 1)
+                .add(SHARE_GROUP_DESCRIBE, 1, 1)
+                .add(SHARE_FETCH, 1, 2)
+                .add(SHARE_ACKNOWLEDGE, 1, 2)
+                .add(INITIALIZE_SHARE_GROUP_STATE, 0, 0)
+                .add(READ_SHARE_GROUP_STATE, 0, 0)
+                .add(WRITE_SHARE_GROUP_STATE, 0, 1)
+                .add(DELETE_SHARE_GROUP_STATE, 0, 0)
+                .add(READ_SHARE_GROUP_STATE_SUMMARY, 0, 1)
+                .add(DESCRIBE_SHARE_GROUP_OFFSETS, 0, 1)
+                .add(ALTER_SHARE_GROUP_OFFSETS, 0, 0)
+                .add(DELETE_SHARE_GROUP_OFFSETS, 0, 0)
                 .add(STREAMS_GROUP_HEARTBEAT, 0, 1)
                 .add(STREAMS_GROUP_DESCRIBE, 0, 1)
                 .add(STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE, 0, 0)

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.RecordsSend;
@@ -65,6 +66,14 @@ public final class LeasedRecords implements BaseRecords {
         if (response instanceof FetchResponseData fetch) {
             for (FetchResponseData.FetchableTopicResponse topic : fetch.responses()) {
                 for (FetchResponseData.PartitionData partition : topic.partitions()) {
+                    if (partition.records() instanceof LeasedRecords leased) {
+                        leased.release();
+                    }
+                }
+            }
+        } else if (response instanceof ShareFetchResponseData fetch) {
+            for (ShareFetchResponseData.ShareFetchableTopicResponse topic : fetch.responses()) {
+                for (ShareFetchResponseData.PartitionData partition : topic.partitions()) {
                     if (partition.records() instanceof LeasedRecords leased) {
                         leased.release();
                     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.EnumSet;
-import java.util.Set;
 import org.apache.kafka.common.message.ApiMessageType.ListenerType;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -13,27 +12,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ApiSupportTest {
-    /** APIs of Kafka's broker listener that are not answered yet. */
-    private static final Set<ApiKeys> NOT_YET = EnumSet.of(
-            ApiKeys.SHARE_GROUP_HEARTBEAT,
-            ApiKeys.SHARE_GROUP_DESCRIBE,
-            ApiKeys.SHARE_FETCH,
-            ApiKeys.SHARE_ACKNOWLEDGE,
-            ApiKeys.INITIALIZE_SHARE_GROUP_STATE,
-            ApiKeys.READ_SHARE_GROUP_STATE,
-            ApiKeys.WRITE_SHARE_GROUP_STATE,
-            ApiKeys.DELETE_SHARE_GROUP_STATE,
-            ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY,
-            ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
-            ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
-            ApiKeys.DELETE_SHARE_GROUP_OFFSETS);
-
     @Test
-    void theBrokerListenerAnswersKafkasApisExceptThoseNotBuiltYet() {
-        Set<ApiKeys> expected = EnumSet.copyOf(ApiKeys.apisForListener(ListenerType.BROKER));
-        expected.removeAll(NOT_YET);
-
-        assertThat(ApiSupport.known(ListenerRole.BROKER)).containsExactlyElementsOf(expected);
+    void theBrokerListenerAnswersAllOfKafkasApis() {
+        assertThat(ApiSupport.known(ListenerRole.BROKER))
+                .containsExactlyElementsOf(EnumSet.copyOf(ApiKeys.apisForListener(ListenerType.BROKER)));
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.access.Access;
 import io.highwater.coordination.runtime.StateTopic;
+import io.highwater.coordination.share.SharePartitionId;
 import io.vertx.core.Future;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -21,7 +22,7 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells which broker coordinates a group or a transactional id: the one that leads its partition of the state topic.
+ * Tells which broker coordinates a group, a transactional id or a share partition: the one that leads its partition of the state topic.
  * Never waits: while the topic is being created, or the partition has no leader, the client is told
  * COORDINATOR_NOT_AVAILABLE and asks again.
  *
@@ -29,21 +30,29 @@ import org.jspecify.annotations.Nullable;
  */
 final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorRequestData> {
     private static final int BATCHED_FROM = 4;
+    private static final int SHARE_FROM = 6;
 
     private final Supplier<ClusterImage> image;
     private final StateTopicCreation offsets;
     private final StateTopicCreation transactions;
+    private final StateTopicCreation shares;
 
     /**
      * Has no state of its own.
      *
      * @param offsets the state topic of groups
      * @param transactions the state topic of transactional ids
+     * @param shares the state topic of share partitions
      */
-    FindCoordinatorHandler(Supplier<ClusterImage> image, StateTopicCreation offsets, StateTopicCreation transactions) {
+    FindCoordinatorHandler(
+            Supplier<ClusterImage> image,
+            StateTopicCreation offsets,
+            StateTopicCreation transactions,
+            StateTopicCreation shares) {
         this.image = image;
         this.offsets = offsets;
         this.transactions = transactions;
+        this.shares = shares;
     }
 
     @Override
@@ -69,16 +78,29 @@ final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorRequestD
 
     private Coordinator find(ApiRequest request, byte keyType, String key) {
         if (keyType == CoordinatorType.GROUP.id()) {
-            return find(request, Access.toGroup(AclOperation.DESCRIBE, key), offsets);
+            return find(request, Access.toGroup(AclOperation.DESCRIBE, key), key, offsets);
         }
         if (keyType == CoordinatorType.TRANSACTION.id()) {
-            return find(request, Access.toTransactions(AclOperation.DESCRIBE, key), transactions);
+            return find(request, Access.toTransactions(AclOperation.DESCRIBE, key), key, transactions);
+        }
+        if (keyType == CoordinatorType.SHARE.id() && request.version() >= SHARE_FROM) {
+            return findShareCoordinator(request, key);
         }
         return refused(key, Errors.INVALID_REQUEST, "no coordinator of type " + keyType + " here");
     }
 
-    private Coordinator find(ApiRequest request, Access access, StateTopicCreation stateTopic) {
-        String key = access.name();
+    private Coordinator findShareCoordinator(ApiRequest request, String key) {
+        String canonical;
+        try {
+            canonical = SharePartitionId.parse(key).coordinatorKey();
+        } catch (IllegalArgumentException e) {
+            return refused(key, Errors.INVALID_REQUEST, "the key must be GROUP:TOPIC_ID:PARTITION");
+        }
+        return find(request, Access.toCluster(AclOperation.CLUSTER_ACTION), canonical, shares)
+                .setKey(key);
+    }
+
+    private Coordinator find(ApiRequest request, Access access, String key, StateTopicCreation stateTopic) {
         if (!request.allows(access)) {
             return refused(key, access.errorIfDenied(), null);
         }

@@ -15,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -22,6 +24,8 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
@@ -68,6 +72,10 @@ final class GroupAdmission {
             heartbeat.setErrorMessage(cause);
         } else if (response instanceof StreamsGroupHeartbeatResponseData heartbeat) {
             heartbeat.setErrorMessage(cause);
+        } else if (response instanceof ShareGroupHeartbeatResponseData heartbeat) {
+            heartbeat.setErrorMessage(cause);
+        } else if (response instanceof AlterShareGroupOffsetsResponseData altered) {
+            altered.setErrorMessage(cause);
         }
         return Future.succeededFuture(response);
     }
@@ -82,6 +90,12 @@ final class GroupAdmission {
         }
         if (request.body() instanceof StreamsGroupHeartbeatRequestData heartbeat) {
             return createsGroup(caller, heartbeat.groupId(), heartbeat.memberEpoch() != 0);
+        }
+        if (request.body() instanceof ShareGroupHeartbeatRequestData heartbeat) {
+            return createsGroup(caller, heartbeat.groupId(), heartbeat.memberEpoch() != 0);
+        }
+        if (request.body() instanceof AlterShareGroupOffsetsRequestData alter) {
+            return isNew(caller, alter.groupId());
         }
         if (request.body() instanceof OffsetCommitRequestData commit) {
             return isCommitRefused(
@@ -144,7 +158,10 @@ final class GroupAdmission {
                                 && consumer.get(0).errorCode() == notFound)
                 .thenCombine(
                         groups.streamsGroupDescribe(as(caller, ApiKeys.STREAMS_GROUP_DESCRIBE), List.of(group), false),
-                        (isNeither, streams) -> isNeither && streams.get(0).errorCode() == notFound);
+                        (isNeither, streams) -> isNeither && streams.get(0).errorCode() == notFound)
+                .thenCombine(
+                        groups.shareGroupDescribe(as(caller, ApiKeys.SHARE_GROUP_DESCRIBE), List.of(group)),
+                        (isNone, share) -> isNone && share.get(0).errorCode() == notFound);
     }
 
     private static GroupRequestContext as(GroupRequestContext caller, ApiKeys api) {

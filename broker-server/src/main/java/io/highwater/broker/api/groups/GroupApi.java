@@ -11,6 +11,8 @@ import io.highwater.controlplane.access.AccessRule;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
 import io.highwater.controlplane.access.ClientRequest;
+import io.highwater.controlplane.access.ErrorAnswers;
+import io.highwater.controlplane.access.Rejection;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.group.GroupRequestContext;
 import io.highwater.coordination.runtime.StateTopicSettings;
@@ -19,6 +21,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
@@ -43,6 +46,7 @@ import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /** The handlers of all requests about groups, and what they share. */
@@ -55,6 +59,7 @@ public final class GroupApi {
      * @param controlPlane whose newest image says what exists, and whose controller creates state topics
      * @param consumerProtocolAllowed {@code group.coordinator.rebalance.protocols} contains consumer
      * @param transactionState what the state topic of transactions is created with
+     * @param shareState creates the state topic of share groups
      * @param createTimeoutMs how long the controller may take to create a state topic
      */
     public static void addTo(
@@ -64,6 +69,7 @@ public final class GroupApi {
             ControlPlane controlPlane,
             boolean consumerProtocolAllowed,
             Supplier<StateTopicSettings> transactionState,
+            StateTopicCreation shareState,
             int createTimeoutMs) {
         Supplier<ClusterImage> image = controlPlane::image;
         PartitionsPerRequest named = new PartitionsPerRequest(image);
@@ -76,7 +82,8 @@ public final class GroupApi {
                         new FindCoordinatorHandler(
                                 image,
                                 new StateTopicCreation(groups::stateTopic, controlPlane::ask, createTimeoutMs),
-                                new StateTopicCreation(transactionState, controlPlane::ask, createTimeoutMs)))
+                                new StateTopicCreation(transactionState, controlPlane::ask, createTimeoutMs),
+                                shareState))
                 .handle(
                         ApiKeys.JOIN_GROUP,
                         JoinGroupRequestData.class,
@@ -147,7 +154,7 @@ public final class GroupApi {
                         ApiKeys.CONSUMER_GROUP_HEARTBEAT,
                         ConsumerGroupHeartbeatRequestData.class,
                         AccessRule.group(AclOperation.READ, ConsumerGroupHeartbeatRequestData::groupId)
-                                .and(AccessRule.all(GroupApi::subscribedTopics)),
+                                .and(AccessRule.all(body -> toDescribe(body.subscribedTopicNames()))),
                         admission.before(new ConsumerGroupHeartbeatHandler(groups, protocol)))
                 .handle(
                         ApiKeys.CONSUMER_GROUP_DESCRIBE,
@@ -159,8 +166,19 @@ public final class GroupApi {
                         new ConsumerGroupDescribeHandler(groups, protocol));
     }
 
-    private static Collection<Access> subscribedTopics(ConsumerGroupHeartbeatRequestData body) {
-        List<String> names = body.subscribedTopicNames();
+    /** As in Kafka, a client learns that a kind of group is off whatever its rights are. */
+    static <Q extends ApiMessage> AccessRule<Q> when(BooleanSupplier enabled, AccessRule<Q> rule) {
+        return (request, body) -> enabled.getAsBoolean()
+                ? rule.check(request, body)
+                : new Rejection(
+                        Errors.UNSUPPORTED_VERSION,
+                        "this kind of group is not enabled",
+                        ErrorAnswers.of(request.api(), request.version(), body, Errors.UNSUPPORTED_VERSION.exception()),
+                        null);
+    }
+
+    /** @param names of subscribed topics; null if they have not changed */
+    static Collection<Access> toDescribe(@Nullable List<String> names) {
         return names == null
                 ? List.of()
                 : names.stream()

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Lets the controller create the state topic of one kind of coordinator when it is first needed: one request at a time.
  * Any thread.
  */
-final class StateTopicCreation {
+public final class StateTopicCreation {
     private static final Logger LOG = LoggerFactory.getLogger(StateTopicCreation.class);
 
     private final Supplier<StateTopicSettings> settings;
@@ -28,7 +28,7 @@ final class StateTopicCreation {
     private volatile @Nullable String lastRefusal;
 
     /** @param controller answers what this broker asks for itself */
-    StateTopicCreation(
+    public StateTopicCreation(
             Supplier<StateTopicSettings> settings,
             Function<ApiMessage, CompletionStage<ApiMessage>> controller,
             int timeoutMs) {
@@ -48,7 +48,7 @@ final class StateTopicCreation {
     }
 
     /** Asks for the topic, unless that is under way. Does not wait. */
-    void create() {
+    public void create() {
         if (!asking.compareAndSet(false, true)) {
             return;
         }

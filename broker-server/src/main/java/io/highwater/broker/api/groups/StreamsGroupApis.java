@@ -6,8 +6,6 @@ import io.highwater.broker.limits.StateLimit;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.AccessRule;
-import io.highwater.controlplane.access.ErrorAnswers;
-import io.highwater.controlplane.access.Rejection;
 import io.highwater.coordination.group.GroupCoordination;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -17,8 +15,6 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
 
 /** The routes of streams groups. They answer UNSUPPORTED_VERSION while the protocol is not enabled. */
 public final class StreamsGroupApis {
@@ -43,12 +39,14 @@ public final class StreamsGroupApis {
         router.handle(
                         ApiKeys.STREAMS_GROUP_HEARTBEAT,
                         StreamsGroupHeartbeatRequestData.class,
-                        when(enabled, AccessRule.group(AclOperation.READ, StreamsGroupHeartbeatRequestData::groupId)),
+                        GroupApi.when(
+                                enabled,
+                                AccessRule.group(AclOperation.READ, StreamsGroupHeartbeatRequestData::groupId)),
                         admission.before(new StreamsGroupHeartbeatHandler(groups, new StreamsTopics(creation))))
                 .handle(
                         ApiKeys.STREAMS_GROUP_DESCRIBE,
                         StreamsGroupDescribeRequestData.class,
-                        when(
+                        GroupApi.when(
                                 enabled,
                                 AccessRule.each(
                                         StreamsGroupDescribeRequestData::groupIds,
@@ -58,22 +56,11 @@ public final class StreamsGroupApis {
                 .handle(
                         ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
                         StreamsGroupTopologyDescriptionUpdateRequestData.class,
-                        when(
+                        GroupApi.when(
                                 enabled,
                                 AccessRule.group(
                                         AclOperation.READ, StreamsGroupTopologyDescriptionUpdateRequestData::groupId)),
                         (request, body) ->
                                 GroupApi.answer(groups.updateTopologyDescription(GroupApi.caller(request), body)));
-    }
-
-    /** As in Kafka, a client learns that the protocol is off whatever its rights are. */
-    private static <Q extends ApiMessage> AccessRule<Q> when(BooleanSupplier enabled, AccessRule<Q> rule) {
-        return (request, body) -> enabled.getAsBoolean()
-                ? rule.check(request, body)
-                : new Rejection(
-                        Errors.UNSUPPORTED_VERSION,
-                        "streams groups are not enabled",
-                        ErrorAnswers.of(request.api(), request.version(), body, Errors.UNSUPPORTED_VERSION.exception()),
-                        null);
     }
 }

@@ -92,6 +92,14 @@ class GroupHandlersTest {
             },
             1000);
 
+    private final StateTopicCreation shareState = new StateTopicCreation(
+            () -> new StateTopicSettings("__share_group_state", 50, (short) 3, Map.of()),
+            request -> {
+                created.add((CreateTopicsRequestData) request);
+                return new CompletableFuture<>();
+            },
+            1000);
+
     private Authorizer authorizer = Authorizer.ALLOWS_EVERYTHING;
 
     private ClusterImage image = cluster()
@@ -164,6 +172,16 @@ class GroupHandlersTest {
         FindCoordinatorResponseData answer = find(4, 0, "g");
 
         assertThat(answer.coordinators().get(0).errorMessage()).isEqualTo("too few brokers");
+    }
+
+    @Test
+    void theStateTopicOfShareGroupsIsCreatedWhenABrokerLooksForItsCoordinator() {
+        String key = "queue:" + Uuid.randomUuid() + ":0";
+
+        assertThat(find(6, 2, key).coordinators().get(0).errorCode())
+                .isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
+        assertThat(created.get(0).topics().find("__share_group_state")).isNotNull();
+        assertThat(find(5, 2, key).coordinators().get(0).errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
     }
 
     @Test
@@ -345,7 +363,7 @@ class GroupHandlersTest {
                 FindCoordinatorResponseData.class,
                 ApiKeys.FIND_COORDINATOR,
                 version,
-                new FindCoordinatorHandler(() -> image, offsetsTopic, transactionState),
+                new FindCoordinatorHandler(() -> image, offsetsTopic, transactionState, shareState),
                 new FindCoordinatorRequestData()
                         .setKey(keys[0])
                         .setCoordinatorKeys(List.of(keys))

@@ -39,6 +39,11 @@ public final class OneStatePartition implements StateTopic {
     }
 
     @Override
+    public CompletableFuture<Void> deleteRecords(int partition, int leaderEpoch, long beforeOffset) {
+        throw new UnsupportedOperationException("only the share coordinator deletes records");
+    }
+
+    @Override
     public int maxBatchBytes(int partition) {
         return 1_048_588;
     }

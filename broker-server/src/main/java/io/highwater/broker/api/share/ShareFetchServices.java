@@ -1,0 +1,24 @@
+package io.highwater.broker.api.share;
+
+import io.highwater.broker.replicas.Partitions;
+import io.highwater.broker.share.SharePartitions;
+import io.highwater.broker.share.ShareServices;
+import io.highwater.controlplane.ClusterImage;
+import java.util.concurrent.Executor;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
+/**
+ * What the handlers of share consumers use.
+ *
+ * @param maxBytes {@code fetch.max.bytes}
+ * @param here returns the current event loop
+ */
+public record ShareFetchServices(
+        Partitions partitions,
+        SharePartitions shared,
+        ShareSessions sessions,
+        ShareServices broker,
+        Supplier<ClusterImage> image,
+        IntSupplier maxBytes,
+        Supplier<Executor> here) {}

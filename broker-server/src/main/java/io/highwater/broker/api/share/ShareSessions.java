@@ -1,0 +1,140 @@
+package io.highwater.broker.api.share;
+
+import io.highwater.broker.api.Client;
+import io.highwater.broker.metrics.SeriesSource;
+import io.highwater.broker.metrics.SeriesWriter;
+import io.highwater.coordination.share.SharePartitionId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sessions of share consumers. One ends with its last request or with its connection; none is evicted. Any thread.
+ */
+public final class ShareSessions implements SeriesSource {
+    static final int OPENING_EPOCH = 0;
+    static final int CLOSING_EPOCH = -1;
+
+    /** With its share partition and a waiting fetch, and several times that, because the heap has other uses. */
+    private static final int HEAP_BYTES_PER_PARTITION = 8 << 10;
+
+    private static final String CACHE = "kafka_server_sharesessioncache_";
+
+    private final int maxSessions;
+    private final long maxPartitions;
+    private final AtomicLong partitionCount = new AtomicLong();
+
+    /** Guarded by this, which is never held while a session is called. */
+    private final Map<Member, Open> sessions = new HashMap<>();
+
+    /** Of the open connections that have had a session. Guarded by this. */
+    private final Map<String, Set<Member>> byConnection = new HashMap<>();
+
+    /** A member of a group. */
+    record Member(String group, String id) {}
+
+    private record Open(ShareSession session, String connectionId, int nextEpoch) {}
+
+    /** @param maxSessions {@code group.share.max.share.sessions} */
+    public ShareSessions(int maxSessions, long heapBytes) {
+        this.maxSessions = maxSessions;
+        this.maxPartitions = heapBytes / HEAP_BYTES_PER_PARTITION;
+    }
+
+    /**
+     * The session of a request. A new one takes over the records that the member holds.
+     *
+     * @throws ApiException if there is none, no room for it, or the epoch is not the next one
+     */
+    ShareSession of(Member member, int epoch, Client client) {
+        return epoch == OPENING_EPOCH ? open(member, client) : advance(member, epoch);
+    }
+
+    /** @throws ApiException if there is no room for the partitions; then the session is closed */
+    void update(
+            Member member,
+            ShareSession session,
+            int epoch,
+            List<SharePartitionId> added,
+            List<SharePartitionId> forgotten) {
+        if (session.update(epoch == OPENING_EPOCH, added, forgotten) > 0 && partitionCount.get() > maxPartitions) {
+            close(member);
+            throw Errors.SHARE_SESSION_LIMIT_REACHED.exception(
+                    "The heap of the broker has room for " + maxPartitions + " partitions in all share sessions.");
+        }
+    }
+
+    void close(Member member) {
+        Open closed = remove(member);
+        if (closed != null) {
+            closed.session().close();
+        }
+    }
+
+    private ShareSession open(Member member, Client client) {
+        String connectionId = client.connectionId();
+        ShareSession session;
+        boolean isNewConnection;
+        synchronized (this) {
+            Open former = remove(member);
+            if (former == null && sessions.size() >= maxSessions) {
+                throw Errors.SHARE_SESSION_LIMIT_REACHED.exception(
+                        "The broker has group.share.max.share.sessions=" + maxSessions + " share sessions.");
+            }
+            session = former == null ? new ShareSession(member.id(), partitionCount) : former.session();
+            sessions.put(member, new Open(session, connectionId, 1));
+            isNewConnection = !byConnection.containsKey(connectionId);
+            byConnection.computeIfAbsent(connectionId, none -> new HashSet<>()).add(member);
+        }
+        if (isNewConnection) {
+            client.closed().onComplete(done -> removeAll(connectionId).forEach(ShareSession::close));
+        }
+        return session;
+    }
+
+    private synchronized ShareSession advance(Member member, int epoch) {
+        Open open = sessions.get(member);
+        if (open == null) {
+            throw Errors.SHARE_SESSION_NOT_FOUND.exception();
+        }
+        if (epoch != CLOSING_EPOCH && epoch != open.nextEpoch()) {
+            throw Errors.INVALID_SHARE_SESSION_EPOCH.exception(
+                    "The next epoch of the share session is " + open.nextEpoch() + ", not " + epoch + ".");
+        }
+        int next = open.nextEpoch() == Integer.MAX_VALUE ? 1 : open.nextEpoch() + 1;
+        sessions.put(member, new Open(open.session(), open.connectionId(), next));
+        return open.session();
+    }
+
+    private synchronized @Nullable Open remove(Member member) {
+        Open open = sessions.remove(member);
+        if (open != null) {
+            Objects.requireNonNull(byConnection.get(open.connectionId())).remove(member);
+        }
+        return open;
+    }
+
+    private synchronized List<ShareSession> removeAll(String connectionId) {
+        return Objects.requireNonNull(byConnection.remove(connectionId)).stream()
+                .map(member -> Objects.requireNonNull(sessions.remove(member)).session())
+                .toList();
+    }
+
+    private synchronized int size() {
+        return sessions.size();
+    }
+
+    @Override
+    public void writeTo(SeriesWriter out) {
+        out.gauge(CACHE + "sharesessionscount", "Open sessions of share consumers")
+                .sample((long) size());
+        out.gauge(CACHE + "sharepartitionscount", "Partitions in all share sessions together")
+                .sample(partitionCount.get());
+    }
+}

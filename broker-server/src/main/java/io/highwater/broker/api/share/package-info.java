@@ -1,0 +1,8 @@
+/**
+ * The requests of share consumers to the leaders of their partitions, with their sessions, and the requests of brokers
+ * to the share coordinator. Requests to the group's coordinator are in {@code api.groups}. Handlers never wait.
+ */
+@NullMarked
+package io.highwater.broker.api.share;
+
+import org.jspecify.annotations.NullMarked;

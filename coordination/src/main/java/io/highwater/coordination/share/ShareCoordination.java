@@ -1,0 +1,142 @@
+package io.highwater.coordination.share;
+
+import io.highwater.coordination.runtime.Coordinator;
+import io.highwater.coordination.runtime.StateTopic;
+import io.highwater.coordination.runtime.StateTopicSettings;
+import io.highwater.coordination.runtime.WriteBuffers;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
+import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.coordinator.share.ShareCoordinatorConfig;
+import org.apache.kafka.coordinator.share.ShareCoordinatorRecordSerde;
+import org.apache.kafka.coordinator.share.ShareCoordinatorService;
+import org.apache.kafka.coordinator.share.metrics.ShareCoordinatorMetrics;
+import org.apache.kafka.coordinator.share.metrics.ShareCoordinatorRuntimeMetrics;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+
+/**
+ * The delivery state of the share partitions whose partition of {@code __share_group_state} this broker leads. Any
+ * thread; futures complete on the coordinator's threads, when what they show is committed.
+ */
+public final class ShareCoordination extends Coordinator<ShareCoordinatorService> {
+    private static final int DEFAULT_CACHED_BUFFER_BYTES = (1 << 20) + 12;
+
+    private final int nodeId;
+    private final Map<String, String> settings;
+    private final StateTopicSettings stateTopic;
+    private final IntSupplier cachedBufferBytes;
+
+    /**
+     * Starts nothing yet.
+     *
+     * @param settings of the broker, by Kafka's names
+     * @param cachedBufferBytes {@code share.coordinator.cached.buffer.max.bytes} now
+     */
+    public ShareCoordination(
+            int nodeId,
+            Map<String, String> settings,
+            StateTopicSettings stateTopic,
+            IntSupplier cachedBufferBytes,
+            StateTopic log) {
+        super("share-coordinator", log);
+        this.nodeId = nodeId;
+        this.settings = settings;
+        this.stateTopic = stateTopic;
+        this.cachedBufferBytes = cachedBufferBytes;
+    }
+
+    @Override
+    public StateTopicSettings stateTopic() {
+        return stateTopic;
+    }
+
+    /** Answers a request of one of the five APIs. Errors are in the response; it fails only after {@link #close}. */
+    public CompletableFuture<ApiMessage> answer(ApiMessage request) {
+        return ask(service -> answer(service, request).thenApply(response -> response));
+    }
+
+    @SuppressWarnings("NullAway") // the library does not look at the context
+    private static CompletableFuture<? extends ApiMessage> answer(ShareCoordinatorService service, ApiMessage request) {
+        if (request instanceof WriteShareGroupStateRequestData write) {
+            return service.writeState(null, write);
+        }
+        if (request instanceof ReadShareGroupStateRequestData read) {
+            return service.readState(null, read);
+        }
+        if (request instanceof ReadShareGroupStateSummaryRequestData summary) {
+            return service.readStateSummary(null, summary);
+        }
+        if (request instanceof InitializeShareGroupStateRequestData initialize) {
+            return service.initializeState(null, initialize);
+        }
+        return service.deleteState(null, (DeleteShareGroupStateRequestData) request);
+    }
+
+    @Override
+    protected ShareCoordinatorService start(int partitionCount) {
+        ShareCoordinatorConfig config = new Config(settings, cachedBufferBytes);
+        ShareCoordinatorService service = new ShareCoordinatorService.Builder(nodeId, config)
+                .withTime(Time.SYSTEM)
+                .withTimer(newTimer())
+                .withLoader(newLoader(new ShareCoordinatorRecordSerde(), config.shareCoordinatorLoadBufferSize()))
+                .withWriter(newWriter())
+                .withCoordinatorRuntimeMetrics(new ShareCoordinatorRuntimeMetrics(registry()))
+                .withCoordinatorMetrics(new ShareCoordinatorMetrics(registry()))
+                .build();
+        service.startup(() -> partitionCount);
+        return service;
+    }
+
+    @Override
+    protected void load(ShareCoordinatorService service, int partition, int leaderEpoch) {
+        service.onElection(partition, leaderEpoch);
+    }
+
+    @Override
+    protected void unload(ShareCoordinatorService service, int partition, OptionalInt leaderEpoch) {
+        service.onResignation(partition, leaderEpoch);
+    }
+
+    /** Waits until the state of deleted topics is removed. */
+    @Override
+    protected void update(ShareCoordinatorService service, MetadataDelta delta, MetadataImage image) {
+        service.onMetadataUpdate(delta, image);
+    }
+
+    @Override
+    protected void stop(ShareCoordinatorService service) {
+        service.shutdown();
+    }
+
+    /** On a small heap it keeps no write buffer for each partition, unless the settings ask for that. */
+    private static final class Config extends ShareCoordinatorConfig {
+        private final IntSupplier cachedBufferBytes;
+
+        Config(Map<String, String> settings, IntSupplier cachedBufferBytes) {
+            super(new AbstractConfig(CONFIG_DEF, settings, false));
+            this.cachedBufferBytes = cachedBufferBytes;
+        }
+
+        @Override
+        public int shareCoordinatorCachedBufferMaxBytes() {
+            int bytes = cachedBufferBytes.getAsInt();
+            return WriteBuffers.areKept() || bytes != DEFAULT_CACHED_BUFFER_BYTES ? bytes : 0;
+        }
+
+        @Override
+        public OptionalInt shareCoordinatorAppendLingerMs() {
+            OptionalInt lingerMs = super.shareCoordinatorAppendLingerMs();
+            return WriteBuffers.areKept() || lingerMs.isPresent() ? lingerMs : OptionalInt.of(0);
+        }
+    }
+}
