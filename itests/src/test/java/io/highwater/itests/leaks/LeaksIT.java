@@ -45,6 +45,9 @@ class LeaksIT {
         group.initial.rebalance.delay.ms=0
         group.consumer.min.heartbeat.interval.ms=200
         group.consumer.heartbeat.interval.ms=200
+        share.coordinator.state.topic.num.partitions=1
+        group.share.min.heartbeat.interval.ms=200
+        group.share.heartbeat.interval.ms=200
         auto.create.topics.enable=false
         log.initial.task.delay.ms=0
         log.segment.delete.delay.ms=0

@@ -3,6 +3,7 @@ package io.highwater.itests.leaks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.itests.Clients;
+import io.highwater.itests.ShareGroups;
 import io.highwater.itests.soak.SoakCluster;
 import java.time.Duration;
 import java.util.List;
@@ -11,8 +12,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidPidMappingException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -47,6 +50,7 @@ record Tenant(String name, String servers, Admin admin) {
         admin.deleteConsumerGroups(PROTOCOLS.stream().map(name::concat).toList())
                 .all()
                 .get();
+        consumeShared();
         setQuota(null);
         admin.deleteTopics(List.of(name)).all().get();
     }
@@ -103,6 +107,21 @@ record Tenant(String name, String servers, Admin admin) {
                         return records.next().offset() > 0;
                     });
         }
+    }
+
+    private void consumeShared() throws Exception {
+        String group = name + "share";
+        admin.alterShareGroupOffsets(group, Map.of(new TopicPartition(name, 0), 0L))
+                .all()
+                .get();
+        try (var consumer = ShareGroups.consumer(servers, group, name, Map.of("client.id", name))) {
+            ShareGroups.consume(consumer, 1, record -> AcknowledgeType.ACCEPT);
+        }
+        Awaitility.await("deletion of " + group)
+                .atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(
+                        () -> admin.deleteShareGroups(List.of(group)).all().get());
     }
 
     private void setQuota(@Nullable Double bytesPerSecond) throws Exception {

@@ -110,7 +110,9 @@ final class Check {
         if (read.end() > Integer.MAX_VALUE) {
             tested.coverage().add(Coverage.Event.OFFSET_LIMIT);
         }
-        return log.check(read, tested.coverage());
+        Set<Long> deleted = log.check(read, tested.coverage());
+        tested.shareGroup().check(log, read);
+        return deleted;
     }
 
     private String events(ExpectedLog log) {

@@ -167,6 +167,12 @@ final class ExpectedLog {
         });
     }
 
+    /** True also for an offset that no acknowledgement has named. */
+    boolean mayBeCompacted(long offset) {
+        SentRecord one = acknowledged.get(offset);
+        return one == null || mayBeCompacted(offset, one);
+    }
+
     private boolean mayBeCompacted(long offset, SentRecord one) {
         if (offset >= compactedEnd || one.isInOpenTransaction()) {
             return false;

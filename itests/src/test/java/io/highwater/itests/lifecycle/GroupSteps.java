@@ -13,7 +13,7 @@ import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse;
 import org.apache.kafka.common.utils.Utils;
 import org.awaitility.Awaitility;
 
-/** Steps for consumer groups without members. */
+/** Steps for groups without lasting members. */
 final class GroupSteps {
     private GroupSteps() {}
 
@@ -68,6 +68,17 @@ final class GroupSteps {
                             return true;
                         }
                     });
+        }
+    }
+
+    /** A member of the share group accepts what one fetch brings, but releases one record. */
+    record ConsumeShared(String topic, int partition) implements Step {
+        @Override
+        public void run(TestedCluster tested) throws Exception {
+            ExpectedLog log = tested.log(topic, partition);
+            if (log != null) {
+                tested.shareGroup().consume(log);
+            }
         }
     }
 

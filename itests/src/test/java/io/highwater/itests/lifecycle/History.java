@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * @param settings of all brokers
  */
 record History(int brokers, Map<String, String> settings, List<Step> steps) {
-    /** Partitions of {@code __consumer_offsets} and of {@code __transaction_state}. */
+    /** Partitions of each state topic. */
     static final int STATE_PARTITIONS = 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(History.class);
@@ -88,6 +88,7 @@ record History(int brokers, Map<String, String> settings, List<Step> steps) {
 
     private Map<String, String> allSettings() {
         Map<String, String> all = new HashMap<>(QUICK);
+        all.putAll(ShareGroup.SETTINGS);
         if (brokers == 1) {
             all.putAll(ALONE);
         }

@@ -51,7 +51,9 @@ final class HistoryGenerator {
         HistoryGenerator maker = new HistoryGenerator(seed, brokers);
         Map<String, String> settings = maker.brokerSettings();
         return new History(
-                brokers, settings, Stream.generate(maker::step).limit(STEPS).toList());
+                brokers,
+                settings,
+                ShareGroup.addTo(Stream.generate(maker::step).limit(STEPS).toList()));
     }
 
     /**

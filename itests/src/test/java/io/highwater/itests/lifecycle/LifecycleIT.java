@@ -67,10 +67,12 @@ class LifecycleIT {
                 seed -> OldHistoryGenerator.generate(seed, brokers(seed, SEEDS_PER_OLD_CLUSTER), STEPS));
 
         if (SEED < 0 && DURATION.isZero()) {
-            // The first of these two depends on the speed of the cleaner, the second needs a long history.
+            // These depend on the speed of cleaner and retention, or need a long history.
             assertThat(coverage.seen())
-                    .containsAll(EnumSet.complementOf(
-                            EnumSet.of(Coverage.Event.TOMBSTONE_EXPIRED, Coverage.Event.METADATA_DELETED)));
+                    .containsAll(EnumSet.complementOf(EnumSet.of(
+                            Coverage.Event.TOMBSTONE_EXPIRED,
+                            Coverage.Event.METADATA_DELETED,
+                            Coverage.Event.SHARED_RECORD_DELIVERED_AGAIN)));
         }
     }
 
@@ -88,6 +90,26 @@ class LifecycleIT {
     @Tag("long")
     void aReplicaThatWasAwayBringsNoDeletedRecordsBack() {
         assertThat(KnownHistories.awayUntilTombstonesExpire().run()).isNull();
+    }
+
+    @Test
+    void aShareGroupGoesOnAfterRestartsAndBeginsAnewWithARecreatedTopic() {
+        Step write = new RecordSteps.Produce("a", 0, new Batch(10, 10, Batch.Producer.IDEMPOTENT, false), true);
+        Step consume = new GroupSteps.ConsumeShared("a", 0);
+        Step create = new TopicSteps.CreateTopic("a", 1, 1, Map.of());
+        List<Step> steps = List.of(
+                create,
+                write,
+                consume,
+                new BrokerSteps.Kill(1),
+                new TopicSteps.DeleteTopic("a"),
+                create,
+                write,
+                consume,
+                new BrokerSteps.Restart(1));
+
+        assertThat(new History(1, Map.of(), steps).run(coverage)).isNull();
+        assertThat(coverage.seen()).contains(Coverage.Event.SHARED_RECORD_DELIVERED_AGAIN);
     }
 
     @Test

@@ -89,7 +89,7 @@ final class OldHistoryGenerator {
         }
         steps.add(new AwaitExpiry(broker()));
         steps.add(TOPICS.size(), new AgedLogs(oneOf(10, 30, 100), 1 + random.nextInt(5), epochsLeft, stateSettings()));
-        return new History(brokers, settings, steps);
+        return new History(brokers, settings, ShareGroup.addTo(steps));
     }
 
     private Map<String, String> brokerSettings() {

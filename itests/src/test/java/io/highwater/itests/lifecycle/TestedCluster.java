@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The brokers of a history, their clients, and the model of what they must contain. For one thread. */
 final class TestedCluster implements AutoCloseable {
-    private static final List<String> STATE_TOPICS =
-            List.of(Topic.GROUP_METADATA_TOPIC_NAME, Topic.TRANSACTION_STATE_TOPIC_NAME);
+    private static final List<String> STATE_TOPICS = List.of(
+            Topic.GROUP_METADATA_TOPIC_NAME, Topic.TRANSACTION_STATE_TOPIC_NAME, Topic.SHARE_GROUP_STATE_TOPIC_NAME);
 
     private final Map<String, String> settings;
     private final Coverage coverage;
@@ -35,6 +35,7 @@ final class TestedCluster implements AutoCloseable {
     private final Producers producers;
     private final Transactions transactions = new Transactions(this);
     private final OldProducer oldProducer = new OldProducer(this);
+    private final ShareGroup shareGroup = new ShareGroup(this);
     private final List<SentRecords> inFlight = new ArrayList<>();
     private final Map<String, ExpectedTopic> topics = new TreeMap<>();
     private final Map<String, Map<TopicPartition, Long>> committed = new TreeMap<>();
@@ -90,6 +91,10 @@ final class TestedCluster implements AutoCloseable {
 
     Transactions transactions() {
         return transactions;
+    }
+
+    ShareGroup shareGroup() {
+        return shareGroup;
     }
 
     OldProducer oldProducer() {
