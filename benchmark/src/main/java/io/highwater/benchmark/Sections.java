@@ -15,6 +15,7 @@ import io.highwater.benchmark.load.GrowingSegments;
 import io.highwater.benchmark.load.GrowthLoad;
 import io.highwater.benchmark.load.ProduceLoad;
 import io.highwater.benchmark.load.ScrubLoad;
+import io.highwater.benchmark.load.ShareConsumeLoad;
 import io.highwater.benchmark.load.StartLoad;
 import io.highwater.benchmark.load.TransactionLoad;
 import io.highwater.benchmark.load.VerifyLoad;
@@ -46,6 +47,12 @@ record Sections(double length, double size) {
                 new Section("one-node", 1, false, false, oneNode()),
                 new Section("tls", 1, true, false, List.of(produce(28, 12), consume())),
                 new Section("replicas", 3, false, false, List.of(produce(50, 15), latency(1000, 15))),
+                new Section(
+                        "share-groups",
+                        1,
+                        false,
+                        false,
+                        List.of(new Scenario("consume", "accept 100 bytes", timed(40, 20), ShareConsumeLoad::new))),
                 new Section(
                         COLD_DISK,
                         1,

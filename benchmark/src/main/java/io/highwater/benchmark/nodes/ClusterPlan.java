@@ -75,6 +75,8 @@ public record ClusterPlan(int nodes, boolean tls, int firstPort) {
         settings.put("transaction.state.log.replication.factor", nodes);
         settings.put("min.insync.replicas", nodes / 2 + 1);
         settings.put("transaction.state.log.min.isr", nodes / 2 + 1);
+        settings.put("share.coordinator.state.topic.replication.factor", nodes);
+        settings.put("share.coordinator.state.topic.min.isr", nodes / 2 + 1);
         // Deleted topics free their space at once, not after a minute.
         settings.put("log.segment.delete.delay.ms", 100);
         settings.put("log.initial.task.delay.ms", 100);

@@ -8,6 +8,8 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -42,6 +44,13 @@ public final class OpenClients {
 
     public Consumer<byte[], byte[]> consumer(Map<String, Object> settings) {
         var consumer = new KafkaConsumer<>(with(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        closers.add(consumer::close);
+        return consumer;
+    }
+
+    public ShareConsumer<byte[], byte[]> shareConsumer(Map<String, Object> settings) {
+        var consumer =
+                new KafkaShareConsumer<>(with(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer());
         closers.add(consumer::close);
         return consumer;
     }
