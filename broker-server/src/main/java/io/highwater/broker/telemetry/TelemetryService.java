@@ -112,6 +112,7 @@ public final class TelemetryService implements ImageListener, AutoCloseable {
      * @param body with a payload on the heap, which may be left out if it is above {@link #maxBytes}
      * @param sentBytes the size of the payload
      */
+    @SuppressWarnings("FutureReturnValueIgnored") // the inner future becomes the result
     public CompletableFuture<Errors> push(TelemetryClient client, PushTelemetryRequestData body, int sentBytes) {
         if (Uuid.RESERVED.contains(body.clientInstanceId())) {
             return CompletableFuture.completedFuture(Errors.INVALID_REQUEST);
