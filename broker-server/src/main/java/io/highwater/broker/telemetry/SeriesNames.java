@@ -20,7 +20,10 @@ final class SeriesNames {
     static final int MAX_CHARS = 1_000;
 
     private static final int MAX_IDENTITY_CHARS = 200;
-    private static final String STANDARD_PREFIX = "org.apache.kafka.";
+
+    /** In parts, because the test kit's jar renames every constant that looks like a package of Kafka. */
+    private static final String STANDARD_PREFIX = String.join(".", "org", "apache", "kafka", "");
+
     private static final String OTHER_PREFIX = "kafka.client.";
     private static final Pattern NAME = Pattern.compile("[\\w./-]+");
     private static final Pattern NOT_IN_LABEL_NAME = Pattern.compile("\\W");
