@@ -263,7 +263,7 @@ final class BrokerAssembly {
                 node.network()::follow,
                 telemetry);
         steps.done("following the metadata", feed::stop);
-        status.serves(partitions, groups, transactions);
+        status.serves(partitions, groups, transactions, shares.partitions());
     }
 
     /** The router for requests of clients and other brokers. */

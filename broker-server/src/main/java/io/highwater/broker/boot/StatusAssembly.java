@@ -22,9 +22,11 @@ import io.highwater.broker.plugin.ConsoleContext;
 import io.highwater.broker.plugin.ConsolePlugin;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.broker.security.HttpLogins;
+import io.highwater.broker.share.SharePartitions;
 import io.highwater.broker.status.BrokerStatus;
 import io.highwater.broker.status.GroupLagSource;
 import io.highwater.broker.status.RebalanceSeries;
+import io.highwater.broker.status.UnfinishedRecords;
 import io.highwater.broker.time.Clock;
 import io.highwater.broker.why.Inquiry;
 import io.highwater.broker.why.SetbackWatch;
@@ -144,9 +146,18 @@ final class StatusAssembly {
     }
 
     /** Adds the parts that only brokers have. */
-    void serves(Partitions partitions, GroupCoordination groups, TransactionCoordination transactions) {
+    void serves(
+            Partitions partitions,
+            GroupCoordination groups,
+            TransactionCoordination transactions,
+            SharePartitions shares) {
 
-        status.serves(partitions, groups, transactions, node.metrics().traffic().missedReads());
+        status.serves(
+                partitions,
+                groups,
+                transactions,
+                node.metrics().traffic().missedReads(),
+                new UnfinishedRecords(shares::views, Clock.SYSTEM::monotonicMs));
         var unused = thread.every(LintWatch.PERIOD_MS, lint::look);
         node.metrics().add(new RebalanceSeries(groups));
         var unusedToo = thread.every(SetbackWatch.PERIOD_MS, new SetbackWatch(why, groups)::look);

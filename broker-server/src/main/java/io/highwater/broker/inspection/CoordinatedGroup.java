@@ -1,6 +1,7 @@
 package io.highwater.broker.inspection;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One group, as its coordinator knows it.
@@ -17,7 +18,22 @@ public record CoordinatedGroup(String id, String type, String state, int members
      *
      * @param topic its topic
      * @param partition its index
-     * @param offset what it reads next
+     * @param offset what it reads next; of a share group, the first record that is not finished
+     * @param shareLag the records that a share group has not finished; null for other groups, and if it is not known
      */
-    public record Committed(String topic, int partition, long offset) {}
+    public record Committed(
+            String topic,
+            int partition,
+            long offset,
+            @Nullable Long shareLag) {
+        /** Of a group that reads in order. */
+        public Committed(String topic, int partition, long offset) {
+            this(topic, partition, offset, null);
+        }
+
+        /** Never negative: the commit may be newer than the high watermark, which another broker has answered. */
+        public long lag(long highWatermark) {
+            return shareLag == null ? Math.max(0, highWatermark - offset) : shareLag;
+        }
+    }
 }

@@ -12,13 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param groups those that it coordinates
  * @param events also of a group that it coordinated earlier
  * @param missedReads in the partitions that it has led
+ * @param unfinished the records that hold share groups back in the partitions that it leads
  */
 public record GroupFacts(
         boolean ready,
         boolean more,
         List<GroupDetails> groups,
         List<GroupEventReport> events,
-        List<MissedRead> missedReads) {
+        List<MissedRead> missedReads,
+        List<UnfinishedRecord> unfinished) {
     /**
      * One group.
      *

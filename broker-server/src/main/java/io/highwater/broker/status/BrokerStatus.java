@@ -71,12 +71,13 @@ public final class BrokerStatus {
             Partitions partitions,
             GroupCoordination groups,
             TransactionCoordination transactions,
-            MissedReads missedReads) {
+            MissedReads missedReads,
+            UnfinishedRecords unfinished) {
         hosted = new Hosted(
                 partitions,
                 new CoordinatedGroups(groups),
                 new CoordinatedTransactions(transactions),
-                new GroupFactSource(groups, missedReads));
+                new GroupFactSource(groups, missedReads, unfinished));
     }
 
     /** The id of this node. */

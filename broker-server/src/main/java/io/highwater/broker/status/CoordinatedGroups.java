@@ -6,25 +6,21 @@ import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.group.GroupRequestContext;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
-import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
-import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -40,26 +36,26 @@ public final class CoordinatedGroups {
 
     private static final short LIST_VERSION = 5;
     private static final short OFFSETS_BY_NAME_VERSION = 9;
-    private static final short DESCRIBE_VERSION = 5;
-    private static final short CONSUMER_DESCRIBE_VERSION = 0;
-    private static final short STREAMS_DESCRIBE_VERSION = 0;
-    private static final String CLASSIC = "classic";
-    private static final String CONSUMER = "consumer";
-    private static final String STREAMS = "streams";
+    private static final short SHARE_OFFSETS_VERSION = 1;
+
+    /** Less than other brokers wait for this one, so that a silent share coordinator hides only its own offsets. */
+    private static final long SHARE_TIMEOUT_MS = 300;
 
     private final GroupCoordination groups;
     private final int mostGroups;
     private final int mostOffsets;
+    private final long shareTimeoutMs;
 
     /** Tells of so many as a page may show. */
     CoordinatedGroups(GroupCoordination groups) {
-        this(groups, MOST_GROUPS, MOST_OFFSETS);
+        this(groups, MOST_GROUPS, MOST_OFFSETS, SHARE_TIMEOUT_MS);
     }
 
-    CoordinatedGroups(GroupCoordination groups, int mostGroups, int mostOffsets) {
+    CoordinatedGroups(GroupCoordination groups, int mostGroups, int mostOffsets, long shareTimeoutMs) {
         this.groups = groups;
         this.mostGroups = mostGroups;
         this.mostOffsets = mostOffsets;
+        this.shareTimeoutMs = shareTimeoutMs;
     }
 
     /** All of them; those that cannot be asked are missing. Never fails. */
@@ -123,55 +119,27 @@ public final class CoordinatedGroups {
                 .sorted((one, other) -> one.groupId().compareTo(other.groupId()))
                 .limit(mostGroups)
                 .toList();
-        CompletableFuture<Map<String, Integer>> classic = members(
-                ids(some, CLASSIC),
-                ids -> groups.describeGroups(caller(ApiKeys.DESCRIBE_GROUPS, DESCRIBE_VERSION), ids)
-                        .thenApply(described -> described.stream()
-                                .collect(Collectors.toMap(
-                                        DescribeGroupsResponseData.DescribedGroup::groupId,
-                                        group -> group.members().size(),
-                                        Math::max))));
-        CompletableFuture<Map<String, Integer>> consumer = members(
-                ids(some, CONSUMER),
-                ids -> groups.consumerGroupDescribe(
-                                caller(ApiKeys.CONSUMER_GROUP_DESCRIBE, CONSUMER_DESCRIBE_VERSION), ids)
-                        .thenApply(described -> described.stream()
-                                .collect(Collectors.toMap(
-                                        ConsumerGroupDescribeResponseData.DescribedGroup::groupId,
-                                        group -> group.members().size(),
-                                        Math::max))));
-        CompletableFuture<Map<String, Integer>> streams = members(
-                ids(some, STREAMS),
-                ids -> groups.streamsGroupDescribe(
-                                caller(ApiKeys.STREAMS_GROUP_DESCRIBE, STREAMS_DESCRIBE_VERSION), ids, false)
-                        .thenApply(described -> described.stream()
-                                .collect(Collectors.toMap(
-                                        StreamsGroupDescribeResponseData.DescribedGroup::groupId,
-                                        group -> group.members().size(),
-                                        Math::max))));
-        List<CompletableFuture<OffsetFetchResponseGroup>> offsets =
-                some.stream().map(group -> offsets(group, pending)).toList();
-        return CompletableFuture.allOf(
-                        CompletableFuture.allOf(classic, consumer, streams),
-                        CompletableFuture.allOf(offsets.toArray(new CompletableFuture<?>[0])))
-                .thenApply(done -> {
-                    Map<String, Integer> members = new HashMap<>(classic.join());
-                    members.putAll(consumer.join());
-                    members.putAll(streams.join());
-                    return put(some, members, offsets, mostOffsets);
-                });
+        CompletableFuture<Map<String, Integer>> members = GroupSizes.of(groups, some);
+        List<CompletableFuture<List<Committed>>> offsets = some.stream()
+                .map(group -> group.groupType().equalsIgnoreCase(GroupSizes.SHARE)
+                        ? startOffsets(group)
+                        : offsets(group, pending).thenApply(CoordinatedGroups::committed))
+                .toList();
+        return CompletableFuture.allOf(offsets.toArray(new CompletableFuture<?>[0]))
+                .thenCombine(members, (done, sizes) -> put(some, sizes, offsets, mostOffsets));
     }
 
     private static List<CoordinatedGroup> put(
             List<ListedGroup> some,
             Map<String, Integer> members,
-            List<CompletableFuture<OffsetFetchResponseGroup>> offsets,
+            List<CompletableFuture<List<Committed>>> offsets,
             int mostOffsets) {
         List<CoordinatedGroup> told = new ArrayList<>();
         int left = mostOffsets;
         for (int i = 0; i < some.size(); i++) {
             ListedGroup group = some.get(i);
-            List<Committed> committed = committed(offsets.get(i).join(), left);
+            List<Committed> committed =
+                    offsets.get(i).join().stream().limit(left).toList();
             left -= committed.size();
             told.add(new CoordinatedGroup(
                     group.groupId(),
@@ -183,11 +151,11 @@ public final class CoordinatedGroups {
         return told;
     }
 
-    private static List<Committed> committed(OffsetFetchResponseGroup answer, int most) {
+    private static List<Committed> committed(OffsetFetchResponseGroup answer) {
         List<Committed> committed = new ArrayList<>();
         for (OffsetFetchResponseTopics topic : answer.topics()) {
             for (OffsetFetchResponsePartitions partition : topic.partitions()) {
-                if (partition.committedOffset() >= 0 && committed.size() < most) {
+                if (partition.committedOffset() >= 0) {
                     committed.add(new Committed(topic.name(), partition.partitionIndex(), partition.committedOffset()));
                 }
             }
@@ -211,21 +179,27 @@ public final class CoordinatedGroups {
                 .exceptionally(failure -> new OffsetFetchResponseGroup().setGroupId(group.groupId()));
     }
 
-    private static CompletableFuture<Map<String, Integer>> members(
-            List<String> ids, Function<List<String>, CompletableFuture<Map<String, Integer>>> describe) {
-        return ids.isEmpty()
-                ? CompletableFuture.completedFuture(Map.of())
-                : describe.apply(ids).exceptionally(failure -> Map.of());
+    /** They are with the share coordinators, which may be other brokers. */
+    private CompletableFuture<List<Committed>> startOffsets(ListedGroup group) {
+        DescribeShareGroupOffsetsRequestGroup all = new DescribeShareGroupOffsetsRequestGroup()
+                .setGroupId(group.groupId())
+                .setTopics(null);
+        return groups.describeShareGroupOffsets(
+                        caller(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, SHARE_OFFSETS_VERSION), all)
+                .thenApply(described -> described.topics().stream()
+                        .flatMap(topic -> topic.partitions().stream()
+                                .filter(partition -> partition.startOffset() >= 0)
+                                .map(partition -> new Committed(
+                                        topic.topicName(),
+                                        partition.partitionIndex(),
+                                        partition.startOffset(),
+                                        partition.lag() < 0 ? null : partition.lag())))
+                        .toList())
+                .completeOnTimeout(List.of(), shareTimeoutMs, TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> List.of());
     }
 
-    private static List<String> ids(List<ListedGroup> groups, String type) {
-        return groups.stream()
-                .filter(group -> group.groupType().equalsIgnoreCase(type))
-                .map(ListedGroup::groupId)
-                .toList();
-    }
-
-    private static GroupRequestContext caller(ApiKeys api, short version) {
+    static GroupRequestContext caller(ApiKeys api, short version) {
         return new GroupRequestContext(
                 api,
                 version,

@@ -6,6 +6,7 @@ import io.highwater.broker.inspection.GroupFacts;
 import io.highwater.broker.inspection.GroupFacts.GroupDetails;
 import io.highwater.broker.inspection.GroupMember;
 import io.highwater.broker.inspection.GroupQuery;
+import io.highwater.broker.inspection.UnfinishedRecord;
 import io.highwater.broker.journal.MissedRead;
 import io.highwater.broker.journal.MissedReads;
 import io.highwater.coordination.group.GroupCoordination;
@@ -21,18 +22,21 @@ import java.util.stream.Collectors;
 /** Answers a {@link GroupQuery}. Any thread. */
 final class GroupFactSource {
     /** Of a node that does not serve as a broker yet. */
-    static final GroupFacts NOT_READY = new GroupFacts(false, false, List.of(), List.of(), List.of());
+    static final GroupFacts NOT_READY = new GroupFacts(false, false, List.of(), List.of(), List.of(), List.of());
 
     private static final int MAX_HOLD_UPS = 3;
+    private static final int MAX_UNFINISHED = 1_000;
 
     private final CoordinatedGroups groups;
     private final GroupHistory history;
     private final MissedReads missedReads;
+    private final UnfinishedRecords unfinished;
 
-    GroupFactSource(GroupCoordination coordination, MissedReads missedReads) {
+    GroupFactSource(GroupCoordination coordination, MissedReads missedReads, UnfinishedRecords unfinished) {
         this.groups = new CoordinatedGroups(coordination);
         this.history = coordination.history();
         this.missedReads = missedReads;
+        this.unfinished = unfinished;
     }
 
     /** Never fails. */
@@ -59,7 +63,13 @@ final class GroupFactSource {
         List<MissedRead> missed = missedReads.all().stream()
                 .filter(read -> query.topic() == null || query.topic().equals(read.topic()))
                 .toList();
-        return new GroupFacts(isReady, isCut, found, reports(history.events().of(ids::contains)), missed);
+        List<UnfinishedRecord> holding = unfinished.look().stream()
+                .filter(each -> query.group() == null || query.group().equals(each.group()))
+                .filter(each -> query.topic() == null
+                        || query.topic().equals(each.partition().topic()))
+                .limit(MAX_UNFINISHED)
+                .toList();
+        return new GroupFacts(isReady, isCut, found, reports(history.events().of(ids::contains)), missed, holding);
     }
 
     private static boolean reads(GroupDetails group, String topic) {

@@ -36,6 +36,9 @@ public final class GroupLagSource implements GroupMetrics.View {
     /** For all together. */
     private static final long PATIENCE_MS = 500;
 
+    /** After that, a share group has no offsets until its share coordinator answers again. */
+    private static final long SHARE_TIMEOUT_MS = 10_000;
+
     private final GroupCoordination groups;
     private final CoordinatedGroups local;
     private final Partitions partitions;
@@ -53,7 +56,7 @@ public final class GroupLagSource implements GroupMetrics.View {
             Peers peers,
             Clock clock) {
         this.groups = groups;
-        this.local = new CoordinatedGroups(groups, Integer.MAX_VALUE, Integer.MAX_VALUE);
+        this.local = new CoordinatedGroups(groups, Integer.MAX_VALUE, Integer.MAX_VALUE, SHARE_TIMEOUT_MS);
         this.partitions = partitions;
         this.elsewhere = new RemoteLag(nodeId, image, peers, clock::monotonicMs);
         this.clock = clock;
@@ -121,7 +124,7 @@ public final class GroupLagSource implements GroupMetrics.View {
     }
 
     private Offset offset(Committed committed, long highWatermark, LongSupplier timestampMs) {
-        long lag = Math.max(0, highWatermark - committed.offset());
+        long lag = committed.lag(highWatermark);
         long timestamp = lag == 0 ? -1 : timestampMs.getAsLong();
         long lagMs = timestamp < 0 ? -1 : Math.max(0, clock.wallMs() - timestamp);
         return new Offset(committed.topic(), committed.partition(), committed.offset(), lag, lag == 0 ? 0 : lagMs);

@@ -8,6 +8,7 @@ import io.highwater.broker.inspection.LeaderState;
 import io.highwater.broker.inspection.LeaderState.BlockingTransaction;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.ReplicaState;
+import io.highwater.broker.inspection.UnfinishedRecord;
 import io.highwater.broker.journal.MissedRead;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
@@ -89,6 +90,13 @@ record Evidence(
     List<MissedRead> missedReads() {
         return facts.values().stream()
                 .flatMap(known -> known.missedReads().stream())
+                .toList();
+    }
+
+    List<UnfinishedRecord> unfinished(String group) {
+        return facts.values().stream()
+                .flatMap(known -> known.unfinished().stream())
+                .filter(each -> each.group().equals(group))
                 .toList();
     }
 

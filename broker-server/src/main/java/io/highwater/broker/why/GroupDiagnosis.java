@@ -112,7 +112,10 @@ final class GroupDiagnosis {
         String state = (words.endsWith(" rebalance") ? "is rebalancing" : "is " + words)
                 + (group.members() > 0 ? " with " + count(group.members(), "member") : "");
         if (group.committed().isEmpty()) {
-            return state + ", and has committed no offset";
+            return state
+                    + (group.type().equalsIgnoreCase("share")
+                            ? ", and its lag is not known"
+                            : ", and has committed no offset");
         }
         boolean isKnown = group.committed().stream().allMatch(each -> leader(each) != null);
         long lag = lag();
@@ -206,7 +209,7 @@ final class GroupDiagnosis {
         for (Committed each : group.committed()) {
             ReplicaState leader = leader(each);
             if (leader != null) {
-                lag += Math.max(0, leader.highWatermark() - Math.max(each.offset(), leader.logStartOffset()));
+                lag += Math.min(each.lag(leader.highWatermark()), leader.highWatermark() - leader.logStartOffset());
             }
         }
         return lag;

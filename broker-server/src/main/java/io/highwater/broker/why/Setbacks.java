@@ -9,6 +9,7 @@ import io.highwater.broker.inspection.GroupFacts.GroupDetails;
 import io.highwater.broker.inspection.GroupMember;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.ReplicaState;
+import io.highwater.broker.inspection.UnfinishedRecord;
 import io.highwater.broker.journal.MissedRead;
 import io.highwater.broker.why.Evidence.LongTransaction;
 import io.highwater.coordination.history.GroupCause;
@@ -63,6 +64,7 @@ final class Setbacks {
             }
         }
         found.add(pendingOffsets());
+        evidence.unfinished(details.group().id()).forEach(record -> found.add(unacknowledged(record)));
         evidence.missedReads().forEach(read -> found.add(missed(read)));
         List<Setback> all = new ArrayList<>();
         for (Setback each : found) {
@@ -104,6 +106,30 @@ final class Setbacks {
                                         + " with offsets of the group; a member that gets those partitions waits")
                                 + " " + open.end(),
                         event(GroupCause.OPEN_TRANSACTION, open.ageMs(), null, open.phrase() + " held its offsets"));
+    }
+
+    private Setback unacknowledged(UnfinishedRecord record) {
+        GroupMember holder = details.members().stream()
+                .filter(member -> member.memberId().equals(record.memberId()))
+                .findFirst()
+                .orElse(null);
+        String subject = "the record at offset " + record.offset() + " of " + record.partition();
+        String who = holder == null ? "a member that has gone" : Sentences.member(holder);
+        String whereabouts = switch (record.state()) {
+            case "ACQUIRED" -> who + " holds it and has not acknowledged it";
+            case "ARCHIVING" -> "it waits for the dead-letter queue";
+            default -> "it waits to be delivered again";
+        };
+        return new Setback(
+                subject,
+                Sentences.of(subject + " has been unfinished for at least " + duration(record.ageMs())
+                                + ", and was delivered " + count(record.deliveryCount(), "time") + ": " + whereabouts)
+                        + (record.full() ? " No new record is delivered until it is finished." : ""),
+                event(
+                        GroupCause.UNACKNOWLEDGED_RECORD,
+                        record.ageMs(),
+                        holder,
+                        subject + " held it back" + (holder == null ? "" : ", not acknowledged by " + who)));
     }
 
     private @Nullable Setback deletedRecords(PartitionName name, ReplicaState leader) {

@@ -61,8 +61,7 @@ final class GroupMerge {
         long sum = 0;
         for (Committed committed : group.committed()) {
             Long highWatermark = highWatermarks.get(new PartitionName(committed.topic(), committed.partition()));
-            // The commit may be newer than the high watermark, which another broker has answered.
-            Long lag = highWatermark == null ? null : Math.max(0, highWatermark - committed.offset());
+            Long lag = highWatermark == null ? null : committed.lag(highWatermark);
             sum += lag == null ? 0 : lag;
             partitions.add(new GroupLag(
                     committed.topic(),

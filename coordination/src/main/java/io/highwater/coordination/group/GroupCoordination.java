@@ -389,6 +389,7 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     /** Heartbeat, join and leave of a share group (KIP-932). */
     public CompletableFuture<ShareGroupHeartbeatResponseData> shareGroupHeartbeat(
             GroupRequestContext caller, ShareGroupHeartbeatRequestData request) {
+        history.onEpochHeartbeat(request.groupId(), request.memberId(), request.memberEpoch());
         return ask(service -> service.shareGroupHeartbeat(caller.asContext(), request));
     }
 

@@ -167,6 +167,10 @@ final class TrackedEpochGroup extends TrackedGroup {
         if (topic != null) {
             return topic;
         }
+        if (newMetadataHash == metadataHash && protocol == GroupProtocol.SHARE) {
+            return new Trigger(
+                    GroupCause.OTHER, null, Trigger.UNKNOWN.text() + ", as it does when new partitions are ready");
+        }
         return newMetadataHash == metadataHash
                 ? Trigger.UNKNOWN
                 : new Trigger(GroupCause.TOPICS_CHANGED, null, "the topics that it uses, or their racks, changed");

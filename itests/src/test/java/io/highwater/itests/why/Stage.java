@@ -15,8 +15,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
@@ -65,6 +67,25 @@ final class Stage implements AutoCloseable {
         KcatMember member = new KcatMember(directory, cluster.bootstrapServers(), name, clientId, settings);
         atEnd(member::close);
         return member;
+    }
+
+    /** Polled by the caller. */
+    KafkaShareConsumer<String, String> share(String clientId) {
+        KafkaShareConsumer<String, String> consumer = new KafkaShareConsumer<>(
+                Map.<String, Object>of(
+                        "bootstrap.servers",
+                        cluster.bootstrapServers(),
+                        "group.id",
+                        name,
+                        "client.id",
+                        clientId,
+                        "share.acknowledgement.mode",
+                        "explicit"),
+                new StringDeserializer(),
+                new StringDeserializer());
+        atEnd(() -> consumer.close(Duration.ofSeconds(30)));
+        consumer.subscribe(List.of(name));
+        return consumer;
     }
 
     KafkaProducer<String, String> producer(Map<String, String> settings) {

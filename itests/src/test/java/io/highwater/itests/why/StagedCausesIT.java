@@ -24,7 +24,9 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.KafkaFuture;
@@ -56,6 +58,11 @@ import org.junit.jupiter.api.io.TempDir;
             "group.consumer.min.session.timeout.ms=1000",
             "group.consumer.min.heartbeat.interval.ms=300",
             "group.consumer.heartbeat.interval.ms=300",
+            "share.coordinator.state.topic.num.partitions=1",
+            "group.share.min.heartbeat.interval.ms=300",
+            "group.share.heartbeat.interval.ms=300",
+            "group.share.max.record.lock.duration.ms=600000",
+            "group.share.record.lock.duration.ms=600000",
             "group.streams.max.session.timeout.ms=600000",
             "group.streams.session.timeout.ms=600000",
             "group.streams.min.heartbeat.interval.ms=300",
@@ -76,6 +83,7 @@ class StagedCausesIT {
     List<DynamicTest> whyNamesEachCause(HighwaterTestCluster cluster) {
         Map<String, Script> scripts = new LinkedHashMap<>();
         scripts.put("open-transaction-kcat", StagedCausesIT::anOpenTransaction);
+        scripts.put("unacknowledged-share", StagedCausesIT::aRecordIsNotAcknowledged);
         scripts.put("pending-offsets", StagedCausesIT::offsetsInAnOpenTransaction);
         scripts.put("join-and-leave-kcat", StagedCausesIT::kcatJoinsAndLeaves);
         scripts.put("session-timeout-kcat", StagedCausesIT::kcatIsKilled);
@@ -157,13 +165,7 @@ class StagedCausesIT {
 
     private static void heartbeatsAreLost(Stage stage) throws Exception {
         stage.createTopic();
-        AlterConfigOp shortSession =
-                new AlterConfigOp(new ConfigEntry("consumer.session.timeout.ms", "3000"), AlterConfigOp.OpType.SET);
-        get(Clients.admin(stage.cluster)
-                .incrementalAlterConfigs(
-                        Map.of(new ConfigResource(ConfigResource.Type.GROUP, stage.name), List.of(shortSession)))
-                .all());
-        stage.cluster.awaitSameMetadata();
+        configure(stage, "consumer.session.timeout.ms", "3000");
 
         stage.java("consumer", "unheard").awaitPartitions(2);
 
@@ -334,6 +336,46 @@ class StagedCausesIT {
         KafkaStreams streams = new KafkaStreams(topology.build(), settings);
         stage.atEnd(() -> streams.close(Duration.ofSeconds(30)));
         streams.start();
+    }
+
+    private static void aRecordIsNotAcknowledged(Stage stage) throws Exception {
+        stage.createTopic();
+        configure(stage, "share.auto.offset.reset", "earliest");
+        stage.write(stage.producer(Map.of()), "held", "finished");
+        KafkaShareConsumer<String, String> holder = stage.share("holder");
+        List<ConsumerRecord<String, String>> records = Stage.eventually()
+                .pollInSameThread()
+                .until(() -> holder.poll(Duration.ofMillis(200)), polled -> !polled.isEmpty())
+                .records(new TopicPartition(stage.name, 0));
+        holder.acknowledge(records.get(1));
+        holder.commitSync(Duration.ofMinutes(1));
+        KafkaShareConsumer<String, String> other = stage.share("other");
+        Stage.eventually().pollInSameThread().untilAsserted(() -> {
+            other.poll(Duration.ofMillis(200));
+            assertThat(stage.json("group").getString("summary")).contains("with 2 members");
+        });
+        other.close(Duration.ofMinutes(1));
+
+        stage.awaitCause(
+                "UNACKNOWLEDGED_RECORD",
+                "offset 0 of " + stage.name + "-0 .* member \"holder\"" + HERE
+                        + " holds it and has not acknowledged it");
+        stage.awaitCause("MEMBER_LEFT", "member \"other\"" + HERE + " left");
+        stage.awaitSummary("\\(share, on broker \\d\\) is stable with 1 member, and 1 record behind");
+
+        stage.awaitEvent("UNACKNOWLEDGED_RECORD");
+        holder.acknowledge(records.get(0));
+        holder.commitSync(Duration.ofMinutes(1));
+        stage.awaitSummary("has no lag.* Nothing in the cluster holds it back");
+    }
+
+    private static void configure(Stage stage, String setting, String value) throws Exception {
+        AlterConfigOp change = new AlterConfigOp(new ConfigEntry(setting, value), AlterConfigOp.OpType.SET);
+        get(Clients.admin(stage.cluster)
+                .incrementalAlterConfigs(
+                        Map.of(new ConfigResource(ConfigResource.Type.GROUP, stage.name), List.of(change)))
+                .all());
+        stage.cluster.awaitSameMetadata();
     }
 
     private static void aBrokerDies(Stage stage) {

@@ -1,0 +1,21 @@
+package io.highwater.broker.inspection;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The record at the start offset of a share partition, which has been delivered and is not finished.
+ *
+ * @param state AVAILABLE, ACQUIRED or ARCHIVING
+ * @param memberId of the member that holds it; null if none does
+ * @param ageMs for at least so long it has been the oldest
+ * @param full whether no new record is delivered until it is finished
+ */
+public record UnfinishedRecord(
+        String group,
+        PartitionName partition,
+        long offset,
+        String state,
+        int deliveryCount,
+        @Nullable String memberId,
+        long ageMs,
+        boolean full) {}
