@@ -1,5 +1,7 @@
 package io.highwater.broker.config;
 
+import java.time.Duration;
+import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigDef;
@@ -19,6 +21,8 @@ abstract class AllowedValues {
             case "-" -> new Anything();
             case "present" -> new Present();
             case "filled" -> new Filled();
+            case "reset" -> new OffsetReset();
+            case "external" -> new ExternalTopic();
             default -> text.contains("..") ? Range.parse(text) : OneOf.parse(text);
         };
     }
@@ -96,6 +100,40 @@ abstract class AllowedValues {
         @Override
         String inWords() {
             return "anything but an empty value";
+        }
+    }
+
+    /** Where a share group begins. */
+    private static final class OffsetReset extends AllowedValues {
+        private static final String BY_DURATION = "by_duration:";
+
+        @Override
+        boolean allows(@Nullable Object value) {
+            String text = String.valueOf(value);
+            try {
+                return text.startsWith(BY_DURATION)
+                        ? !Duration.parse(text.substring(BY_DURATION.length())).isNegative()
+                        : text.equals("earliest") || text.equals("latest");
+            } catch (DateTimeParseException e) {
+                return false;
+            }
+        }
+
+        @Override
+        String inWords() {
+            return "earliest, latest, or by_duration: with an ISO 8601 duration such as PT1H";
+        }
+    }
+
+    private static final class ExternalTopic extends AllowedValues {
+        @Override
+        boolean allows(@Nullable Object value) {
+            return !String.valueOf(value).startsWith("__");
+        }
+
+        @Override
+        String inWords() {
+            return "a name that does not start with __";
         }
     }
 

@@ -112,6 +112,10 @@ class AlterConfigsHandlersTest {
         Errors request = Errors.INVALID_REQUEST;
         return Stream.of(
                 arguments(group, "g", "no.such", "1", config, "Unknown group config name: no.such"),
+                arguments(group, "g", "share.auto.offset.reset", "by_duration:nonsense", config, "such as PT1H"),
+                arguments(group, "g", "share.auto.offset.reset", "by_duration:-PT1H", config, "such as PT1H"),
+                arguments(group, "g", "share.auto.offset.reset", "EARLIEST", config, "earliest, latest"),
+                arguments(group, "g", "errors.deadletterqueue.topic.name", "__x", config, "does not start with __"),
                 arguments(group, "g", "consumer.session.timeout.ms", "x", config, "not a value of type int"),
                 arguments(
                         group,
