@@ -5,11 +5,8 @@ import io.highwater.coordination.delivery.DeadLetters;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.TimestampType;
@@ -17,12 +14,14 @@ import org.apache.kafka.common.record.internal.DefaultRecord;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
 import org.apache.kafka.common.record.internal.Record;
-import org.jspecify.annotations.Nullable;
 
 /** Builds one batch for a dead-letter queue, with Kafka's headers. Waits for the disk if it copies records. */
 final class DeadLetterBatch {
     private static final int MAX_LETTERS = 1_000;
-    private static final int READ_BYTES = 256 << 10;
+
+    /** Only a single letter makes it larger, whatever the topic allows. */
+    private static final int FULL_BYTES = 1 << 20;
+
     private static final int FIRST_BUFFER_BYTES = 4096;
 
     private final String group;
@@ -36,11 +35,6 @@ final class DeadLetterBatch {
     private int count;
     private int withoutCopy;
 
-    /** The records that were read last, and the first of them that was not passed yet. */
-    private Iterator<Record> read = Collections.emptyIterator();
-
-    private @Nullable Record next;
-
     /** Takes letters from the beginning of the list, until the batch is full. */
     DeadLetterBatch(
             String group, Partition source, List<DeadLetters> letters, boolean copies, int maxBytes, long wallMs) {
@@ -49,9 +43,15 @@ final class DeadLetterBatch {
         this.copies = copies;
         this.maxBytes = maxBytes;
         this.wallMs = wallMs;
+        try (SourceRecords originals = new SourceRecords(source)) {
+            addAll(letters, originals);
+        }
+    }
+
+    private void addAll(List<DeadLetters> letters, SourceRecords originals) {
         for (DeadLetters range : letters) {
             long offset = range.firstOffset();
-            while (offset <= range.lastOffset() && count < MAX_LETTERS && add(range, offset)) {
+            while (offset <= range.lastOffset() && count < MAX_LETTERS && add(range, offset, originals)) {
                 offset++;
             }
             if (offset > range.firstOffset()) {
@@ -77,40 +77,20 @@ final class DeadLetterBatch {
         return withoutCopy;
     }
 
-    private boolean add(DeadLetters range, long offset) {
+    private boolean add(DeadLetters range, long offset, SourceRecords originals) {
         Header[] headers = headers(range, offset);
-        Record original = copies ? recordAt(offset) : null;
+        Record original = copies ? originals.at(offset) : null;
         ByteBuffer key = original == null ? null : original.key();
         ByteBuffer value = original == null ? null : original.value();
-        boolean fits =
-                builder.estimatedSizeInBytes() + DefaultRecord.sizeInBytes(count, 0, key, value, headers) <= maxBytes;
-        if (!fits && count > 0) {
+        long bytes = (long) builder.estimatedSizeInBytes() + DefaultRecord.sizeInBytes(count, 0, key, value, headers);
+        if (count > 0 && bytes > Math.min(maxBytes, FULL_BYTES)) {
             return false;
         }
+        boolean fits = bytes <= maxBytes;
         builder.append(wallMs, fits ? key : null, fits ? value : null, headers);
         withoutCopy += copies && (original == null || !fits) ? 1 : 0;
         count++;
         return true;
-    }
-
-    /** Null if retention or compaction has removed it. Offsets must be asked for in ascending order. */
-    private @Nullable Record recordAt(long offset) {
-        if (!skipTo(offset)) {
-            try {
-                read = source.reads().readToLoad(offset, READ_BYTES).records().iterator();
-            } catch (OffsetOutOfRangeException deleted) {
-                return null;
-            }
-            boolean unused = skipTo(offset);
-        }
-        return next != null && next.offset() == offset ? next : null;
-    }
-
-    private boolean skipTo(long offset) {
-        while ((next == null || next.offset() < offset) && read.hasNext()) {
-            next = read.next();
-        }
-        return next != null && next.offset() >= offset;
     }
 
     private Header[] headers(DeadLetters range, long offset) {

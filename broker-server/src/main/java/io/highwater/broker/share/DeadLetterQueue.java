@@ -8,6 +8,7 @@ import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.access.ErrorAnswers;
 import io.highwater.coordination.delivery.DeadLetters;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
@@ -34,6 +35,9 @@ public final class DeadLetterQueue {
     private final DiskWorkers disk;
     private final Retries retries;
     private final ShareMetrics metrics;
+
+    /** A group has one batch in memory, however many of its partitions wait for a slow topic. */
+    private final Turns turns = new Turns();
 
     /** What one attempt was about, and how it ended. */
     private record Attempt(List<DeadLetters> letters, ApiError error) {}
@@ -76,10 +80,15 @@ public final class DeadLetterQueue {
     }
 
     private CompletableFuture<Attempt> attempt(String group, Partition source, List<DeadLetters> letters) {
-        return topics.usable(settings.apply(group).deadLetterTopic())
-                .thenCompose(topic ->
-                        disk.submit(() -> send(group, source, letters, topic)).toCompletionStage())
-                .thenCompose(sent -> sent)
+        Callable<CompletableFuture<Attempt>> send =
+                () -> topics.usable(settings.apply(group).deadLetterTopic())
+                        .thenCompose(topic -> send(group, source, letters, topic));
+        return turns.run(
+                        group,
+                        () -> disk.submit(send)
+                                .toCompletionStage()
+                                .toCompletableFuture()
+                                .thenCompose(sent -> sent))
                 .exceptionally(failure -> new Attempt(letters, errorOf(ErrorAnswers.unwrap(failure))));
     }
 
