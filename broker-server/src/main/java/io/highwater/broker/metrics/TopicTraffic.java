@@ -12,6 +12,10 @@ public final class TopicTraffic {
     final LongAdder failedProduceRequests = new LongAdder();
     final LongAdder fetchRequests = new LongAdder();
     final LongAdder failedFetchRequests = new LongAdder();
+    final LongAdder shareFetchRequests = new LongAdder();
+    final LongAdder failedShareFetchRequests = new LongAdder();
+    final LongAdder shareAcknowledgements = new LongAdder();
+    final LongAdder failedShareAcknowledgements = new LongAdder();
     final LongAdder damaged = new LongAdder();
     final LongAdder malformed = new LongAdder();
     final LongAdder keyless = new LongAdder();
@@ -58,6 +62,18 @@ public final class TopicTraffic {
     public void fetched(long sizeBytes) {
         fetchRequests.increment();
         bytesOut.add(sizeBytes);
+    }
+
+    /** A share consumer has fetched from the topic; {@code failed} if a partition has an error. */
+    public void shareFetched(boolean failed) {
+        shareFetchRequests.increment();
+        failedShareFetchRequests.add(failed ? 1 : 0);
+    }
+
+    /** The same for its acknowledgements. */
+    public void shareAcknowledged(boolean failed) {
+        shareAcknowledgements.increment();
+        failedShareAcknowledgements.add(failed ? 1 : 0);
     }
 
     /** A follower has fetched, which does not count as traffic of the topic. */

@@ -14,7 +14,12 @@ import java.util.function.Function;
 public final class TrafficMetrics implements SeriesSource {
     private static final String STEM = "kafka_server_brokertopicmetrics_";
 
-    private record Family(String name, String help, Function<TopicTraffic, LongAdder> of) {}
+    private record Family(String name, String help, Function<TopicTraffic, LongAdder> of) {
+        /** Most topics have no share groups, and need no series for them. */
+        boolean showsZero() {
+            return !name.contains("share");
+        }
+    }
 
     private static final List<Family> FAMILIES = List.of(
             new Family("bytesin", "Bytes of records appended by producers and coordinators", topic -> topic.bytesIn),
@@ -28,6 +33,22 @@ public final class TrafficMetrics implements SeriesSource {
                     "Fetches of consumers and followers, one for each partition",
                     topic -> topic.fetchRequests),
             new Family("failedfetchrequests", "Fetches refused", topic -> topic.failedFetchRequests),
+            new Family(
+                    "totalsharefetchrequests",
+                    "Fetches of share consumers; also by topic",
+                    topic -> topic.shareFetchRequests),
+            new Family(
+                    "failedsharefetchrequests",
+                    "Fetches of share consumers with an error; also by topic",
+                    topic -> topic.failedShareFetchRequests),
+            new Family(
+                    "totalshareacknowledgementrequests",
+                    "Requests with acknowledgements; also by topic",
+                    topic -> topic.shareAcknowledgements),
+            new Family(
+                    "failedshareacknowledgementrequests",
+                    "Requests with acknowledgements that failed; also by topic",
+                    topic -> topic.failedShareAcknowledgements),
             new Family("invalidmessagecrcrecords", "Batches with a wrong checksum", topic -> topic.damaged),
             new Family(
                     "invalidoffsetorsequencerecords",
@@ -115,7 +136,12 @@ public final class TrafficMetrics implements SeriesSource {
     }
 
     private void write(SeriesWriter out, Family family) {
-        topics.forEach((topic, counts) -> out.sample(family.of.apply(counts).sum(), "topic", topic));
+        topics.forEach((topic, counts) -> {
+            long count = family.of.apply(counts).sum();
+            if (count > 0 || family.showsZero()) {
+                out.sample(count, "topic", topic);
+            }
+        });
         out.sample(sum(family));
     }
 

@@ -1,6 +1,7 @@
 package io.highwater.broker.api.share;
 
 import io.highwater.broker.api.share.ShareRequest.CurrentLeader;
+import io.highwater.broker.metrics.TopicTraffic;
 import io.highwater.broker.share.ShareErrors;
 import io.highwater.coordination.share.SharePartitionId;
 import java.util.HashMap;
@@ -23,6 +24,7 @@ final class ShareFetchAnswer {
     private final ShareRequest share;
     private final ShareFetchResponseData response;
     private final Map<SharePartitionId, PartitionData> partitions = new HashMap<>();
+    private final Map<SharePartitionId, ApiError> results = new HashMap<>();
 
     ShareFetchAnswer(ShareRequest share) {
         this.share = share;
@@ -31,6 +33,7 @@ final class ShareFetchAnswer {
     }
 
     void addError(SharePartitionId id, ApiError error) {
+        results.put(id, error);
         PartitionData partition = of(id).setErrorCode(error.error().code()).setErrorMessage(error.message());
         if (error.is(Errors.NOT_LEADER_OR_FOLLOWER)) {
             addLeader(share.currentLeader(id), partition);
@@ -46,6 +49,7 @@ final class ShareFetchAnswer {
     ApiMessage with(List<SharePartitionRead> reads, Map<SharePartitionId, ApiError> acknowledged) {
         for (SharePartitionRead read : reads) {
             read.dropIfEnded();
+            results.put(read.id(), ApiError.NONE);
             if (!read.acquired().isEmpty()) {
                 of(read.id())
                         .setRecords(read.records())
@@ -59,6 +63,7 @@ final class ShareFetchAnswer {
                 addError(read.id(), ShareErrors.ofFetch(read.error()));
             }
         }
+        share.count(results, TopicTraffic::shareFetched);
         acknowledged.forEach((id, error) ->
                 of(id).setAcknowledgeErrorCode(error.error().code()).setAcknowledgeErrorMessage(error.message()));
         return response;

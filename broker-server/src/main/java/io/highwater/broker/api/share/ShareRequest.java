@@ -2,6 +2,7 @@ package io.highwater.broker.api.share;
 
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.share.ShareSessions.Member;
+import io.highwater.broker.metrics.TopicTraffic;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.PartitionLookup;
 import io.highwater.broker.share.SharePartition;
@@ -15,6 +16,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -31,6 +34,10 @@ final class ShareRequest {
     private final Member member;
     private final ShareSettings settings;
     private final Map<Uuid, Errors> topicErrors = new HashMap<>();
+
+    /** Any thread. */
+    private final Map<Uuid, TopicTraffic> traffic = new ConcurrentHashMap<>();
+
     private final Map<SharePartitionId, CompletableFuture<ApiError>> acknowledged = new LinkedHashMap<>();
 
     /** @throws ApiException if share groups are off, or an id is invalid */
@@ -70,6 +77,9 @@ final class ShareRequest {
         }
         PartitionLookup found = services.partitions().lookup(id.topicId(), id.partition());
         Partition partition = found.partition();
+        if (partition != null) {
+            traffic.put(id.topicId(), partition.traffic());
+        }
         return partition == null || partition.role().leading()
                 ? found
                 : new PartitionLookup(null, Errors.NOT_LEADER_OR_FOLLOWER);
@@ -86,8 +96,21 @@ final class ShareRequest {
                 .thenApply(done -> {
                     Map<SharePartitionId, ApiError> results = new LinkedHashMap<>();
                     acknowledged.forEach((id, result) -> results.put(id, result.join()));
+                    count(results, TopicTraffic::shareAcknowledged);
                     return results;
                 });
+    }
+
+    /** Calls {@code meter} once for each topic with a replica here, and says whether one of its partitions has failed. */
+    void count(Map<SharePartitionId, ApiError> results, BiConsumer<TopicTraffic, Boolean> meter) {
+        Map<Uuid, Boolean> failed = new HashMap<>();
+        results.forEach((id, error) -> failed.merge(id.topicId(), error.isFailure(), Boolean::logicalOr));
+        failed.forEach((topicId, hasFailed) -> {
+            TopicTraffic topic = traffic.get(topicId);
+            if (topic != null) {
+                meter.accept(topic, hasFailed);
+            }
+        });
     }
 
     /** Where a partition is led, for a client that has asked the wrong broker; null if nowhere. */
