@@ -115,6 +115,11 @@ public final class SharePartition {
         });
     }
 
+    /** False once it has ended, too. */
+    public synchronized boolean has(String member) {
+        return ended == null && members.contains(member);
+    }
+
     public synchronized boolean isAnyHeldBy(String member) {
         return ended == null && records != null && records.isAnyHeldBy(member);
     }
@@ -210,6 +215,9 @@ public final class SharePartition {
                 .thenAccept(stored -> update(tasks -> {
                     isReading = false;
                     if (stored.error().isFailure()) {
+                        if (ShareErrors.isPassing(stored.error())) { // others could come with each fetch
+                            onRefused(stored.error(), tasks);
+                        }
                         end(stored.error(), tasks);
                         return;
                     }

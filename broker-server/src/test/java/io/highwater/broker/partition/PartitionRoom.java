@@ -34,7 +34,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /** A partition over a real log in a temporary directory, with time, controller and followers played by the test. */
-final class PartitionRoom implements AutoCloseable, ControllerRequests, PartitionEvents, ReplicaDirectory {
+public final class PartitionRoom implements AutoCloseable, ControllerRequests, PartitionEvents, ReplicaDirectory {
     volatile boolean diskIsFull;
 
     /** Of the first partition. */
@@ -70,7 +70,7 @@ final class PartitionRoom implements AutoCloseable, ControllerRequests, Partitio
     private final Path directory;
     private final List<Partition> partitions = new ArrayList<>();
 
-    PartitionRoom(Path directory) {
+    public PartitionRoom(Path directory) {
         this.directory = directory;
     }
 
@@ -118,7 +118,7 @@ final class PartitionRoom implements AutoCloseable, ControllerRequests, Partitio
     }
 
     /** A partition that leads alone. */
-    Partition alone() {
+    public Partition alone() {
         Partition partition = partition(0, Map.of());
         partition.lead(new Leadership(0, 0, List.of(NODE), List.of(NODE)));
         return partition;

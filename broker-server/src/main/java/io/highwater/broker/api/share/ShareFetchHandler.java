@@ -91,12 +91,13 @@ final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData> {
         }
     }
 
-    /** Clients ask for a session again without a pause. */
+    /** Some refusals wait, because clients repeat the request without a pause. */
     private Future<@Nullable ApiMessage> refuse(ApiException refusal, int maxWaitMs) {
         Errors error = Errors.forException(refusal);
         ApiMessage response =
                 new ShareFetchResponseData().setErrorCode(error.code()).setErrorMessage(refusal.getMessage());
-        if (error != Errors.SHARE_SESSION_LIMIT_REACHED || maxWaitMs <= 0) {
+        boolean isLasting = error == Errors.SHARE_SESSION_LIMIT_REACHED || error == Errors.UNSUPPORTED_VERSION;
+        if (!isLasting || maxWaitMs <= 0) {
             return Future.succeededFuture(response);
         }
         Promise<@Nullable ApiMessage> later = Promise.promise();

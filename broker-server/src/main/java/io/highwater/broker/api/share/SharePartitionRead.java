@@ -119,7 +119,8 @@ final class SharePartitionRead {
     private void take(AcquireRequest wanted, FetchOutcome outcome, boolean plaintext) throws IOException {
         LogSlice slice = outcome.slice();
         ByteBuffer view = slice.view();
-        SliceBatches batches = new SliceBatches(view, endOffset(outcome), outcome.aborted());
+        // The records can be newer than the watermark in the outcome.
+        SliceBatches batches = new SliceBatches(view, shared.partition().highWatermark(), outcome.aborted());
         List<AcquiredRange> taken = shared.acquire(wanted, fetchOffset, batches, settings.limits());
         if (taken.isEmpty()) {
             long before = fetchOffset;

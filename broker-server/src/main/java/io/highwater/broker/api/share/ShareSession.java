@@ -77,7 +77,8 @@ final class ShareSession {
         if (entry == null) {
             return null;
         }
-        if (entry.joined == null || entry.joined.ended() != null) {
+        // A former session of the member may have left it after this one has joined.
+        if (entry.joined == null || !entry.joined.has(member)) {
             entry.joined = all.join(id.group(), partition, member);
         }
         return entry.joined;

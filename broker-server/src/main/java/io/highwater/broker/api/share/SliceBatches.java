@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -16,11 +18,16 @@ import org.apache.kafka.common.utils.internals.AbstractIterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks over the headers of the batches that were read. It ends before offsets that cannot be right: checksums do not
- * cover them, and records that a damaged one skips would be archived. The log checks what is read repeatedly.
+ * Walks over the batches that were read. It ends before a damaged one, whose records Java's consumer would reject for
+ * good, and before offsets that cannot be right, which checksums do not cover. The log checks and repairs what is read
+ * repeatedly.
  */
 final class SliceBatches implements LogBatches {
+    private static final int COPY_BYTES = 8 << 10;
+
+    private final ByteBuffer slice;
     private final AbstractIterator<MutableRecordBatch> batches;
+    private final byte[] copy;
     private final long endOffset;
     private final Map<Long, List<AbortedTxn>> abortedByProducer;
 
@@ -37,7 +44,9 @@ final class SliceBatches implements LogBatches {
      * @param aborted null if the group reads uncommitted records too
      */
     SliceBatches(ByteBuffer slice, long endOffset, @Nullable List<AbortedTxn> aborted) {
+        this.slice = slice.slice();
         this.batches = MemoryRecords.readableRecords(slice.slice()).batchIterator();
+        this.copy = new byte[Math.min(COPY_BYTES, slice.remaining())];
         this.endOffset = endOffset;
         this.abortedByProducer = aborted == null || aborted.isEmpty()
                 ? Map.of()
@@ -53,14 +62,18 @@ final class SliceBatches implements LogBatches {
             RecordBatch batch = batches.next();
             long first = batch.baseOffset();
             long last = batch.lastOffset();
-            if (first <= current.lastOffset() || last < first || last >= endOffset || overlapsNext(last)) {
+            if (first <= current.lastOffset()
+                    || last < first
+                    || last >= endOffset
+                    || overlapsNext(last)
+                    || !isIntact(batch, current.end())) {
                 return false;
             }
             current = new Passed(first, last, current.end(), current.end() + batch.sizeInBytes());
             passed.add(current);
             isDeliverable = !batch.isControlBatch() && !Objects.equals(batch.countOrNull(), 0) && !isAborted(batch);
             return true;
-        } catch (KafkaException damaged) {
+        } catch (KafkaException | InternalError damaged) { // the second if the mapped file has been cut
             return false;
         }
     }
@@ -97,6 +110,21 @@ final class SliceBatches implements LogBatches {
             }
         }
         throw new IllegalStateException("no batch has the acquired offset " + offset);
+    }
+
+    /** On a copy: if the file has been cut, copying throws, but a checksum of the mapped bytes kills the JVM. */
+    private boolean isIntact(RecordBatch batch, int start) {
+        if (batch.magic() < RecordBatch.MAGIC_VALUE_V2) {
+            return true;
+        }
+        CRC32C crc = new CRC32C();
+        int end = start + batch.sizeInBytes();
+        for (int at = start + DefaultRecordBatch.CRC_OFFSET + Integer.BYTES; at < end; at += copy.length) {
+            int length = Math.min(copy.length, end - at);
+            slice.get(at, copy, 0, length);
+            crc.update(copy, 0, length);
+        }
+        return crc.getValue() == batch.checksum();
     }
 
     private boolean overlapsNext(long lastOffset) {
