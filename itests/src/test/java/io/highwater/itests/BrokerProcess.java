@@ -28,9 +28,9 @@ final class BrokerProcess implements AutoCloseable {
     private final NodeProcess process;
 
     /** @param directory for all files of the node */
-    BrokerProcess(Path directory) {
+    BrokerProcess(Path directory, String... javaOptions) {
         this.directory = directory;
-        this.process = new NodeProcess(directory);
+        this.process = new NodeProcess(directory, javaOptions);
         List<Integer> ports = Ports.free(2);
         this.clientPort = ports.get(0);
         this.controllerPort = ports.get(1);

@@ -63,7 +63,7 @@ public final class ShareGroups {
     }
 
     /** Returns when the broker that the client asks has the settings. */
-    static void configure(Admin admin, String group, Map<String, String> settings)
+    public static void configure(Admin admin, String group, Map<String, String> settings)
             throws InterruptedException, ExecutionException {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.GROUP, group);
         List<AlterConfigOp> changes = settings.entrySet().stream()
@@ -78,7 +78,7 @@ public final class ShareGroups {
         });
     }
 
-    static Map<TopicPartition, SharePartitionOffsetInfo> offsets(Admin admin, String group)
+    public static Map<TopicPartition, SharePartitionOffsetInfo> offsets(Admin admin, String group)
             throws InterruptedException, ExecutionException {
         Map<TopicPartition, SharePartitionOffsetInfo> all =
                 new HashMap<>(admin.listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))

@@ -20,7 +20,10 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -189,6 +192,37 @@ class ShareGroupsIT {
         }
     }
 
+    @Test
+    void requestsAreCountedForTheirTopic() throws Exception {
+        write(0, 1);
+        setStartOffset(0);
+        try (RawShareConsumer member = raw()) {
+            member.fetch();
+            member.acknowledge(new Ack(0, 9, ShareRequests.ACCEPT));
+            member.acknowledge(new Ack(0, 0, ShareRequests.ACCEPT));
+        }
+
+        Scrape scrape = Scrape.of(cluster.broker(1));
+        assertThat(Stream.of("totalsharefetch", "totalshareacknowledgement", "failedshareacknowledgement")
+                        .map(what -> scrape.value(
+                                "kafka_server_brokertopicmetrics_" + what + "requests_total{topic=\"" + name + "\"}")))
+                .containsExactly(1.0, 2.0, 1.0);
+    }
+
+    @Test
+    void whileShareGroupsAreOffAFetchIsRefusedOnlyAfterItsWait() throws Exception {
+        setShareVersion(0, UpgradeType.SAFE_DOWNGRADE);
+        try (RawShareConsumer member = raw()) {
+            long before = System.nanoTime();
+
+            assertThat(member.fetch(request -> request.setMaxWaitMs(300))).isEqualTo("UNSUPPORTED_VERSION");
+
+            assertThat(Duration.ofNanos(System.nanoTime() - before)).isGreaterThan(Duration.ofMillis(200));
+        } finally {
+            setShareVersion(2, UpgradeType.UPGRADE);
+        }
+    }
+
     /** Kafka goes on with what it has in memory while any session is open. */
     @Test
     void newOffsetsHoldAlthoughAFormerMemberKeepsItsSession() throws Exception {
@@ -330,6 +364,14 @@ class ShareGroupsIT {
                                 Stream.of("--bootstrap-server", cluster.bootstrapServers(), "--group", name),
                                 Stream.of(arguments))
                         .toArray(String[]::new));
+    }
+
+    private void setShareVersion(int version, UpgradeType type) throws Exception {
+        admin.updateFeatures(
+                        Map.of("share.version", new FeatureUpdate((short) version, type)), new UpdateFeaturesOptions())
+                .all()
+                .get();
+        cluster.createTopic(name + version, 1); // returns when the broker has applied later metadata
     }
 
     private void setQuota(ClientQuotaEntity client, Double bytesPerSecond) throws Exception {

@@ -240,7 +240,7 @@ class ShareRequestsIT {
 
         assertThat(String.join("; ", deliveries))
                 .isEqualTo("0-4 x1; 0-4 x2; 0-4 x3; 0-1 x4; 0-0 x5; 1-1 x5; 2-3 x4; 2-2 x5; 3-3 x5; 4-4 x4; 4-4 x5");
-        await().until(() -> offset().startOffset() == 5);
+        await().until(() -> offset().lag().equals(Optional.of(0L)));
     }
 
     @Test

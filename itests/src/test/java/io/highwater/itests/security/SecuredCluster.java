@@ -224,6 +224,10 @@ final class SecuredCluster implements AutoCloseable {
         settings.put("transaction.state.log.replication.factor", copies);
         settings.put("transaction.state.log.num.partitions", "3");
         settings.put("transaction.state.log.min.isr", size > 1 ? "2" : "1");
+        settings.put("share.coordinator.state.topic.replication.factor", copies);
+        settings.put("share.coordinator.state.topic.num.partitions", "3");
+        settings.put("group.share.min.heartbeat.interval.ms", "200");
+        settings.put("group.share.heartbeat.interval.ms", "200");
         settings.put("group.initial.rebalance.delay.ms", "0");
         settings.put("highwater.http.port", "-1");
         return settings.entrySet().stream()
