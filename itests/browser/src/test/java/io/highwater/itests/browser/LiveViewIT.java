@@ -216,6 +216,7 @@ class LiveViewIT {
         cluster.createTopic(topic + "-wide", List.of(List.of(1, 2, 3), List.of(2, 3, 1)), Map.of());
         try (LiveViewPage live = LiveViewPage.open(browser, cluster.broker(1))) {
             Page page = live.page();
+            assertThat(page.locator("main")).isVisible(); // it is hidden until the first answers have come
             page.keyboard().press("Tab");
             assertThat(page.locator(":focus")).hasText("Skip to the partitions");
             page.keyboard().press("Enter");
@@ -227,10 +228,10 @@ class LiveViewIT {
             Locator second = live.card(topic + "-wide", 1).locator("button.open");
             assertThat(second).isFocused();
             page.keyboard().press("Enter");
-            assertThat(page.locator("dialog h2")).hasText(topic + "-wide-1");
-            assertThat(page.locator("dialog td").first()).not().isEmpty();
+            assertThat(page.locator("#partition h2")).hasText(topic + "-wide-1");
+            assertThat(page.locator("#partition td").first()).not().isEmpty();
             page.keyboard().press("Escape");
-            assertThat(page.locator("dialog")).isHidden();
+            assertThat(page.locator("#partition")).isHidden();
             assertThat(second).isFocused();
             assertThat(page.evaluate(NAMELESS)).isEqualTo(List.of());
             assertThat(live.errors()).isEmpty();
