@@ -116,17 +116,21 @@ class LeaksIT {
         return growing;
     }
 
-    /** The counts of map entries and their like vary so much that one round can hide a leak. */
+    /**
+     * The counts of map entries and their like vary so much that one round can hide a leak. They also rise in small
+     * steps and fall in a large one, so most steps can be up although the count is back where it was.
+     */
     private static boolean keepsGrowing(String resource, List<Long> levels) {
         long[] steps = IntStream.range(1, levels.size())
                 .mapToLong(i -> levels.get(i) - levels.get(i - 1))
                 .sorted()
                 .toArray();
         long median = steps[(steps.length - 1) / 2];
+        boolean isBack = levels.get(levels.size() - 1) <= levels.get(levels.size() - MIN_ROUNDS);
         // The JVM itself adds some classes and arrays in each round, for as long as it finds hot code.
         boolean ofTheJdk = resource.matches("(\\[|java[.]|jdk[.]|sun[.]).*");
         return steps[0] >= (ofTheJdk ? 2 * TENANTS : TENANTS / 2)
-                || (resource.startsWith("java.util.") && median >= 2 * TENANTS);
+                || (resource.startsWith("java.util.") && median >= 2 * TENANTS && !isBack);
     }
 
     /** Returns the counts when all tenants of this round are gone. */
