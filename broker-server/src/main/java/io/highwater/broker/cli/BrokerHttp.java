@@ -19,6 +19,7 @@ import java.util.Base64;
 import java.util.Map;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigDef;
@@ -48,6 +49,7 @@ final class BrokerHttp {
         if (base.getHost() == null
                 || base.getPort() > Character.MAX_VALUE
                 || base.getRawQuery() != null
+                || base.getRawFragment() != null
                 || base.getRawUserInfo() != null
                 || !(isEncrypted() || "http".equals(base.getScheme()))) {
             throw wrongUrl(url);
@@ -80,9 +82,13 @@ final class BrokerHttp {
             return "; --url names a broker's HTTP port, which is 9094 after highwater cluster up";
         }
         if (failure instanceof SSLException) {
-            return "; --command-config FILE names the authorities to trust, with ssl.truststore.*";
+            return failure instanceof SSLHandshakeException
+                    ? "; --command-config FILE names the authorities to trust, with ssl.truststore.*"
+                    : "; if the broker does not use TLS, --url begins with http://";
         }
-        return isEncrypted() ? "" : "; if the broker uses TLS, --url begins with https://";
+        return isEncrypted()
+                ? ""
+                : "; --url names a broker's HTTP port, not that for Kafka clients, and with TLS begins with https://";
     }
 
     private JsonObject exchange(HttpURLConnection connection) throws IOException {
@@ -106,7 +112,9 @@ final class BrokerHttp {
         if (status == HttpURLConnection.HTTP_UNAUTHORIZED) {
             error += "; --command-config FILE can have " + TOKEN + ", sasl.jaas.config or ssl.keystore.*";
         } else if (status == HttpURLConnection.HTTP_NOT_FOUND && !error.matches("there is no (group|topic) .*")) {
-            error = base + " cannot say why: it is an older release, or runs without the console";
+            error = base.getRawPath().isEmpty()
+                    ? base + " cannot say why: it is an older release, or runs without the console"
+                    : base + " has no /api/why below it; try --url without " + base.getRawPath();
         }
         throw new StartRefusedException(error);
     }

@@ -55,12 +55,28 @@ class WhyCommandIT {
                 List.of("why", "broker", "1"),
                 List.of("why", "group", "g", "--url"),
                 List.of("why", "group", "g", "--url", "localhost:9404"),
+                List.of("why", "group", "g", "--url", "http://127.0.0.1:1/#groups"),
                 List.of("why", "group", "g", "--bootstrap-server", "localhost:9092"))) {
             CommandRun run = CommandRun.of(words.toArray(String[]::new));
 
             assertThat(run.exitCode()).as("%s", words).isEqualTo(2);
             assertThat(run.err()).startsWith("highwater: ").hasLineCount(1);
         }
+    }
+
+    @Test
+    @HighwaterCluster(config = "highwater.http.port=0")
+    void aWrongUrlGetsAHintThatFits(HighwaterTestCluster cluster) {
+        Map.of(
+                        "http://" + cluster.bootstrapServers(),
+                        "not that for Kafka clients",
+                        url("https", cluster),
+                        "--url begins with http://",
+                        url("http", cluster) + "/api/why",
+                        "try --url without /api/why")
+                .forEach((url, hint) -> assertThat(
+                                CommandRun.of("why", "group", "g", "--url", url).err())
+                        .contains(hint));
     }
 
     @Test
