@@ -213,6 +213,20 @@ class RepairIT {
                 .hasMessageContaining("TOPIC-PARTITION:FIRST-LAST:TOPIC_ID");
     }
 
+    @Test
+    void anAcceptedLossOfOtherOffsetsIsNamed() throws Exception {
+        write("unfit", List.of(2));
+        damage(2, "unfit", 4, 5);
+        String report = awaitEvent("unfit", "No replica has a good copy of offsets [4-4]");
+
+        accept(report.replace("unfit-0:4-4:", "unfit-0:3-3:"));
+
+        assertThat(awaitEvent("unfit", "do not cover them"))
+                .contains("accepted losses [unfit-0:3-3:", "=[unfit-0:4-4:");
+        accept(report);
+        assertThat(awaitEvent("unfit", "Repaired segment")).contains("[4-4]");
+    }
+
     private static List<String> write(String topic, List<Integer> replicas) throws Exception {
         cluster.createTopic(topic, List.of(replicas), Map.of());
         List<String> values =

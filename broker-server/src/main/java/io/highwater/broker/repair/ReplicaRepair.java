@@ -197,11 +197,22 @@ final class ReplicaRepair {
         List<Hole> named = holes.stream().limit(MAX_NAMED).toList();
         String entries = named.stream().map(hole -> lossOf(hole).toString()).collect(Collectors.joining(",", "[", "]"));
         reportOnce(
-                verdict + named + (holes.size() > MAX_NAMED ? " and more: " : ": ") + why
+                verdict + named + (holes.size() > MAX_NAMED ? " and more: " : ": ") + why + unfitLosses(holes)
                         + ". Readers stop there, and the damaged files stay. To give these records up:"
                         + " kafka-configs.sh --bootstrap-server HOST:PORT --alter --entity-type brokers --entity-default --add-config '"
                         + AcceptedLoss.SETTING + "=" + entries + "'",
                 lost);
+    }
+
+    /** Tells an operator who has accepted other offsets, or those of another topic id, why nothing happens. */
+    private String unfitLosses(List<Hole> holes) {
+        List<AcceptedLoss> unfit = acceptedLosses().stream()
+                .filter(loss ->
+                        loss.partition().equals(partition.topicPartition().toString()))
+                .filter(loss -> holes.stream().map(this::lossOf).noneMatch(loss::covers))
+                .limit(MAX_NAMED)
+                .toList();
+        return unfit.isEmpty() ? "" : "; the accepted losses " + unfit + " do not cover them";
     }
 
     private void reportOnce(String text, List<Hole> lost) {
@@ -216,10 +227,14 @@ final class ReplicaRepair {
         return missing.values().stream().flatMap(List::stream).toList();
     }
 
-    private PeerCopies copies() {
-        List<AcceptedLoss> accepted = services.config().current().getList(AcceptedLoss.SETTING).stream()
+    private List<AcceptedLoss> acceptedLosses() {
+        return services.config().current().getList(AcceptedLoss.SETTING).stream()
                 .flatMap(entry -> AcceptedLoss.parse(entry).stream())
                 .toList();
+    }
+
+    private PeerCopies copies() {
+        List<AcceptedLoss> accepted = acceptedLosses();
         return new PeerCopies(log, peers, hole -> accepted.stream().anyMatch(loss -> loss.covers(lossOf(hole))));
     }
 
