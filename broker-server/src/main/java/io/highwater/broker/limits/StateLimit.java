@@ -135,6 +135,7 @@ public final class StateLimit implements SeriesSource {
         }
         StateKind largest = counts.largest();
         return "they would exceed highwater.state.max.bytes=" + maxBytes + ", of which " + largest.inWords() + " use "
-                + counts.bytes(largest) + "; " + largest.remedy() + ", or give it more heap";
+                + counts.bytes(largest) + "; " + largest.remedy()
+                + ", or raise that limit, which by default follows the heap";
     }
 }

@@ -16,6 +16,7 @@ class StateLimitTest {
 
         assertThat(StateKind.values()).filteredOn(limit::isFull).containsExactly(StateKind.PARTITIONS);
         assertThat(limit.mayExistingGrow()).isTrue();
+        assertThat(limit.refuse(StateKind.PARTITIONS)).contains("delete topics, or raise that limit");
     }
 
     @Test
