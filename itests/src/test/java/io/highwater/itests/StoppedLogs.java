@@ -29,7 +29,8 @@ public final class StoppedLogs {
                         offset(log, "log-start"),
                         offset(log, "recovery-point"),
                         offset(log, "cleaner") > 0,
-                        Files.exists(data.resolve(".kafka_cleanshutdown")));
+                        Files.exists(data.resolve(".kafka_cleanshutdown")),
+                        !entries(log, "log-start").isEmpty());
                 assertThat(check.run(SegmentReader.throughCache(SegmentReader.Pace.FREE)))
                         .as("damage in %s", log)
                         .isEmpty();
@@ -40,10 +41,15 @@ public final class StoppedLogs {
     }
 
     private static long offset(Path log, String checkpoint) throws IOException {
+        return entries(log, checkpoint).stream().findFirst().orElse(0L);
+    }
+
+    /** One offset, or none. */
+    private static List<Long> entries(Path log, String checkpoint) throws IOException {
         return CheckpointFormat.readLines(log.resolveSibling(checkpoint + "-offset-checkpoint")).stream()
                 .map(line -> line.split(" ", -1))
                 .filter(words -> log.endsWith(words[0] + "-" + words[1]))
-                .mapToLong(words -> Long.parseLong(words[2]))
-                .sum();
+                .map(words -> Long.parseLong(words[2]))
+                .toList();
     }
 }

@@ -46,7 +46,8 @@ public record DirectoryVerifier(Path path, VerifyProgress progress) {
                 stopped.logStartOffsets().getOrDefault(name, 0L),
                 stopped.recoveryPoints().getOrDefault(name, 0L),
                 stopped.cleanerOffsets().containsKey(name) || Topic.isInternal(name.topic()),
-                stopped.cleanShutdown());
+                stopped.cleanShutdown(),
+                stopped.logStartOffsets().containsKey(name));
         try {
             for (Damage damage : check.run(SegmentReader.throughCache(progress::onRead))) {
                 findings.add(new VerifyFinding(

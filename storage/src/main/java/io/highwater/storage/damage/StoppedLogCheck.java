@@ -23,9 +23,15 @@ import java.util.stream.Stream;
  * @param recoveryPoint the same
  * @param compacted whether the topic is compacted, or the checkpoint of the cleaner names the log
  * @param cleanShutdown whether the log directory was shut down cleanly
+ * @param mayBeTiered whether the records before its first segment may be in a remote store
  */
 public record StoppedLogCheck(
-        Path directory, long logStartOffset, long recoveryPoint, boolean compacted, boolean cleanShutdown) {
+        Path directory,
+        long logStartOffset,
+        long recoveryPoint,
+        boolean compacted,
+        boolean cleanShutdown,
+        boolean mayBeTiered) {
     /** The damage in the order of the segments. */
     public List<Damage> run(SegmentReader reader) throws IOException {
         Set<String> names;
@@ -36,8 +42,8 @@ public record StoppedLogCheck(
         List<LeaderEpoch> epochs = epochs();
         long start =
                 Math.max(logStartOffset, epochs.isEmpty() ? 0 : epochs.get(0).startOffset());
-        NavigableSet<Long> bases = new TreeSet<>(
-                MissingSegments.among(directory, names, start, recoveryPoint, cleanShutdown && !epochs.isEmpty()));
+        NavigableSet<Long> bases = new TreeSet<>(MissingSegments.among(
+                directory, names, start, recoveryPoint, cleanShutdown && !epochs.isEmpty() && !mayBeTiered));
         names.stream()
                 .filter(name -> name.endsWith(SegmentFiles.LOG))
                 .map(SegmentFiles::baseOffset)

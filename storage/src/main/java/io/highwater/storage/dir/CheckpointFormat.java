@@ -26,11 +26,7 @@ public final class CheckpointFormat {
      */
     public static List<String> readLines(Path file) throws IOException {
         try {
-            List<String> lines = Files.readString(file).lines().toList();
-            if (!lines.isEmpty() && !lines.get(0).equals(VERSION)) {
-                throw new IOException(file + " has version '" + lines.get(0) + "', not " + VERSION);
-            }
-            return lines.size() < 2 ? List.of() : counted(file, lines.subList(2, lines.size()), lines.get(1));
+            return entries(file, Files.readString(file).lines().toList());
         } catch (NoSuchFileException e) {
             return List.of();
         } catch (MalformedInputException e) {
@@ -52,6 +48,14 @@ public final class CheckpointFormat {
     /** The exception to throw for an entry that cannot be parsed. */
     public static IOException badLine(Path file, String line) {
         return new IOException(file + " has an invalid line: '" + line + "'");
+    }
+
+    /** The lines behind version and count; {@code file} is for messages. */
+    public static List<String> entries(Path file, List<String> lines) throws IOException {
+        if (!lines.isEmpty() && !lines.get(0).equals(VERSION)) {
+            throw new IOException(file + " has version '" + lines.get(0) + "', not " + VERSION);
+        }
+        return lines.size() < 2 ? List.of() : counted(file, lines.subList(2, lines.size()), lines.get(1));
     }
 
     private static List<String> counted(Path file, List<String> lines, String count) throws IOException {

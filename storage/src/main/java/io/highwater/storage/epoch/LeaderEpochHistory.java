@@ -63,11 +63,7 @@ public final class LeaderEpochHistory {
     public static LeaderEpochHistory open(Path partitionDirectory) throws IOException {
         Path file = partitionDirectory.resolve(FILE_NAME);
         List<LeaderEpoch> read = LeaderEpochFile.read(file);
-        List<LeaderEpoch> rising = List.of();
-        for (LeaderEpoch next : read) {
-            rising = with(rising, next);
-        }
-        return new LeaderEpochHistory(file, rising, read, false);
+        return new LeaderEpochHistory(file, rising(read), read, false);
     }
 
     /**
@@ -151,6 +147,11 @@ public final class LeaderEpochHistory {
         return changed;
     }
 
+    /** Replaces all epochs. An entry removes earlier ones that contradict it. */
+    public void replace(List<LeaderEpoch> entries) {
+        epochs = rising(entries);
+    }
+
     /** Removes all epochs. */
     public void clear() {
         epochs = List.of();
@@ -220,6 +221,14 @@ public final class LeaderEpochHistory {
                 flushed = now;
             }
         }
+    }
+
+    private static List<LeaderEpoch> rising(List<LeaderEpoch> entries) {
+        List<LeaderEpoch> rising = List.of();
+        for (LeaderEpoch next : entries) {
+            rising = with(rising, next);
+        }
+        return rising;
     }
 
     private static List<LeaderEpoch> with(List<LeaderEpoch> epochs, LeaderEpoch added) {

@@ -55,11 +55,13 @@ final class DamageAtStart {
         this.flushedOffset = options.recoveryPoint();
         boolean isCurrent =
                 options.cleanShutdown() || options.settings().retention().fileDeleteDelayMs() >= MIN_DELETE_DELAY_MS;
+        LogSettings.Tiering tiering = options.settings().tiering();
+        boolean mayBeTiered = tiering.enabled() || tiering.deleteOnDisable(); // then it begins before its files
         List<LeaderEpoch> history = epochs.entries();
         long start = Math.max(
                 options.logStartOffset(), history.isEmpty() ? 0 : history.get(0).startOffset());
         this.missing = MissingSegments.among(
-                options.directory(), names, start, flushedOffset, isCurrent && !history.isEmpty());
+                options.directory(), names, start, flushedOffset, isCurrent && !history.isEmpty() && !mayBeTiered);
     }
 
     KnownDamage known() {

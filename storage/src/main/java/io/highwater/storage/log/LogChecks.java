@@ -74,7 +74,7 @@ public final class LogChecks {
      * @return {@link #segmentBehind}
      */
     public long check(long offset, SegmentReader reader) throws IOException {
-        long wanted = Math.max(offset, state.logStartOffset);
+        long wanted = Math.max(offset, state.localStartOffset);
         for (int look = 0; look < MAX_LOOKS && !tryToCheck(wanted, reader); look++) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
@@ -83,7 +83,7 @@ public final class LogChecks {
 
     /** The base offset of the segment behind the one that {@link #check} takes; {@link Long#MAX_VALUE} if there is none. */
     public long segmentBehind(long offset) {
-        Segment next = state.segments.higher(Math.max(offset, state.logStartOffset));
+        Segment next = state.segments.higher(Math.max(offset, state.localStartOffset));
         return next == null ? Long.MAX_VALUE : next.baseOffset();
     }
 
@@ -136,7 +136,7 @@ public final class LogChecks {
             if (damage.kind() == Damage.Kind.RECORDS) {
                 segment.condition().markDamaged();
             }
-            Damage harm = damage.within(state.logStartOffset, Long.MAX_VALUE);
+            Damage harm = damage.within(state.localStartOffset, Long.MAX_VALUE);
             if (harm != null) {
                 added.addAll(state.damage.add(harm));
             }
@@ -151,14 +151,14 @@ public final class LogChecks {
                 endOffset,
                 sizeBytes,
                 active,
-                state.logStartOffset,
+                state.localStartOffset,
                 gapsBelow(),
                 state.epochs.entries());
     }
 
     /** Compaction may have removed offsets below it. */
     long gapsBelow() {
-        boolean compacted = state.settings.compaction().compact() || state.firstDirtyOffset > state.logStartOffset;
+        boolean compacted = state.settings.compaction().compact() || state.firstDirtyOffset > state.localStartOffset;
         return compacted ? Long.MAX_VALUE : state.damage.gapsBelow();
     }
 
@@ -173,7 +173,7 @@ public final class LogChecks {
 
     /** Owner; also after a recovery. Stores at once, or after a crash the damage would be that of new records. */
     void onTruncated() {
-        state.damage.keepWithin(state.logStartOffset, state.logEndOffset);
+        state.damage.keepWithin(state.localStartOffset, state.logEndOffset);
         store();
         synchronized (this) {
             truncating = false;
@@ -182,7 +182,7 @@ public final class LogChecks {
 
     /** Owner. */
     synchronized void onLogStartRaised() {
-        state.damage.keepWithin(state.logStartOffset, Long.MAX_VALUE);
+        state.damage.keepWithin(state.localStartOffset, Long.MAX_VALUE);
         storeSoon();
     }
 

@@ -66,7 +66,7 @@ public final class LogCompaction implements AutoCloseable {
 
     /** All below has been compacted; the log start if nothing has. */
     public long firstDirtyOffset() {
-        return Math.max(state.logStartOffset, state.firstDirtyOffset);
+        return Math.max(state.localStartOffset, state.firstDirtyOffset);
     }
 
     /** Whether the disk has room for so many bytes more. */

@@ -18,7 +18,7 @@ final class LogFlush {
 
     LogFlush(LogState state) {
         this.state = state;
-        this.isDirectorySynced = state.recoveryPoint() > state.logStartOffset;
+        this.isDirectorySynced = state.recoveryPoint() > state.localStartOffset;
     }
 
     /** Waits until all below {@code wanted} is on disk, or the whole log if it was truncated below that. */

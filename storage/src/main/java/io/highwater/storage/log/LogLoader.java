@@ -98,17 +98,17 @@ final class LogLoader {
                     options.logStartOffset());
             logEndOffset = restartAt(options.logStartOffset());
         }
-        long logStartOffset =
-                Math.max(options.logStartOffset(), segments.first().baseOffset());
+        long localStart = Math.max(options.logStartOffset(), segments.first().baseOffset());
+        long logStartOffset = options.settings().tiering().enabled() ? options.logStartOffset() : localStart;
         epochs.truncateFromEnd(logEndOffset);
         epochs.truncateFromStart(logStartOffset);
         long end = logEndOffset;
-        withRepair(() -> LeaderEpochRepair.repair(options.topicPartition(), epochs, segments, logStartOffset, end));
+        withRepair(() -> LeaderEpochRepair.repair(options.topicPartition(), epochs, segments, localStart, end));
         loadProducers(logStartOffset, logEndOffset);
         segments.all().forEach(Segment::closeFiles);
         long recoveryPoint = options.cleanShutdown() ? logEndOffset : Math.min(options.recoveryPoint(), logEndOffset);
         return new LoadedLog(
-                segments, logStartOffset, logEndOffset, Math.max(recoveryPoint, logStartOffset), damage.known());
+                segments, logStartOffset, logEndOffset, Math.max(recoveryPoint, localStart), damage.known());
     }
 
     /** Closes what a failed {@link #load} had opened. */
@@ -221,7 +221,7 @@ final class LogLoader {
                 segmentsBefore(segment),
                 options.logStartOffset(),
                 segment.baseOffset(),
-                options.isCompacted(),
+                mayHaveLostTransactions(),
                 nowMs));
         return SegmentRecovery.recover(
                 segment,
@@ -248,9 +248,14 @@ final class LogLoader {
                 ProducerStateRebuild.beginWithoutProducers(producers, segments, logEndOffset);
             } else {
                 ProducerStateRebuild.rebuild(
-                        producers, segments, logStartOffset, logEndOffset, options.isCompacted(), nowMs);
+                        producers, segments, logStartOffset, logEndOffset, mayHaveLostTransactions(), nowMs);
             }
         });
+    }
+
+    /** In a tiered log, an open transaction without a local batch has them in the remote store. */
+    private boolean mayHaveLostTransactions() {
+        return options.isCompacted() && !options.settings().tiering().enabled();
     }
 
     /** A step that reads segments and can be repeated. */

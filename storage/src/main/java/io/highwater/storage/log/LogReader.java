@@ -40,7 +40,7 @@ final class LogReader {
         checkUsable();
         int truncations = state.truncations();
         long end = state.logEndOffset;
-        if (fetchOffset < state.logStartOffset || fetchOffset > end) {
+        if (fetchOffset < state.localStartOffset || fetchOffset > end) {
             return null;
         }
         long bound = Math.min(upperBound, end);
@@ -116,8 +116,25 @@ final class LogReader {
         return found;
     }
 
-    TimestampedOffset earliest() {
-        long start = state.logStartOffset;
+    /** See {@link LogTiering#abortedTransactions}. */
+    List<AbortedTxn> abortedTransactions(long start, long end) throws IOException {
+        checkUsable();
+        List<AbortedTxn> found = new ArrayList<>();
+        SegmentLease segment = leased(start);
+        while (segment != null) {
+            try {
+                if (segment.collectAborted(start, end, found)) {
+                    break;
+                }
+            } finally {
+                segment.close();
+            }
+            segment = leasedBehind(segment);
+        }
+        return found;
+    }
+
+    TimestampedOffset withEpoch(long start) {
         return new TimestampedOffset(-1, start, state.epochs.epochAt(start));
     }
 
@@ -129,7 +146,7 @@ final class LogReader {
     @Nullable
     TimestampedOffset ofMaxTimestamp() throws IOException {
         checkUsable();
-        long start = state.logStartOffset;
+        long start = state.localStartOffset;
         Damage damage = state.damage.from(start);
         if (damage != null) {
             throw checked.refusal(damage);
@@ -156,7 +173,7 @@ final class LogReader {
     @Nullable
     TimestampedOffset ofTimestamp(long timestampMs) throws IOException {
         checkUsable();
-        long start = state.logStartOffset;
+        long start = state.localStartOffset;
         SegmentLease segment = leased(start);
         while (segment != null) {
             try {
@@ -185,12 +202,12 @@ final class LogReader {
 
     /** See {@link PartitionLog#prepareRetention}. */
     void loadTimestampsForRetention(long nowMs) throws IOException {
-        LogSettings.Retention limits = state.settings.retention();
+        LogSettings.Retention limits = state.settings.localRetention();
         if (!limits.delete() || limits.ms() < 0) {
             return;
         }
         long surplusBytes = limits.bytes() < 0 ? -1 : segments.sizeBytes() - limits.bytes();
-        for (Segment segment : segments.from(state.logStartOffset)) {
+        for (Segment segment : segments.from(state.localStartOffset)) {
             surplusBytes -= segment.sizeBytes();
             try (SegmentLease lease = segment.lease()) {
                 if (lease == null

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param messages limits and format of batches
  * @param flush when appends are forced to disk
  * @param replication settings that leader and controller use
- * @param tiering remote storage; a broker opens no log that uses it
+ * @param tiering remote storage
  */
 public record LogSettings(
         Map<String, String> raw,
@@ -31,6 +31,7 @@ public record LogSettings(
         Flush flush,
         Replication replication,
         Tiering tiering) {
+    private static final long AS_TOTAL = -2;
 
     /**
      * Size and age of a segment.
@@ -134,7 +135,12 @@ public record LogSettings(
             boolean copyDisabled,
             boolean deleteOnDisable,
             long copyLagBytes,
-            long copyLagMs) {}
+            long copyLagMs) {
+        /** Whether segments are copied, so that the local limits apply. */
+        public boolean copies() {
+            return enabled && !copyDisabled;
+        }
+    }
 
     /**
      * Parses the settings of a topic. Missing ones get Kafka's default; unknown ones are only in {@link #raw}.
@@ -178,6 +184,17 @@ public record LogSettings(
         return compaction.compact() && compaction.maxLagMs() > 0
                 ? Math.min(compaction.maxLagMs(), segment.ms())
                 : segment.ms();
+    }
+
+    /** The limits for the segments on this disk. */
+    public Retention localRetention() {
+        return !tiering.copies()
+                ? retention
+                : new Retention(
+                        retention.delete(),
+                        tiering.localMs() == AS_TOTAL ? retention.ms() : tiering.localMs(),
+                        tiering.localBytes() == AS_TOTAL ? retention.bytes() : tiering.localBytes(),
+                        retention.fileDeleteDelayMs());
     }
 
     private static Segments segments(ParsedValues p) {

@@ -30,6 +30,12 @@ final class LogState {
     /** First offset of the log (inclusive). */
     volatile long logStartOffset;
 
+    /** First offset that is read from this disk. Above the log start only with tiered storage. */
+    volatile long localStartOffset;
+
+    /** See {@link LogTiering#copiedEndOffset}. */
+    volatile long copiedEndOffset = LogTiering.UNKNOWN;
+
     /** Next offset to be written; set after the bytes were written. */
     volatile long logEndOffset;
 
@@ -73,6 +79,7 @@ final class LogState {
         this.damage = loaded.damage();
         this.segments = loaded.segments();
         this.logStartOffset = loaded.logStartOffset();
+        this.localStartOffset = Math.max(logStartOffset, segments.first().baseOffset());
         this.logEndOffset = loaded.logEndOffset();
         this.recoveryPoint = loaded.recoveryPoint();
         this.firstDirtyOffset = options.firstDirtyOffset() <= loaded.logEndOffset() ? options.firstDirtyOffset() : 0;
@@ -116,6 +123,8 @@ final class LogState {
         logEndOffset = offset;
         recoveryPoint = Math.min(recoveryPoint, offset);
         logStartOffset = Math.min(logStartOffset, offset);
+        localStartOffset = Math.min(localStartOffset, offset);
+        copiedEndOffset = Math.min(copiedEndOffset, offset);
         int version = truncations + 1;
         truncations = version;
     }
@@ -125,9 +134,11 @@ final class LogState {
         recoveryPoint = Math.min(recoveryPoint, offset);
     }
 
-    /** The log is empty and begins at {@code offset}. */
-    synchronized void startedAt(long offset) {
-        logStartOffset = offset;
+    /** The log has no local records, and goes on at {@code offset}. */
+    synchronized void startedAt(long logStart, long offset) {
+        logStartOffset = logStart;
+        localStartOffset = offset;
+        copiedEndOffset = LogTiering.UNKNOWN;
         logEndOffset = offset;
         recoveryPoint = offset;
         int version = truncations + 1;

@@ -1,6 +1,7 @@
 package io.highwater.storage.log;
 
 import io.highwater.storage.damage.TruncationPoint;
+import io.highwater.storage.dir.DurableFiles;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
@@ -13,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes records: from the end when a follower's log differs from its leader's, from the start by retention. Under the
+ * Removes records: from the end when a follower's log differs from its leader's, from the start when that is raised. Under the
  * partition's lock.
  */
 final class LogTruncation {
@@ -23,17 +24,13 @@ final class LogTruncation {
     private static final long CHECKPOINT_AGAIN_MS = 1_000;
 
     private final LogState state;
-    private final LogWriter writer;
     private final LogFlush flush;
-    private final FutureTimestamps futureTimestamps;
 
     private final SegmentsToDelete segmentsToDelete;
 
-    LogTruncation(LogState state, LogWriter writer, LogFlush flush, SegmentsToDelete segmentsToDelete) {
+    LogTruncation(LogState state, LogFlush flush, SegmentsToDelete segmentsToDelete) {
         this.state = state;
-        this.writer = writer;
         this.flush = flush;
-        this.futureTimestamps = new FutureTimestamps(state);
         this.segmentsToDelete = segmentsToDelete;
     }
 
@@ -82,7 +79,8 @@ final class LogTruncation {
             state.firstDirtyOffset = Math.min(state.firstDirtyOffset, active.baseOffset());
             state.epochs.truncateFromEnd(offset);
             flush.flushEpochs();
-            boolean compacted = state.settings.compaction().compact() || state.firstDirtyOffset > 0;
+            boolean compacted = (state.settings.compaction().compact() || state.firstDirtyOffset > 0)
+                    && !state.settings.tiering().enabled(); // there, an open transaction may have only remote batches
             ProducerStateRebuild.rebuild(
                     state.producers, state.segments, state.logStartOffset, offset, compacted, nowMs);
             state.recentBatches.onProducersLoaded();
@@ -137,18 +135,9 @@ final class LogTruncation {
     void startAt(long offset, long nowMs) throws IOException {
         log.info("{}: deleting all records; the log now begins at offset {}", state.topicPartition, offset);
         state.checks.beforeTruncation();
-        state.startedAt(offset);
+        state.startedAt(offset, offset);
         try {
-            segmentsToDelete.deleteFiles();
-            List<Segment> sealed = state.segments.all().subList(0, state.segments.size() - 1);
-            state.segments.removeAll(sealed);
-            state.files.delete(sealed, List.of(), state.settings);
-            Segment old = state.segments.active();
-            List<Path> renamed = old.renameToDeleted(true);
-            state.segments.replaceAll(state.files.create(offset, state.settings, nowMs));
-            state.firstDirtyOffset = Math.min(state.firstDirtyOffset, offset);
-            state.files.delete(List.of(), renamed, state.settings);
-            old.close();
+            replaceSegments(offset, nowMs);
             state.epochs.clear();
             flush.flushEpochsSoon();
             state.producers.truncateFullyAndStartAt(offset);
@@ -157,6 +146,44 @@ final class LogTruncation {
             state.fail(e);
             throw e;
         }
+    }
+
+    /**
+     * See {@link LogTiering#restartAt}. The new segment comes last: without it, a start finds an empty log, and drops
+     * the epochs and the snapshot.
+     */
+    void restartAt(RemoteEnd end, long nowMs) throws IOException {
+        restartAt(end.logStartOffset(), nowMs);
+        state.checks.beforeTruncation();
+        try {
+            state.epochs.replace(end.epochs());
+            state.epochs.truncateFromEnd(end.offset());
+            state.epochs.truncateFromStart(end.logStartOffset());
+            state.epochs.flush();
+            state.producers.addSnapshot(end.offset(), end.producerSnapshot());
+            state.startedAt(end.logStartOffset(), end.offset());
+            replaceSegments(end.offset(), nowMs);
+            DurableFiles.syncDirectory(state.files.directory());
+            state.producers.reload(end.logStartOffset(), end.offset(), nowMs);
+            state.recentBatches.onProducersLoaded();
+            state.checks.onTruncated();
+        } catch (IOException e) {
+            state.fail(e);
+            throw e;
+        }
+    }
+
+    private void replaceSegments(long offset, long nowMs) throws IOException {
+        segmentsToDelete.deleteFiles();
+        List<Segment> sealed = state.segments.all().subList(0, state.segments.size() - 1);
+        state.segments.removeAll(sealed);
+        state.files.delete(sealed, List.of(), state.settings);
+        Segment old = state.segments.active();
+        List<Path> renamed = old.renameToDeleted(true);
+        state.segments.replaceAll(state.files.create(offset, state.settings, nowMs));
+        state.firstDirtyOffset = Math.min(state.firstDirtyOffset, offset);
+        state.files.delete(List.of(), renamed, state.settings);
+        old.close();
     }
 
     /** See {@link PartitionLog#raiseLogStartOffset}. */
@@ -168,65 +195,29 @@ final class LogTruncation {
         if (offset <= state.logStartOffset) {
             return false;
         }
+        raiseLocalStart(offset);
         state.logStartOffset = offset;
-        state.checks.onLogStartRaised();
         if (state.epochs.truncateFromStart(offset)) {
             flush.flushEpochsSoon();
         }
         state.producers.onLogStartOffset(offset);
         Segment first = state.segments.floor(offset);
-        if (first != null && first.baseOffset() < offset) {
+        if (state.settings.tiering().enabled() || (first != null && first.baseOffset() < offset)) {
             state.files.tasks().checkpointLogStart();
         }
         return true;
     }
 
-    /** See {@link PartitionLog#retain}. */
-    int retain(long nowMs, long highWatermark) throws IOException {
-        if (!segmentsToDelete.isEmpty()) {
-            deleteFilesSoon(); // the last attempt may have failed, or left some to their readers
+    /** The records below an offset are no longer read from this disk. */
+    void raiseLocalStart(long offset) {
+        if (offset > state.localStartOffset) {
+            state.localStartOffset = offset;
+            state.checks.onLogStartRaised();
         }
-        LogSettings.Retention limits = state.settings.retention();
-        int dropped = drop(policy(highWatermark).beforeStart(state.logStartOffset), "before the log start", nowMs);
-        if (limits.delete()) {
-            dropped += drop(policy(highWatermark).aboveSize(limits.bytes()), "above retention.bytes", nowMs);
-            dropped += drop(policy(highWatermark).olderThan(limits.ms(), nowMs), "older than retention.ms", nowMs);
-        }
-        futureTimestamps.check(nowMs);
-        return dropped;
     }
 
-    private RetentionPolicy policy(long highWatermark) {
-        return new RetentionPolicy(state.segments, state.logEndOffset, highWatermark);
-    }
-
-    private int drop(List<Segment> head, String why, long nowMs) throws IOException {
-        if (head.isEmpty()) {
-            return 0;
-        }
-        if (head.size() == state.segments.size()) {
-            // Delete the full segments first: on a full disk this makes room for the new one.
-            int last = head.size() - 1;
-            int dropped = drop(head.subList(0, last), why, nowMs);
-            return writer.tryRoll(nowMs) ? dropped + drop(head.subList(last, last + 1), why, nowMs) : dropped;
-        }
-        Segment firstKept = state.segments.all().get(head.size());
-        log.info(
-                "{}: deleting {} segments below offset {}: {}",
-                state.topicPartition,
-                head.size(),
-                firstKept.baseOffset(),
-                why);
-        raiseStart(firstKept.baseOffset());
-        state.segments.removeAll(head);
-        segmentsToDelete.add(head);
-        deleteFilesSoon();
-        return head.size();
-    }
-
-    private void deleteFilesSoon() {
-        state.files
-                .tasks()
-                .soon("delete segments of " + state.topicPartition, segmentsToDelete::deleteFilesWithinLimit);
+    /** See {@link LogTiering#forgetIfOff}. */
+    boolean forgetRemotePart() {
+        return !state.settings.tiering().enabled() && raiseStart(state.localStartOffset);
     }
 }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * full, or if the data is not in memory (see {@link #isHot}). The high watermark belongs to replication and is passed
  * in where it is needed.
  *
- * <p>Invariants: {@code logStartOffset <= logEndOffset}; {@code recoveryPoint <= logEndOffset}; there always is an
+ * <p>Invariants: {@code logStartOffset <= localStartOffset <= logEndOffset}; {@code recoveryPoint <= logEndOffset}; there always is an
  * active segment. After a disk failure in the middle of a change the log refuses everything, as a closed one does: with
  * {@link org.apache.kafka.common.errors.KafkaStorageException} or KAFKA_STORAGE_ERROR.
  */
@@ -37,6 +37,7 @@ public final class PartitionLog implements AutoCloseable {
     private final LogWriter writer;
     private final SegmentsToDelete segmentsToDelete;
     private final LogTruncation truncation;
+    private final LogRetention retention;
     private final LogReader reads;
 
     private PartitionLog(LogState state) {
@@ -45,7 +46,8 @@ public final class PartitionLog implements AutoCloseable {
         this.preparation = new WritePreparation(state);
         this.writer = new LogWriter(state, flush, preparation);
         this.segmentsToDelete = new SegmentsToDelete(state);
-        this.truncation = new LogTruncation(state, writer, flush, segmentsToDelete);
+        this.truncation = new LogTruncation(state, flush, segmentsToDelete);
+        this.retention = new LogRetention(state, writer, truncation, segmentsToDelete);
         this.reads = new LogReader(state);
     }
 
@@ -81,11 +83,19 @@ public final class PartitionLog implements AutoCloseable {
     /** Owner. New settings apply from the next append, roll or retention on. */
     public void updateSettings(LogSettings settings) {
         state.settings = settings;
+        if (!settings.tiering().enabled()) {
+            state.copiedEndOffset = LogTiering.UNKNOWN; // the copies are deleted
+        }
     }
 
     /** First offset of the log (inclusive). */
     public long logStartOffset() {
         return state.logStartOffset;
+    }
+
+    /** First offset that {@link #read} finds. With tiered storage, those before it are in the remote store. */
+    public long localStartOffset() {
+        return state.localStartOffset;
     }
 
     /** Next offset to be written (exclusive end). */
@@ -161,6 +171,11 @@ public final class PartitionLog implements AutoCloseable {
     /** The idempotent producers that have written here. */
     public LogProducers producers() {
         return new LogProducers(state.producers);
+    }
+
+    /** For tiered storage. */
+    public LogTiering tiering() {
+        return new LogTiering(state, flush, truncation, reads);
     }
 
     // ---- append ----
@@ -296,7 +311,12 @@ public final class PartitionLog implements AutoCloseable {
 
     /** The log start offset; timestamp -1. */
     public TimestampedOffset earliest() {
-        return reads.earliest();
+        return reads.withEpoch(state.logStartOffset);
+    }
+
+    /** The local start offset; timestamp -1. */
+    public TimestampedOffset earliestLocal() {
+        return reads.withEpoch(state.localStartOffset);
     }
 
     /** The log end; timestamp -1. */
@@ -358,7 +378,7 @@ public final class PartitionLog implements AutoCloseable {
      * @return number of deleted segments; a background task deletes their files
      */
     public int retain(long nowMs, long highWatermark) throws IOException {
-        return truncation.retain(nowMs, highWatermark);
+        return retention.retain(nowMs, highWatermark);
     }
 
     /** Reads the timestamps that {@link #retain} will ask for, so that it need not wait for the disk. */

@@ -93,7 +93,7 @@ final class RecentBatchSearch {
             long start = position == 0 ? segment.baseOffset() : lease.indexedOffsetFrom(position);
             if (start >= 0) {
                 SegmentBatches.forEach(
-                        segment, Math.max(start, state.logStartOffset), state.logEndOffset, batches::onBatch);
+                        segment, Math.max(start, state.localStartOffset), state.logEndOffset, batches::onBatch);
             }
         }
     }

@@ -78,6 +78,9 @@ final class SegmentsToDelete {
     private void delete(Removal removal) throws IOException {
         if (removal.replacement == null) {
             try {
+                if (state.settings.tiering().enabled()) {
+                    state.epochs.flush(); // after a crash, their start tells deleted records from remote ones
+                }
                 deleteFiles(removal.segments.get(0), true);
             } catch (IOException e) {
                 removals.addFirst(removal); // or the next start would find it, with a gap behind it

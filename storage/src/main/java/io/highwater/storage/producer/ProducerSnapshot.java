@@ -96,7 +96,12 @@ final class ProducerSnapshot {
     }
 
     static List<ProducerState> read(Path file) throws IOException {
-        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+        return parse(file, ByteBuffer.wrap(Files.readAllBytes(file)));
+    }
+
+    /** @param file for messages */
+    static List<ProducerState> parse(Path file, ByteBuffer content) throws CorruptSnapshotException {
+        ByteBuffer bytes = content.slice();
         if (bytes.remaining() < HEADER_BYTES) {
             throw new CorruptSnapshotException(file, "it has only " + bytes.remaining() + " bytes");
         }

@@ -2,6 +2,7 @@ package io.highwater.storage.producer;
 
 import io.highwater.storage.producer.ProducerSnapshot.CorruptSnapshotException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -374,6 +375,11 @@ public final class ProducerStates {
         }
         snapshotOffset = 0;
         endOffset = offset;
+    }
+
+    /** Stores a snapshot of another replica, for the next {@link #reload}. */
+    public void addSnapshot(long offset, ByteBuffer content) throws IOException {
+        snapshots.add(offset, content);
     }
 
     /** For a look at an earlier state of the log: later snapshots are neither loaded nor deleted. */

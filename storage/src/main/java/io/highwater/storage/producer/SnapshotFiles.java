@@ -1,6 +1,7 @@
 package io.highwater.storage.producer;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -57,6 +58,15 @@ final class SnapshotFiles {
     Path file(long offset) {
         String digits = Long.toString(offset);
         return directory.resolve("0".repeat(DIGITS - digits.length()) + digits + SUFFIX);
+    }
+
+    /** Writes a snapshot from elsewhere, and waits for the disk. */
+    void add(long offset, ByteBuffer content) throws IOException {
+        try (FileChannel channel = ProducerSnapshot.open(file(offset))) {
+            ProducerSnapshot.write(channel, content.duplicate());
+            channel.force(true);
+        }
+        added(offset);
     }
 
     synchronized void added(long offset) {

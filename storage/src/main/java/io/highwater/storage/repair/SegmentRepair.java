@@ -138,7 +138,7 @@ public final class SegmentRepair {
             }
 
             void skipTo(long offset) throws IOException {
-                if (Math.max(next, log.logStartOffset()) < offset
+                if (Math.max(next, log.localStartOffset()) < offset
                         && found.stream()
                                 .anyMatch(damage ->
                                         damage.kind() == Damage.Kind.RECORDS && damage.within(next, offset) != null)) {

@@ -21,6 +21,7 @@ public final class LogSlice {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
     private final @Nullable Segment segment;
+    private final ByteBuffer inHeap;
     private final long fetchOffset;
     private final long segmentBaseOffset;
     private final int position;
@@ -29,7 +30,18 @@ public final class LogSlice {
 
     /** Becomes the owner of the caller's lease and pin on {@code segment}, which is null for an empty slice. */
     LogSlice(@Nullable Segment segment, long fetchOffset, long segmentBaseOffset, int position, int sizeBytes) {
+        this(segment, NOTHING, fetchOffset, segmentBaseOffset, position, sizeBytes);
+    }
+
+    private LogSlice(
+            @Nullable Segment segment,
+            ByteBuffer inHeap,
+            long fetchOffset,
+            long segmentBaseOffset,
+            int position,
+            int sizeBytes) {
         this.segment = segment;
+        this.inHeap = inHeap;
         this.fetchOffset = fetchOffset;
         this.segmentBaseOffset = segmentBaseOffset;
         this.position = position;
@@ -39,6 +51,11 @@ public final class LogSlice {
     /** A slice without bytes. Segment and position are where they would be, or -1 if unknown. */
     public static LogSlice empty(long fetchOffset, long segmentBaseOffset, int position) {
         return new LogSlice(null, fetchOffset, segmentBaseOffset, position, 0);
+    }
+
+    /** Batches from a remote store. They have no file, and need no lease. */
+    public static LogSlice of(long fetchOffset, ByteBuffer batches) {
+        return new LogSlice(null, batches.slice(), fetchOffset, -1, -1, batches.remaining());
     }
 
     /** The requested offset. The first batch contains it or, if none does, is the first one behind it. */
@@ -68,7 +85,7 @@ public final class LogSlice {
 
     /** Whether the slice is so large that a file region is cheaper to send. */
     public boolean prefersFileRegion() {
-        return sizeBytes >= FILE_REGION_MIN_BYTES;
+        return segment != null && sizeBytes >= FILE_REGION_MIN_BYTES;
     }
 
     /**
@@ -78,7 +95,7 @@ public final class LogSlice {
      * @throws IOException if the file cannot be mapped
      */
     public ByteBuffer view() throws IOException {
-        return segment == null ? NOTHING.duplicate() : mapping().view(position, sizeBytes);
+        return segment == null ? inHeap.duplicate() : mapping().view(position, sizeBytes);
     }
 
     /**

@@ -101,7 +101,7 @@ class CleanerAgainstKafkaTest {
                 }
                 log.close();
                 compare(files(ours), files(kafka.directory()));
-                assertThat(new StoppedLogCheck(kafka.directory(), 0, 0, true, true)
+                assertThat(new StoppedLogCheck(kafka.directory(), 0, 0, true, true, false)
                                 .run(SegmentReader.throughCache(SegmentReader.Pace.FREE)))
                         .as("damage")
                         .isEmpty();

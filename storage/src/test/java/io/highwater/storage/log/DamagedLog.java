@@ -109,7 +109,7 @@ final class DamagedLog implements DamageWatcher, AutoCloseable {
 
     /** What a check of the plain files finds. */
     List<String> verify(SegmentReader reader) throws IOException {
-        return names(new StoppedLogCheck(fixture.directory, 0, log.logEndOffset(), false, true).run(reader));
+        return names(new StoppedLogCheck(fixture.directory, 0, log.logEndOffset(), false, true, false).run(reader));
     }
 
     /** Asserts that exactly these offsets are refused, and that a read of any other begins there and skips nothing. */

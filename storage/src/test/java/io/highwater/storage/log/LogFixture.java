@@ -38,6 +38,9 @@ final class LogFixture implements BackgroundTasks {
     /** How often the log asked for its checkpoints; they fail as long as {@link #checkpointFailure} is set. */
     int checkpoints;
 
+    /** As if the checkpoint of the cleaner had it. */
+    long firstDirtyOffset;
+
     @Nullable
     IOException checkpointFailure;
 
@@ -71,7 +74,7 @@ final class LogFixture implements BackgroundTasks {
                         TestLogSettings.of(config),
                         logStartOffset,
                         recoveryPoint,
-                        0,
+                        firstDirtyOffset,
                         clean,
                         86_400_000,
                         openSegments,

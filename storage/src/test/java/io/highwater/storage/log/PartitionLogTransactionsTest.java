@@ -59,6 +59,29 @@ class PartitionLogTransactionsTest {
     }
 
     @Test
+    void aRecoveryKeepsATransactionWithRemoteBatchesInALogThatWasOnceCompacted() throws IOException {
+        fixture.with("remote.storage.enable", true).with("local.retention.bytes", 1);
+        PartitionLog log = fixture.openClean();
+        fixture.append(log, 0, "compacted");
+        transactional(log, 7, 0, "a");
+        log.roll(NOW);
+        end(log, 7, ControlRecordType.ABORT);
+        log.tiering().onCopied(2, log.epochs());
+        log.retain(NOW, 3);
+        fixture.runTasks();
+        log.close();
+        fixture.firstDirtyOffset = 1;
+
+        PartitionLog recovered = fixture.openAfterCrash(0);
+
+        assertThat(recovered.localStartOffset()).isEqualTo(2);
+        assertThat(recovered.tiering().abortedTransactions(0, 2))
+                .extracting(AbortedTxn::firstOffset)
+                .containsExactly(1L);
+        recovered.close();
+    }
+
+    @Test
     void aSegmentWithAbortedTransactionsTakesTheRoomOfTwo() throws IOException {
         PartitionLog log = fixture.openClean();
         transactional(log, 7, 0, "a");

@@ -1,0 +1,108 @@
+package io.highwater.storage.log;
+
+import io.highwater.storage.segment.Segment;
+import java.io.IOException;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Deletes the segments that {@link RetentionPolicy} finds. Under the partition's lock. */
+final class LogRetention {
+    private static final Logger log = LoggerFactory.getLogger(LogRetention.class);
+
+    private final LogState state;
+    private final LogWriter writer;
+    private final LogTruncation truncation;
+    private final SegmentsToDelete segmentsToDelete;
+    private final FutureTimestamps futureTimestamps;
+
+    LogRetention(LogState state, LogWriter writer, LogTruncation truncation, SegmentsToDelete segmentsToDelete) {
+        this.state = state;
+        this.writer = writer;
+        this.truncation = truncation;
+        this.segmentsToDelete = segmentsToDelete;
+        this.futureTimestamps = new FutureTimestamps(state);
+    }
+
+    /** See {@link PartitionLog#retain}. */
+    int retain(long nowMs, long highWatermark) throws IOException {
+        if (!segmentsToDelete.isEmpty()) {
+            deleteFilesSoon(); // the last attempt may have failed, or left some to their readers
+        }
+        LogSettings.Retention limits = state.settings.retention();
+        int dropped = drop(policy(highWatermark).beforeStart(state.logStartOffset), "before the log start", nowMs);
+        if (limits.delete()) {
+            // Also if they have no copy: a store that is down must not fill the disk beyond the total limits.
+            dropped += drop(policy(highWatermark).aboveSize(limits.bytes()), "above retention.bytes", nowMs);
+            if (state.logStartOffset == state.localStartOffset) { // else earlier records may have later timestamps
+                dropped += drop(policy(highWatermark).olderThan(limits.ms(), nowMs), "older than retention.ms", nowMs);
+            }
+            if (state.settings.tiering().copies()) {
+                dropped += retainLocally(nowMs, highWatermark);
+            }
+        }
+        futureTimestamps.check(nowMs);
+        return dropped;
+    }
+
+    private int retainLocally(long nowMs, long highWatermark) throws IOException {
+        LogSettings.Retention limits = state.settings.localRetention();
+        long copied = Math.min(highWatermark, state.copiedEndOffset);
+        int dropped = dropCopied(policy(copied).aboveSize(limits.bytes()), "above local.retention.bytes");
+        dropped += dropCopied(policy(copied).olderThan(limits.ms(), nowMs), "older than local.retention.ms");
+        RetentionPolicy rest = policy(highWatermark);
+        if (state.segments.size() == 1
+                && !(rest.aboveSize(limits.bytes()).isEmpty()
+                        && rest.olderThan(limits.ms(), nowMs).isEmpty())) {
+            writer.tryRoll(nowMs); // only a sealed segment is copied
+        }
+        return dropped;
+    }
+
+    private RetentionPolicy policy(long endOffset) {
+        return new RetentionPolicy(state.segments, state.logEndOffset, endOffset);
+    }
+
+    private int drop(List<Segment> head, String why, long nowMs) throws IOException {
+        if (head.isEmpty()) {
+            return 0;
+        }
+        if (head.size() == state.segments.size()) {
+            // Delete the full segments first: on a full disk this makes room for the new one.
+            int last = head.size() - 1;
+            int dropped = drop(head.subList(0, last), why, nowMs);
+            return writer.tryRoll(nowMs) ? dropped + drop(head.subList(last, last + 1), why, nowMs) : dropped;
+        }
+        truncation.raiseStart(state.segments.all().get(head.size()).baseOffset());
+        return remove(head, why);
+    }
+
+    /** The log start stays. So does the active segment, although another replica may have copied its records. */
+    private int dropCopied(List<Segment> head, String why) {
+        int sealed = Math.min(head.size(), state.segments.size() - 1);
+        if (sealed == 0) {
+            return 0;
+        }
+        truncation.raiseLocalStart(state.segments.all().get(sealed).baseOffset());
+        return remove(head.subList(0, sealed), why);
+    }
+
+    private int remove(List<Segment> head, String why) {
+        state.segments.removeAll(head);
+        log.info(
+                "{}: deleting {} segments below offset {}: {}",
+                state.topicPartition,
+                head.size(),
+                state.segments.first().baseOffset(),
+                why);
+        segmentsToDelete.add(head);
+        deleteFilesSoon();
+        return head.size();
+    }
+
+    private void deleteFilesSoon() {
+        state.files
+                .tasks()
+                .soon("delete segments of " + state.topicPartition, segmentsToDelete::deleteFilesWithinLimit);
+    }
+}

@@ -1,0 +1,31 @@
+package io.highwater.storage.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.highwater.storage.epoch.LeaderEpoch;
+import io.highwater.storage.epoch.LeaderEpochHistory;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TieredLogStartTest {
+    /** Otherwise, after a crash, consumers would wait for remote records that never were copied. */
+    @Test
+    void theEpochsShowADeletionBeforeItsSegmentsAreGone(@TempDir Path directory) throws IOException {
+        LogFixture fixture = new LogFixture(directory).with("remote.storage.enable", true);
+        try (PartitionLog log = fixture.openClean()) {
+            fixture.append(log, 0, "a", "b");
+            log.roll(LogFixture.NOW);
+            fixture.append(log, 0, "c");
+            fixture.runTasks();
+            log.raiseLogStartOffset(2);
+            fixture.soon.clear(); // these tasks are late
+
+            assertThat(log.retain(LogFixture.NOW, 3)).isOne();
+            fixture.runSoonTasks();
+
+            assertThat(LeaderEpochHistory.open(directory).entries()).containsExactly(new LeaderEpoch(0, 2));
+        }
+    }
+}
