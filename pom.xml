@@ -35,6 +35,7 @@
     <module>replication</module>
     <module>control-plane</module>
     <module>coordination</module>
+    <module>tiering</module>
     <module>broker-server</module>
     <module>console</module>
     <module>testkit</module>
@@ -155,6 +156,7 @@
             <artifactId>maven-jar-plugin</artifactId>
             <executions>
               <execution><id>certificates</id><phase>none</phase></execution>
+              <execution><id>s3-server</id><phase>none</phase></execution>
             </executions>
           </plugin>
           <plugin>
@@ -243,6 +245,7 @@
     <micrometer.version>1.18.0</micrometer.version>
     <caffeine.version>3.2.4</caffeine.version>
     <jose4j.version>0.9.6</jose4j.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
@@ -312,6 +315,11 @@
       <dependency>
         <groupId>io.highwater</groupId>
         <artifactId>coordination</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.highwater</groupId>
+        <artifactId>tiering</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -34,6 +34,10 @@
       <artifactId>coordination</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.highwater</groupId>
+      <artifactId>tiering</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
     </dependency>

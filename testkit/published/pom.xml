@@ -156,6 +156,9 @@
                   <!-- Only for brokers that send metrics to OpenTelemetry, or answer Prometheus in its binary format. -->
                   <exclude>io.micrometer:micrometer-registry-otlp</exclude>
                   <exclude>io.prometheus:prometheus-metrics-exposition-formats</exclude>
+                  <!-- Only for tiered storage in S3. The store in a directory is there. -->
+                  <exclude>software.amazon.*:*</exclude>
+                  <exclude>org.reactivestreams:*</exclude>
                 </excludes>
               </artifactSet>
               <relocations>
@@ -200,6 +203,8 @@
                     <exclude>common/**</exclude>
                     <exclude>message/*.json</exclude>
                     <exclude>kafka/kafka-version.properties</exclude>
+                    <!-- These would use whatever version of the AWS SDK the application has. -->
+                    <exclude>io/highwater/tiering/store/S3*.class</exclude>
                     <!-- Native code of lz4-java, which also has a version in Java. -->
                     <exclude>**/*.so</exclude>
                     <exclude>**/*.dll</exclude>

@@ -1,0 +1,205 @@
+package io.highwater.tiering.store;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.highwater.tiering.store.SegmentManifest.Extent;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.server.log.remote.storage.LogSegmentData;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata.CustomMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps segments in a directory or an S3 bucket, in the layout of Aiven's plug-in. A segment is three objects named
+ * {@code TOPIC-TOPICID/PARTITION/BASEOFFSET-SEGMENTID}: {@code .log}, {@code .indexes} and {@code .rsm-manifest}. The
+ * manifest is written last and deleted first. A Kafka broker can load this class as a plug-in.
+ */
+public final class BuiltInStorage implements RemoteStorageManager {
+    private static final String LOG = ".log";
+    private static final String INDEXES = ".indexes";
+    private static final String MANIFEST = ".rsm-manifest";
+
+    /** About 500 bytes each. */
+    private static final int MAX_CACHED_MANIFESTS = 4096;
+
+    private final Cache<String, SegmentManifest> manifests = Caffeine.newBuilder()
+            .maximumSize(MAX_CACHED_MANIFESTS)
+            .executor(Runnable::run)
+            .build();
+
+    private volatile @Nullable ObjectStore store;
+
+    public BuiltInStorage() {}
+
+    /** Does not touch the store, so that a broker starts while it is down. */
+    @Override
+    public void configure(Map<String, ?> settings) {
+        store = ObjectStores.open(settings);
+    }
+
+    @Override
+    public Optional<CustomMetadata> copyLogSegmentData(RemoteLogSegmentMetadata segment, LogSegmentData files)
+            throws RemoteStorageException {
+        String name = nameOf(segment);
+        try {
+            long size = Files.size(files.logSegment());
+            if (size < segment.segmentSizeInBytes() || size > Integer.MAX_VALUE) {
+                throw new IOException(files.logSegment() + " has " + size + " bytes, but its segment has "
+                        + segment.segmentSizeInBytes());
+            }
+            ByteArrayOutputStream indexes = new ByteArrayOutputStream();
+            SegmentManifest manifest = new SegmentManifest((int) size, concatenateIndexes(files, indexes));
+            // The small object goes first: a server that refuses a large one may hang up without saying why.
+            store().put(name + INDEXES, indexes.toByteArray());
+            store().put(name + LOG, files.logSegment());
+            store().put(name + MANIFEST, manifest.toJson(segment));
+            return Optional.empty();
+        } catch (IOException e) {
+            throw failure(e);
+        } finally {
+            manifests.invalidate(name);
+        }
+    }
+
+    @Override
+    public InputStream fetchLogSegment(RemoteLogSegmentMetadata segment, int start) throws RemoteStorageException {
+        return fetchLogSegment(segment, start, Integer.MAX_VALUE);
+    }
+
+    /** One request, once the manifest is cached. A range that reaches beyond the segment ends with it. */
+    @Override
+    public InputStream fetchLogSegment(RemoteLogSegmentMetadata segment, int start, int endInclusive)
+            throws RemoteStorageException {
+        String name = nameOf(segment);
+        try {
+            int size = manifestOf(name).logSizeBytes();
+            if (start < 0 || start > size || endInclusive < start) {
+                throw new RemoteStorageException("cannot read bytes " + start + " to " + endInclusive + " of "
+                        + store().locationOf(name + LOG) + ", which has " + size);
+            }
+            return read(name + LOG, start, Math.min(endInclusive + 1L, size) - start);
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public InputStream fetchIndex(RemoteLogSegmentMetadata segment, IndexType type) throws RemoteStorageException {
+        String name = nameOf(segment);
+        try {
+            Extent index = manifestOf(name).indexes().get(type);
+            if (index == null) {
+                throw new RemoteResourceNotFoundException(store().locationOf(name) + " has no " + type + " index");
+            }
+            return read(name + INDEXES, index.position(), index.size());
+        } catch (IOException e) {
+            // Callers take "not found" as "no aborted transactions". A lost object must not say that.
+            throw type == IndexType.TRANSACTION ? new RemoteStorageException(describe(e), e) : failure(e);
+        }
+    }
+
+    @Override
+    public void deleteLogSegmentData(RemoteLogSegmentMetadata segment) throws RemoteStorageException {
+        String name = nameOf(segment);
+        try {
+            store().delete(name + MANIFEST);
+            store().delete(name + INDEXES);
+            store().delete(name + LOG);
+        } catch (IOException e) {
+            throw failure(e);
+        } finally {
+            manifests.invalidate(name);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        ObjectStore opened = store;
+        if (opened != null) {
+            opened.close();
+        }
+    }
+
+    private ObjectStore store() {
+        ObjectStore opened = store;
+        if (opened == null) {
+            throw new IllegalStateException("the store is not configured");
+        }
+        return opened;
+    }
+
+    private InputStream read(String key, long position, long length) throws IOException {
+        return length == 0 ? InputStream.nullInputStream() : store().get(key, position, length);
+    }
+
+    /** Loads outside the cache: a thread that waits there for the load of another cannot be interrupted. */
+    private SegmentManifest manifestOf(String name) throws IOException {
+        SegmentManifest manifest = manifests.getIfPresent(name);
+        if (manifest == null) {
+            byte[] json = store().getAll(name + MANIFEST, SegmentManifest.MAX_SIZE_BYTES);
+            manifest = SegmentManifest.parse(json, store().locationOf(name + MANIFEST));
+            manifests.put(name, manifest);
+        }
+        return manifest;
+    }
+
+    private static Map<IndexType, Extent> concatenateIndexes(LogSegmentData files, ByteArrayOutputStream all)
+            throws IOException {
+        ByteBuffer epochBuffer = files.leaderEpochIndex().duplicate();
+        byte[] epochs = new byte[epochBuffer.remaining()];
+        epochBuffer.get(epochs);
+        Map<IndexType, Extent> extents = new EnumMap<>(IndexType.class);
+        extents.put(IndexType.OFFSET, append(Files.readAllBytes(files.offsetIndex()), all));
+        extents.put(IndexType.TIMESTAMP, append(Files.readAllBytes(files.timeIndex()), all));
+        extents.put(IndexType.PRODUCER_SNAPSHOT, append(Files.readAllBytes(files.producerSnapshotIndex()), all));
+        extents.put(IndexType.LEADER_EPOCH, append(epochs, all));
+        if (files.transactionIndex().isPresent()) {
+            extents.put(
+                    IndexType.TRANSACTION,
+                    append(Files.readAllBytes(files.transactionIndex().get()), all));
+        }
+        return extents;
+    }
+
+    private static Extent append(byte[] index, ByteArrayOutputStream all) {
+        Extent extent = new Extent(all.size(), index.length);
+        all.writeBytes(index);
+        return extent;
+    }
+
+    private static String nameOf(RemoteLogSegmentMetadata segment) {
+        TopicIdPartition partition = segment.topicIdPartition();
+        return String.format(
+                Locale.ROOT,
+                "%s-%s/%d/%020d-%s",
+                partition.topic(),
+                partition.topicId(),
+                partition.partition(),
+                segment.startOffset(),
+                segment.remoteLogSegmentId().id());
+    }
+
+    private static RemoteStorageException failure(IOException cause) {
+        return cause instanceof MissingObjectException
+                ? new RemoteResourceNotFoundException(describe(cause), cause)
+                : new RemoteStorageException(describe(cause), cause);
+    }
+
+    /** The messages of the JDK's subclasses are often only a path. */
+    private static String describe(IOException e) {
+        boolean ours = e.getClass() == IOException.class || e instanceof MissingObjectException;
+        return ours ? String.valueOf(e.getMessage()) : e.toString();
+    }
+}

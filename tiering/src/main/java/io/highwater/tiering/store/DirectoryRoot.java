@@ -1,0 +1,121 @@
+package io.highwater.tiering.store;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a store that is new from one that has vanished or is not mounted. The folder {@code .uploads} marks a
+ * directory as a store. After it was seen once, it is never created again. A file on the broker's own disk carries
+ * that knowledge over a restart.
+ */
+final class DirectoryRoot {
+    static final String UPLOADS = ".uploads";
+
+    private final Path path;
+    private final @Nullable Path usageFile;
+    private final boolean recordsUsage;
+    private volatile boolean seen;
+
+    DirectoryRoot(Path path, @Nullable Path usageFile, boolean recordsUsage) {
+        this.recordsUsage = recordsUsage;
+        this.path = path;
+        this.usageFile = usageFile;
+    }
+
+    Path path() {
+        return path;
+    }
+
+    Path uploads() {
+        return path.resolve(UPLOADS);
+    }
+
+    /** Whether the next write would create the store. */
+    boolean isNew() throws IOException {
+        return !Files.isDirectory(uploads()) && !wasUsed();
+    }
+
+    /** The root if it exists, else the closest of its parents that does. */
+    Path nearestExisting() {
+        Path existing = path;
+        while (!Files.exists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        return existing;
+    }
+
+    /** Before a write: creates a store that was never used. */
+    void createOrCheck() throws IOException {
+        if (isNew()) {
+            create();
+        }
+        check();
+    }
+
+    /** Fails unless the store is there. A directory that another plug-in has filled is adopted. */
+    void check() throws IOException {
+        if (!Files.isDirectory(uploads())) {
+            if (wasUsed()) {
+                throw new IOException("the store " + path + " has vanished, is not mounted or cannot be read: "
+                        + uploads() + " is missing. If the store was replaced on purpose, create that directory");
+            }
+            if (!hasEntries()) {
+                throw new IOException("the store " + path + " is missing or empty: it may not be mounted");
+            }
+            create();
+        }
+        if (!seen) {
+            remember();
+        }
+    }
+
+    /** Makes the entries of a directory, or the bytes of a file, durable. */
+    static void flush(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+
+    private void create() throws IOException {
+        Path existing = nearestExisting();
+        Files.createDirectories(uploads());
+        for (Path changed = path; changed != null && changed.startsWith(existing); changed = changed.getParent()) {
+            flush(changed);
+        }
+    }
+
+    private boolean hasEntries() throws IOException {
+        if (!Files.isDirectory(path)) {
+            return false;
+        }
+        try (Stream<Path> entries = Files.list(path)) {
+            return entries.findAny().isPresent();
+        }
+    }
+
+    private boolean wasUsed() throws IOException {
+        return seen || isRecorded();
+    }
+
+    private boolean isRecorded() throws IOException {
+        return usageFile != null
+                && Files.exists(usageFile)
+                && Files.readString(usageFile).equals(path + "\n");
+    }
+
+    private synchronized void remember() throws IOException {
+        Path folder = usageFile == null ? null : usageFile.getParent();
+        // A log directory that has failed must not stop the store.
+        if (recordsUsage && usageFile != null && folder != null && Files.isWritable(folder) && !isRecorded()) {
+            Files.writeString(usageFile, path + "\n");
+            flush(usageFile);
+            flush(folder);
+        }
+        seen = true;
+    }
+}

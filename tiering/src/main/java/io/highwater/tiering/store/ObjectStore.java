@@ -1,0 +1,34 @@
+package io.highwater.tiering.store;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+
+/**
+ * Objects by key; the parts of a key are separated by slashes. For any number of threads. The message of every
+ * exception names the object and the cause.
+ */
+interface ObjectStore extends Closeable {
+    /** Creates or replaces an object. It appears whole or not at all, and is durable when this returns. */
+    void put(String key, Path file) throws IOException;
+
+    /** As {@link #put(String, Path)}. */
+    void put(String key, byte[] bytes) throws IOException;
+
+    /**
+     * Reads {@code length} bytes, at least one. It is an error if the object ends before.
+     *
+     * @throws MissingObjectException if the store works and does not have the object
+     */
+    InputStream get(String key, long position, long length) throws IOException;
+
+    /** Reads a whole object, or its first {@code maxBytes}. Fails as {@link #get}. */
+    byte[] getAll(String key, int maxBytes) throws IOException;
+
+    /** Removes an object and what is left of its unfinished uploads. A missing object is no error. */
+    void delete(String key) throws IOException;
+
+    /** The address of an object, for messages. */
+    String locationOf(String key);
+}

@@ -1,0 +1,101 @@
+package io.highwater.tiering.store;
+
+import io.highwater.tiering.store.StoreAddress.Bucket;
+import io.highwater.tiering.store.StoreAddress.Directory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.config.ConfigException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the object store that the {@code rsm.config.*} settings describe, without touching it. The settings come
+ * without their prefix. Those of S3 have the names that Aiven's plug-in gives them.
+ */
+final class ObjectStores {
+    static final String ADDRESS = "address";
+
+    /** A file on the broker's own disk: see {@link DirectoryRoot}. */
+    static final String USAGE_FILE = "usage.file";
+
+    private static final String KEY_ID = "storage.aws.access.key.id";
+    private static final String SECRET_KEY = "storage.aws.secret.access.key";
+    private static final String TIMEOUT = "storage.s3.api.call.timeout";
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+    private static final Set<String> KNOWN =
+            Set.of(ADDRESS, USAGE_FILE, KEY_ID, SECRET_KEY, TIMEOUT, "broker.id", "node.id");
+
+    private static final Logger LOG = LoggerFactory.getLogger(ObjectStores.class);
+
+    private ObjectStores() {}
+
+    static ObjectStore open(Map<String, ?> settings) {
+        StoreAddress address = addressOf(settings);
+        if (Boolean.parseBoolean(settingOf(settings, "encryption.enabled"))) {
+            throw new ConfigException("The built-in tiered store does not encrypt: remove rsm.config.encryption.enabled"
+                    + " and let the bucket or disk do it, or use a plug-in");
+        }
+        List<String> unknown = settings.keySet().stream()
+                .filter(name -> !KNOWN.contains(name))
+                .sorted()
+                .toList();
+        if (!unknown.isEmpty()) {
+            LOG.warn("The built-in tiered store ignores these rsm.config settings: {}", unknown);
+        }
+        return address instanceof Directory directory
+                ? new DirectoryStore(rootOf(directory, settings, true))
+                : openBucket((Bucket) address, settings);
+    }
+
+    static StoreAddress addressOf(Map<String, ?> settings) {
+        String text = settingOf(settings, ADDRESS);
+        if (text == null) {
+            throw new ConfigException("The built-in tiered store needs an address, file:/path or s3://bucket/prefix:"
+                    + " set highwater.tiered.store, or rsm.config.address on a Kafka broker");
+        }
+        return StoreAddress.parse(text);
+    }
+
+    static DirectoryRoot rootOf(Directory directory, Map<String, ?> settings, boolean recordsUsage) {
+        String usageFile = settingOf(settings, USAGE_FILE);
+        return new DirectoryRoot(directory.root(), usageFile == null ? null : Path.of(usageFile), recordsUsage);
+    }
+
+    /** A blank setting counts as not set. */
+    static @Nullable String settingOf(Map<String, ?> settings, String name) {
+        Object value = settings.get(name);
+        return value == null || value.toString().isBlank()
+                ? null
+                : value.toString().strip();
+    }
+
+    private static ObjectStore openBucket(Bucket bucket, Map<String, ?> settings) {
+        String keyId = settingOf(settings, KEY_ID);
+        String secretKey = settingOf(settings, SECRET_KEY);
+        if ((keyId == null) != (secretKey == null)) {
+            throw new ConfigException(
+                    "Set both rsm.config." + KEY_ID + " and rsm.config." + SECRET_KEY + ", or neither");
+        }
+        try {
+            return new S3Store(bucket, keyId, secretKey, timeoutOf(settings));
+        } catch (NoClassDefFoundError e) {
+            throw new ConfigException("An s3: address needs the AWS SDK, but " + e.getMessage()
+                    + " is missing. The test kit comes without it: use a file: address there");
+        }
+    }
+
+    private static Duration timeoutOf(Map<String, ?> settings) {
+        String text = settingOf(settings, TIMEOUT);
+        if (text == null) {
+            return DEFAULT_TIMEOUT;
+        }
+        if (!text.matches("[1-9][0-9]{2,8}")) {
+            throw new ConfigException("rsm.config." + TIMEOUT, text, "must be 100 to 999999999 milliseconds");
+        }
+        return Duration.ofMillis(Long.parseLong(text));
+    }
+}

@@ -1,0 +1,139 @@
+package io.highwater.tiering.store;
+
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.http.ExecutableHttpRequest;
+import software.amazon.awssdk.http.HttpExecuteRequest;
+import software.amazon.awssdk.http.SdkHttpClient;
+
+/**
+ * Gives calls of the SDK a time limit, and ends them on an interrupt. The JDK's sockets ignore interrupts and have no
+ * limit for writing, so a call runs on a thread of its own while the caller waits. The limit of an upload starts again
+ * whenever it sends bytes, so that it suits every size.
+ */
+final class S3Calls implements AutoCloseable {
+    /** Also counts calls that were given up and have not ended yet. More are refused. */
+    static final int MAX_CALLS = 128;
+
+    private static final ThreadLocal<Call> CURRENT = new ThreadLocal<>();
+
+    private final Duration limit;
+    private final ExecutorService threads =
+            new ThreadPoolExecutor(0, MAX_CALLS, 1, TimeUnit.MINUTES, new SynchronousQueue<>(), S3Calls::daemon);
+
+    S3Calls(Duration limit) {
+        this.limit = limit;
+    }
+
+    /** @throws ExecutionException with what the call has thrown */
+    <T> T run(Callable<T> work) throws IOException, ExecutionException {
+        Call call = new Call();
+        Future<T> result = start(call, work);
+        try {
+            while (true) {
+                long progressNs = call.progressNs;
+                try {
+                    return result.get(progressNs + limit.toNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
+                } catch (TimeoutException e) {
+                    if (call.progressNs == progressNs) {
+                        giveUp(call, result);
+                        throw new IOException("timed out after " + limit.toMillis() + " ms", e);
+                    }
+                }
+            }
+        } catch (InterruptedException e) {
+            giveUp(call, result);
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        }
+    }
+
+    /** The same client, whose requests end when their call is given up. */
+    static SdkHttpClient abortable(SdkHttpClient client) {
+        return new SdkHttpClient() {
+            @Override
+            public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
+                ExecutableHttpRequest prepared = client.prepareRequest(request);
+                CURRENT.get().request = prepared;
+                return prepared;
+            }
+
+            @Override
+            public String clientName() {
+                return client.clientName();
+            }
+
+            @Override
+            public void close() {
+                client.close();
+            }
+        };
+    }
+
+    /** The same bytes; reading them is progress of the current call. */
+    static InputStream asProgress(InputStream upload) {
+        Call call = CURRENT.get();
+        return new FilterInputStream(upload) {
+            @Override
+            public int read(byte[] into, int offset, int length) throws IOException {
+                call.progressNs = System.nanoTime();
+                return in.read(into, offset, length);
+            }
+        };
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+
+    private <T> Future<T> start(Call call, Callable<T> work) throws IOException {
+        if (Thread.currentThread().isInterrupted()) {
+            throw new InterruptedIOException("interrupted");
+        }
+        try {
+            return threads.submit(() -> {
+                CURRENT.set(call);
+                try {
+                    return work.call();
+                } finally {
+                    CURRENT.remove();
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            throw new IOException(threads.isShutdown() ? "the store is closed" : MAX_CALLS + " calls are waiting", e);
+        }
+    }
+
+    private static void giveUp(Call call, Future<?> result) {
+        ExecutableHttpRequest request = call.request;
+        if (result.cancel(true) && request != null) {
+            // Closing a connection can wait for the thread that uses it.
+            daemon(request::abort).start();
+        }
+    }
+
+    private static Thread daemon(Runnable task) {
+        Thread thread = new Thread(task, "highwater-s3");
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    private static final class Call {
+        volatile long progressNs = System.nanoTime();
+        volatile @Nullable ExecutableHttpRequest request;
+    }
+}

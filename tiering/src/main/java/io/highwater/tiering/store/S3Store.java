@@ -1,0 +1,218 @@
+package io.highwater.tiering.store;
+
+import io.highwater.tiering.store.StoreAddress.Bucket;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.RetryableException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.AbortableInputStream;
+import software.amazon.awssdk.http.ContentStreamProvider;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+
+/**
+ * Objects in an S3 bucket. Each is written by one PUT, which takes any segment and leaves nothing if it fails. The SDK
+ * repeats requests that may succeed later. Only classes whose names begin with S3 know the SDK.
+ */
+final class S3Store implements ObjectStore {
+    private static final int RANGE_NOT_SATISFIABLE = 416;
+    private static final String MAX_IDLE_CONNECTIONS = "http.maxConnections";
+
+    private final Bucket bucket;
+    private final S3Calls calls;
+    private final SdkHttpClient http;
+    private final S3ClientBuilder builder;
+
+    /** Built by the first call, because finding a region can ask the network. */
+    private volatile @Nullable S3Client client;
+
+    /** Without a key, the SDK looks for credentials in its usual places. */
+    S3Store(Bucket bucket, @Nullable String keyId, @Nullable String secretKey, Duration limit) {
+        // The JDK keeps 5 for each server, fewer than there are readers. It reads this setting once, so
+        // the launcher sets it too.
+        System.getProperties().putIfAbsent(MAX_IDLE_CONNECTIONS, Integer.toString(S3Calls.MAX_CALLS));
+        this.bucket = bucket;
+        calls = new S3Calls(limit);
+        // Shorter than the limit of a call, so that one dead connection does not fail it.
+        http = S3Calls.abortable(UrlConnectionHttpClient.builder()
+                .connectionTimeout(limit.dividedBy(6))
+                .socketTimeout(limit.multipliedBy(2).dividedBy(3))
+                .build());
+        builder = S3Client.builder()
+                .httpClient(http)
+                // With "Expect: 100-continue", the JDK drops the body of a refusal, and so its cause.
+                .serviceConfiguration(s3 -> s3.expectContinueEnabled(false))
+                // A range has no checksum in S3. Batches have their own.
+                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
+        if (keyId != null && secretKey != null) {
+            builder.credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(keyId, secretKey)));
+        }
+        if (bucket.endpoint() != null) {
+            // Other makers' servers often have no regions, and refuse checksums behind the body.
+            builder.endpointOverride(bucket.endpoint())
+                    .forcePathStyle(true)
+                    .region(Region.US_EAST_1)
+                    .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED);
+        }
+        if (bucket.region() != null) {
+            builder.region(Region.of(bucket.region()));
+        }
+    }
+
+    @Override
+    public void put(String key, Path file) throws IOException {
+        // This provider closes the stream of an earlier attempt.
+        put(key, RequestBody.fromFile(file).contentStreamProvider(), Files.size(file));
+    }
+
+    @Override
+    public void put(String key, byte[] bytes) throws IOException {
+        put(key, () -> new ByteArrayInputStream(bytes), bytes.length);
+    }
+
+    @Override
+    public InputStream get(String key, long position, long length) throws IOException {
+        return new PieceStream((from, count) -> download(key, from, count), position, length, locationOf(key));
+    }
+
+    @Override
+    public byte[] getAll(String key, int maxBytes) throws IOException {
+        return download(key, 0, maxBytes);
+    }
+
+    @Override
+    public void delete(String key) throws IOException {
+        try {
+            var unused = call(
+                    "delete",
+                    key,
+                    () -> client().deleteObject(
+                                    request -> request.bucket(bucket.name()).key(bucket.prefix() + key)));
+        } catch (MissingObjectException e) {
+            // Amazon answers with success, some other servers do not.
+        }
+    }
+
+    @Override
+    public String locationOf(String key) {
+        return "s3://" + bucket.name() + "/" + bucket.prefix() + key;
+    }
+
+    @Override
+    public void close() {
+        calls.close();
+        S3Client built = client;
+        if (built != null) {
+            built.close();
+        }
+        http.close();
+    }
+
+    private S3Client client() {
+        S3Client built = client;
+        return built == null ? buildClient() : built;
+    }
+
+    private synchronized S3Client buildClient() {
+        S3Client built = client;
+        if (built == null) {
+            built = builder.build();
+            client = built;
+        }
+        return built;
+    }
+
+    private void put(String key, ContentStreamProvider content, long size) throws IOException {
+        PutObjectRequest request = PutObjectRequest.builder()
+                .bucket(bucket.name())
+                .key(bucket.prefix() + key)
+                .build();
+        RequestBody body = RequestBody.fromContentProvider(
+                () -> S3Calls.asProgress(content.newStream()), size, "application/octet-stream");
+        var unused = call("write", key, () -> client().putObject(request, body));
+    }
+
+    private byte[] download(String key, long position, int maxLength) throws IOException {
+        GetObjectRequest request = GetObjectRequest.builder()
+                .bucket(bucket.name())
+                .key(bucket.prefix() + key)
+                .range("bytes=" + position + "-" + (position + maxLength - 1))
+                .build();
+        return call("read", key, () -> {
+            try {
+                return client().getObject(request, (response, body) -> bytesOf(response, body, position, maxLength));
+            } catch (AwsServiceException e) {
+                if (e.statusCode() == RANGE_NOT_SATISFIABLE) {
+                    return new byte[0];
+                }
+                throw e;
+            }
+        });
+    }
+
+    private static byte[] bytesOf(GetObjectResponse response, AbortableInputStream body, long position, int maxLength)
+            throws IOException {
+        String range = response.contentRange();
+        if (range == null ? position > 0 : !range.startsWith("bytes " + position + "-")) {
+            body.abort();
+            throw new IOException("the server does not answer with the range that was asked for");
+        }
+        try {
+            Long length = response.contentLength();
+            if (length == null) {
+                return body.readNBytes(maxLength);
+            }
+            return new RangeStream(body, Math.min(length, maxLength), "the response").readAllBytes();
+        } catch (IOException e) {
+            throw RetryableException.create("the response broke off", e);
+        }
+    }
+
+    private <T> T call(String action, String key, Callable<T> work) throws IOException {
+        try {
+            return calls.run(work);
+        } catch (IOException e) {
+            throw failure(action, key, String.valueOf(e.getMessage()), e);
+        } catch (ExecutionException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            if (cause instanceof AwsServiceException refusal && refusal.awsErrorDetails() != null) {
+                AwsErrorDetails details = refusal.awsErrorDetails();
+                if ("NoSuchKey".equals(details.errorCode())) {
+                    throw new MissingObjectException(locationOf(key));
+                }
+                String said =
+                        details.errorCode() == null ? "" : " " + details.errorCode() + ": " + details.errorMessage();
+                throw failure(action, key, "HTTP " + refusal.statusCode() + said, cause);
+            }
+            throw failure(action, key, innermost(cause).toString(), cause);
+        }
+    }
+
+    private IOException failure(String action, String key, String reason, Throwable cause) {
+        String server = bucket.endpoint() == null ? "" : " at " + bucket.endpoint();
+        return new IOException("cannot " + action + " " + locationOf(key) + server + ": " + reason, cause);
+    }
+
+    private static Throwable innermost(Throwable failure) {
+        return failure.getCause() == null ? failure : innermost(failure.getCause());
+    }
+}

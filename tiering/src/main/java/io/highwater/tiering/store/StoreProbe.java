@@ -1,0 +1,106 @@
+package io.highwater.tiering.store;
+
+import io.highwater.tiering.store.StoreAddress.Directory;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.utils.Utils;
+
+/** Tries the store of a broker: writes a small object, reads a range of it, and deletes it. A plug-in is only loaded. */
+public final class StoreProbe {
+    private static final byte[] CONTENT =
+            "Written by highwater doctor. It may be deleted.\n".getBytes(StandardCharsets.UTF_8);
+
+    private StoreProbe() {}
+
+    /** Returns what is wrong, as one sentence. */
+    public static Optional<String> run(Map<String, String> brokerSettings, int nodeId, Duration limit) {
+        FutureTask<Boolean> probe = new FutureTask<>(() -> {
+            probe(brokerSettings, nodeId);
+            return true;
+        });
+        // A dead network mount, or a plug-in, may never return.
+        Thread thread = new Thread(probe, "highwater-store-probe");
+        thread.setDaemon(true);
+        thread.start();
+        try {
+            probe.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            return Optional.empty();
+        } catch (ExecutionException e) {
+            return Optional.of(describe(e.getCause() == null ? e : e.getCause()));
+        } catch (TimeoutException e) {
+            return Optional.of("the tiered store does not answer within " + limit.toMillis() + " ms");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.of("the check of the tiered store was interrupted");
+        } finally {
+            probe.cancel(true);
+        }
+    }
+
+    private static void probe(Map<String, String> brokerSettings, int nodeId) throws IOException {
+        if (StorePlugins.pluginName(brokerSettings) != null) {
+            StorePlugins.open(brokerSettings, nodeId).close();
+            return;
+        }
+        Map<String, Object> settings = StorePlugins.settingsOfStore(brokerSettings, nodeId);
+        if (ObjectStores.addressOf(settings) instanceof Directory directory) {
+            probeDirectory(ObjectStores.rootOf(directory, settings, false));
+            return;
+        }
+        try (ObjectStore store = ObjectStores.open(settings)) {
+            writeReadDelete(store);
+        }
+    }
+
+    /** A new store is left for the broker to create, which may run as another user. */
+    private static void probeDirectory(DirectoryRoot root) throws IOException {
+        if (!root.isNew()) {
+            writeReadDelete(new DirectoryStore(root));
+            return;
+        }
+        Path scratch;
+        try {
+            scratch = Files.createTempDirectory(root.nearestExisting(), "highwater-doctor-");
+        } catch (IOException e) {
+            throw new IOException("cannot write to " + root.path() + ": " + e, e);
+        }
+        try {
+            writeReadDelete(new DirectoryStore(new DirectoryRoot(scratch, null, false)));
+        } finally {
+            Utils.delete(scratch.toFile());
+        }
+    }
+
+    private static void writeReadDelete(ObjectStore store) throws IOException {
+        String key = "highwater-doctor-" + UUID.randomUUID();
+        store.put(key, CONTENT);
+        try (InputStream range = store.get(key, 3, 20)) {
+            if (!Arrays.equals(range.readAllBytes(), Arrays.copyOfRange(CONTENT, 3, 23))) {
+                throw new IOException(store.locationOf(key) + " has other bytes than were written");
+            }
+        } finally {
+            store.delete(key);
+        }
+    }
+
+    private static String describe(Throwable failure) {
+        if (failure instanceof ConfigException) {
+            return String.valueOf(failure.getMessage());
+        }
+        return "the tiered store does not work: "
+                + (failure.getClass() == IOException.class ? failure.getMessage() : failure);
+    }
+}

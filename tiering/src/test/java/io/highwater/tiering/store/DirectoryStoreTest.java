@@ -1,0 +1,119 @@
+package io.highwater.tiering.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class DirectoryStoreTest extends StoreContract {
+    @Override
+    Map<String, String> settings() {
+        return Map.of("address", "file:" + root());
+    }
+
+    @Override
+    List<String> keys() throws IOException {
+        try (Stream<Path> files = Files.walk(root())) {
+            return files.filter(Files::isRegularFile)
+                    .map(file -> root().relativize(file).toString())
+                    .toList();
+        }
+    }
+
+    @Test
+    void onlyACopyCreatesTheDirectory() throws Exception {
+        Segment segment = new Segment("orders", 10, true);
+
+        assertThatThrownBy(() -> storage.deleteLogSegmentData(segment.metadata))
+                .hasMessageContaining("may not be mounted");
+        assertThat(root()).doesNotExist();
+    }
+
+    @Test
+    void deletingRemovesEmptyFoldersAndWhatACrashLeft() throws Exception {
+        Segment segment = copied(10);
+        Path uploads = root().resolve(".uploads");
+        Files.writeString(uploads.resolve(Path.of(segment.key(".log.1234")).getFileName()), "half");
+
+        storage.deleteLogSegmentData(segment.metadata);
+
+        try (Stream<Path> left = Files.walk(root())) {
+            assertThat(left).containsExactly(root(), uploads);
+        }
+    }
+
+    @ParameterizedTest(name = "the mount point stays: {0}")
+    @ValueSource(booleans = {true, false})
+    void aStoreThatIsAwayIsAnErrorUntilItIsBack(boolean mountPointStays) throws Exception {
+        Segment segment = copied(10);
+        Path away = Files.move(root(), temp.resolve("away"));
+        if (mountPointStays) {
+            Files.createDirectory(root());
+        }
+
+        assertAllCallsFail(storage, segment);
+
+        assertThat(Files.deleteIfExists(root())).isEqualTo(mountPointStays);
+        Files.move(away, root());
+        assertThat(all(storage.fetchLogSegment(segment.metadata, 0))).isEqualTo(segment.log);
+    }
+
+    @Test
+    void aRestartedBrokerDoesNotCreateTheStoreAgain() throws Exception {
+        Map<String, String> broker = Map.of("highwater.tiered.store", "file:" + root(), "log.dirs", temp.toString());
+        Segment segment = new Segment("orders", 10, true);
+        try (RemoteStorageManager first = StorePlugins.open(broker, 1)) {
+            first.copyLogSegmentData(segment.metadata, segment.files);
+        }
+        Files.move(root(), temp.resolve("away"));
+
+        try (RemoteStorageManager second = StorePlugins.open(broker, 1)) {
+            assertAllCallsFail(second, segment);
+        }
+        assertThat(root()).doesNotExist();
+    }
+
+    @Test
+    void aDirectoryThatAnotherPluginFilledIsAdopted() throws Exception {
+        Segment segment = copied(10);
+        Files.delete(root().resolve(".uploads"));
+
+        try (BuiltInStorage other = new BuiltInStorage()) {
+            other.configure(settings());
+            assertThat(all(other.fetchLogSegment(segment.metadata, 0))).isEqualTo(segment.log);
+        }
+    }
+
+    @Test
+    void theLongestTopicNameFits() throws Exception {
+        Segment segment = new Segment("t".repeat(249), 10, true);
+
+        storage.copyLogSegmentData(segment.metadata, segment.files);
+
+        assertThat(all(storage.fetchLogSegment(segment.metadata, 0))).isEqualTo(segment.log);
+    }
+
+    private static void assertAllCallsFail(RemoteStorageManager store, Segment segment) {
+        assertThatThrownBy(() -> store.copyLogSegmentData(segment.metadata, segment.files))
+                .hasMessageContaining("has vanished, is not mounted");
+        assertThatThrownBy(() -> store.fetchLogSegment(segment.metadata, 0))
+                .isExactlyInstanceOf(RemoteStorageException.class)
+                .hasMessageContaining("has vanished, is not mounted");
+        assertThatThrownBy(() -> store.deleteLogSegmentData(segment.metadata))
+                .hasMessageContaining("has vanished, is not mounted");
+    }
+
+    private Path root() {
+        return temp.resolve("tiered store");
+    }
+}
