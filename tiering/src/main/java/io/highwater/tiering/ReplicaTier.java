@@ -1,0 +1,196 @@
+package io.highwater.tiering;
+
+import io.highwater.storage.epoch.LeaderEpoch;
+import io.highwater.storage.log.PartitionLog;
+import io.highwater.storage.log.SegmentExport;
+import io.highwater.storage.segment.SegmentVersion;
+import io.highwater.tiering.metadata.MetadataPartition;
+import io.highwater.tiering.metadata.StoredSegments;
+import io.highwater.tiering.plan.CopyCandidate;
+import io.highwater.tiering.plan.Expiry;
+import io.highwater.tiering.plan.Lineage;
+import io.highwater.tiering.plan.RemoteLog;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.LongPredicate;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The remote part of one replica's log: follows the metadata and, on a leader, copies and expires segments. Each of the
+ * three runs on one thread at a time.
+ */
+final class ReplicaTier {
+    private final MetadataPartition metadata;
+    private volatile TieredReplica replica;
+    private volatile View view = View.NONE;
+
+    /** The upload that has failed last, and the segment that it was of. */
+    private @Nullable Attempt attempt;
+
+    private record Attempt(RemoteLogSegmentMetadata segment, SegmentVersion version) {}
+
+    /** What the store has of the log, and what this was derived from. */
+    private record View(RemoteLog remote, StoredSegments stored, long logStart) {
+        static final View NONE = new View(RemoteLog.EMPTY, StoredSegments.NONE, -1);
+    }
+
+    ReplicaTier(TieredReplica replica, MetadataPartition metadata) {
+        this.replica = replica;
+        this.metadata = metadata;
+    }
+
+    TieredReplica replica() {
+        return replica;
+    }
+
+    /** A replica gets a new log when it is moved or opened again. */
+    void setReplica(TieredReplica current) {
+        replica = current;
+    }
+
+    MetadataPartition metadata() {
+        return metadata;
+    }
+
+    RemoteLog remote() {
+        return view.remote;
+    }
+
+    /** Compares the log with the metadata that was last read, and tells the log which segments it may delete. */
+    synchronized RemoteLog refresh() throws IOException {
+        PartitionLog log = replica.log();
+        StoredSegments stored = metadata.segmentsOf(replica.id());
+        List<LeaderEpoch> epochs = log.epochs();
+        long logStart = log.logStartOffset();
+        Lineage lineage = new Lineage(epochs, log.logEndOffset());
+        List<LeaderEpoch> whole = lineage.extendedBackTo(logStart, stored.segments());
+        if (!whole.equals(epochs)) {
+            replica.restoreEpochs(epochs, whole);
+            epochs = log.epochs();
+            lineage = new Lineage(epochs, log.logEndOffset());
+        }
+        // Readers must find a segment in the store before it leaves the disk.
+        RemoteLog remote = RemoteLog.of(stored.segments(), lineage, logStart);
+        view = new View(remote, stored, logStart);
+        replica.onCopied(remote.endFrom(log.localStartOffset()), epochs);
+        return remote;
+    }
+
+    /** On a leader, raises the log start as retention asks. Needs no store, so that an outage does not fill the disk. */
+    void expire(long nowMs) throws IOException {
+        int leaderEpoch = replica.ledEpoch();
+        PartitionLog log = replica.log();
+        long localStart = log.localStartOffset();
+        RemoteLog remote = refresh();
+        if (leaderEpoch < 0) {
+            return;
+        }
+        long logStart = log.logStartOffset();
+        long deletedEnd = Math.max(
+                metadata.segmentsOf(replica.id()).deletedEndOffset(),
+                log.epochs().stream()
+                        .limit(1)
+                        .mapToLong(LeaderEpoch::startOffset)
+                        .sum());
+        long uncopiedBytes = log.tiering().bytesBehind(remote.endOffset());
+        long start = Math.max(
+                Expiry.startAfterDeletions(remote, logStart, localStart, deletedEnd),
+                Expiry.startByRetention(remote, log.settings().retention(), uncopiedBytes, nowMs));
+        if (start > logStart) {
+            replica.raiseLogStart(start, leaderEpoch);
+            remote = refresh();
+        }
+        long gap = remote.endFrom(Math.max(start, logStart));
+        if (gap < localStart) {
+            throw new IOException(metadata + " names no segment with the offsets " + gap + " to "
+                    + (Math.min(remote.startFrom(gap), localStart) - 1)
+                    + ". If they are lost, give them up with kafka-delete-records.sh");
+        }
+    }
+
+    /** The segments that a leader has to delete; none on a follower. */
+    List<RemoteLogSegmentMetadata> garbage() {
+        View now = view;
+        int leaderEpoch = replica.ledEpoch();
+        return leaderEpoch < 0
+                ? List.of()
+                : Expiry.garbage(now.stored.segments(), now.remote, now.logStart, leaderEpoch);
+    }
+
+    /**
+     * On a leader, copies the next segment if it is due.
+     *
+     * @param quota asked for the bytes of the segment; may wait
+     * @return whether it has
+     */
+    boolean copyNext(SegmentWriter writer, LongPredicate quota) throws IOException {
+        TieredReplica leader = replica;
+        PartitionLog log = leader.log();
+        int leaderEpoch = leader.ledEpoch();
+        long lastStableOffset = leader.lastStableOffset();
+        List<LeaderEpoch> epochs = log.epochs();
+        long next = remote().endFrom(log.localStartOffset());
+        try (SegmentExport export = leaderEpoch < 0 ? null : log.tiering().export(next)) {
+            if (export == null
+                    || !new CopyCandidate(
+                                    export.endOffset(),
+                                    export.maxTimestampMs(),
+                                    log.tiering().bytesBehind(export.endOffset()))
+                            .isDue(
+                                    log.settings(),
+                                    lastStableOffset,
+                                    writer.wallMs().getAsLong())
+                    || !quota.test(export.version().sizeBytes())
+                    || leader.ledEpoch() != leaderEpoch) {
+                return false;
+            }
+            Attempt current = attempt;
+            if (current == null || !current.version.equals(export.version()) || !writer.isUnfinished(current.segment)) {
+                Lineage lineage = new Lineage(epochs, log.logEndOffset());
+                current = new Attempt(writer.begin(leader.id(), export, lineage), export.version());
+                attempt = current;
+            }
+            RemoteLogSegmentMetadata copied = null;
+            try {
+                copied = writer.upload(current.segment, export, epochs);
+            } catch (IOException e) {
+                if (export.isUnchanged()) { // else it was deleted, or its directory was moved
+                    throw e;
+                }
+            }
+            attempt = null;
+            if (copied != null) {
+                writer.confirm(copied);
+            }
+        }
+        return refresh().endFrom(log.localStartOffset()) > next;
+    }
+
+    RemoteStatus status(@Nullable String problem) {
+        PartitionLog log = replica.log();
+        View now = view;
+        long copiedEnd = log.tiering().copiedEndOffset();
+        boolean isLeader = replica.ledEpoch() >= 0;
+        List<Integer> uncopied = isLeader && log.settings().tiering().copies()
+                ? log.tiering().sizesFrom(Math.max(copiedEnd, log.localStartOffset()))
+                : List.of(0);
+        List<Integer> sealed = uncopied.subList(0, uncopied.size() - 1);
+        List<RemoteLogSegmentMetadata> garbage = garbage();
+        return new RemoteStatus(
+                replica.id().topicPartition(),
+                isLeader,
+                log.localStartOffset(),
+                copiedEnd,
+                new RemoteStatus.Amount(now.remote.spans().size(), now.remote.sizeBytes()),
+                new RemoteStatus.Amount(
+                        sealed.size(), sealed.stream().mapToLong(size -> size).sum()),
+                new RemoteStatus.Amount(
+                        garbage.size(),
+                        garbage.stream()
+                                .mapToLong(RemoteLogSegmentMetadata::segmentSizeInBytes)
+                                .sum()),
+                now.stored.segments().size(),
+                problem);
+    }
+}

@@ -1,0 +1,238 @@
+package io.highwater.tiering;
+
+import io.highwater.storage.log.PartitionLog;
+import io.highwater.storage.log.RemoteEnd;
+import io.highwater.storage.segment.TimestampedOffset;
+import io.highwater.tiering.access.Activity;
+import io.highwater.tiering.access.ByteQuota;
+import io.highwater.tiering.access.Counters;
+import io.highwater.tiering.access.RemoteStore;
+import io.highwater.tiering.metadata.MetadataTopic;
+import io.highwater.tiering.metadata.StoredSegments;
+import io.highwater.tiering.plan.RemoteLog;
+import io.highwater.tiering.read.NotReadyException;
+import io.highwater.tiering.read.RemoteFetch;
+import io.highwater.tiering.read.RemoteReader;
+import io.highwater.tiering.read.RemoteRecords;
+import io.highwater.tiering.read.TieredLog;
+import io.highwater.tiering.store.StorePlugins;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.ReplicaNotAvailableException;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tiered storage on one broker. No call but {@link #close} waits. Any thread. */
+public final class Tiering implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Tiering.class);
+    private static final long STOP_SECONDS = 5;
+
+    private final Supplier<TieringSettings> settings;
+    private final RemoteStore store;
+    private final Problems problems;
+    private final Rounds rounds;
+    private final ThreadPoolExecutor readers;
+    private final RemoteReader reader;
+    private final ByteQuota fetchQuota;
+    private final Workers rebuilds;
+
+    Tiering(RemoteStorageManager manager, TieringHost host, MetadataTopic topic, Supplier<TieringSettings> settings) {
+        TieringSettings atStart = settings.get();
+        this.settings = settings;
+        store = new RemoteStore(manager);
+        problems = new Problems(host);
+        rounds = new Rounds(host, topic, store, settings, problems);
+        readers = Workers.pool(
+                "tiering-read", atStart.readerThreads(), new LinkedBlockingQueue<>(atStart.maxWaitingReads()));
+        reader = new RemoteReader(
+                store, readers, atStart.cacheBytes(), () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        fetchQuota = new ByteQuota(() -> settings.get().fetchBytesPerSecond(), System::nanoTime);
+        rebuilds = new Workers("tiering-rebuild", atStart.metadataThreads());
+    }
+
+    /** Loads the store that the broker's settings name. It need not be reachable. */
+    public static Tiering open(
+            Map<String, String> brokerSettings,
+            TieringHost host,
+            MetadataTopic topic,
+            Supplier<TieringSettings> settings) {
+        return new Tiering(StorePlugins.open(brokerSettings, settings.get().nodeId()), host, topic, settings);
+    }
+
+    /** Begins the rounds of copies and deletions. */
+    public void start() {
+        rounds.start(reader::dropIdle);
+    }
+
+    /** A replica is new, or has a new role. */
+    public void onReplicaChanged(TopicIdPartition partition) {
+        rounds.hurry(partition);
+    }
+
+    /** The settings have changed. */
+    public void onSettingsChanged() {
+        rounds.resize();
+        Workers.resize(readers, settings.get().readerThreads());
+        Workers.resize(rebuilds.pool(), settings.get().metadataThreads());
+    }
+
+    /**
+     * Records from the store. Fails only if the store does.
+     *
+     * @return empty if the reader has to ask again: the metadata is not known yet, or a limit is reached
+     */
+    public CompletableFuture<Optional<RemoteRecords>> read(
+            TopicIdPartition partition, PartitionLog log, RemoteFetch fetch) {
+        if (!fetchQuota.tryUse(0)) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return watched(partition, reader.read(tiered(partition, log), fetch))
+                .thenApply(read -> read.filter(
+                        records -> fetchQuota.tryUse(records.batches().remaining())));
+    }
+
+    /**
+     * The first record below {@code endOffset} with this timestamp or a later one. Fails with
+     * {@link ReplicaNotAvailableException} if the client has to ask again, and with {@link TimeoutException}.
+     */
+    public CompletableFuture<Optional<TimestampedOffset>> find(
+            TopicIdPartition partition, PartitionLog log, long timestampMs, long endOffset, long timeoutMs) {
+        return watched(
+                        partition,
+                        reader.find(tiered(partition, log), timestampMs, endOffset)
+                                .orTimeout(timeoutMs, TimeUnit.MILLISECONDS))
+                .thenApply(found -> found.orElseThrow(() -> new ReplicaNotAvailableException("ask again")));
+    }
+
+    /**
+     * Finds where a follower can go on, and gives that to {@code then}, unless something fails or the last call is
+     * still under way. The follower calls again for as long as it needs to.
+     *
+     * @param skipsMost whether it begins behind the last remote segment
+     */
+    public void rebuild(TopicIdPartition partition, LeaderLog leader, boolean skipsMost, Consumer<RemoteEnd> then) {
+        rebuilds.repeat(
+                partition,
+                () -> problems.attempt(partition, Activity.REBUILD, () -> {
+                    ReplicaTier tier = rounds.tiers().get(partition);
+                    StoredSegments stored =
+                            tier == null ? null : tier.metadata().latest(partition);
+                    if (stored != null) {
+                        then.accept(new FollowerRebuild(store, leader).among(stored, skipsMost));
+                    }
+                    rounds.hurry(partition);
+                    return false;
+                }));
+    }
+
+    /** Of each tiered replica here. */
+    public List<RemoteStatus> status() {
+        return rounds.tiers().entrySet().stream()
+                .map(tier -> tier.getValue().status(problems.of(tier.getKey())))
+                .toList();
+    }
+
+    /** Null if that is no tiered replica here. */
+    public @Nullable RemoteStatus status(TopicIdPartition partition) {
+        ReplicaTier tier = rounds.tiers().get(partition);
+        return tier == null ? null : tier.status(problems.of(partition));
+    }
+
+    /** The number of partitions for which that fails at the moment, deleted ones too. */
+    public long failing(Activity activity) {
+        return problems.count(activity);
+    }
+
+    /** The calls to the store for all topics. */
+    public Counters total() {
+        return store.total();
+    }
+
+    /** The calls to the store for each topic with a replica here. */
+    public Map<String, Counters> byTopic() {
+        return store.byTopic();
+    }
+
+    /** Reads that wait for a thread. */
+    public int waitingReads() {
+        return readers.getQueue().size();
+    }
+
+    /** The share of the reader threads that has nothing to do, from 0 to 1. */
+    public double idleReaders() {
+        return Math.max(0, 1 - (double) readers.getActiveCount() / readers.getMaximumPoolSize());
+    }
+
+    /** Bytes in the cache of reads. */
+    public long cachedBytes() {
+        return reader.cachedBytes();
+    }
+
+    /** Ends the calls to the store, and begins nothing new. The broker ends its own calls before {@link #close}. */
+    public void stop() {
+        problems.close();
+        pools().forEach(ThreadPoolExecutor::shutdown);
+        store.endCalls();
+    }
+
+    /** Waits a few seconds for the threads; a plug-in that hangs is left behind. */
+    @Override
+    public void close() {
+        stop();
+        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_SECONDS);
+        try {
+            for (ThreadPoolExecutor pool : pools()) {
+                if (!pool.awaitTermination(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                    LOG.warn("A call to the remote store has not ended within {} s", STOP_SECONDS);
+                }
+            }
+            store.close();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (IOException | RuntimeException | LinkageError e) {
+            LOG.warn("Cannot close the remote store", e);
+        }
+    }
+
+    private List<ThreadPoolExecutor> pools() {
+        return Stream.concat(rounds.pools().stream(), Stream.of(readers, rebuilds.pool()))
+                .toList();
+    }
+
+    private TieredLog tiered(TopicIdPartition partition, PartitionLog log) {
+        ReplicaTier tier = rounds.tiers().get(partition);
+        return new TieredLog(log, tier == null ? RemoteLog.EMPTY : tier.remote());
+    }
+
+    /** Notes the outcome of a read. The result is empty if it is worth asking again. */
+    private <T> CompletableFuture<Optional<T>> watched(TopicIdPartition partition, CompletableFuture<T> read) {
+        return read.handle((result, thrown) -> {
+            Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+            if (cause == null) {
+                problems.onSuccess(partition, Activity.FETCH);
+                return Optional.of(result);
+            }
+            if (cause instanceof NotReadyException) {
+                rounds.hurry(partition);
+            } else if (!(cause instanceof RejectedExecutionException)) {
+                problems.onFailure(partition, Activity.FETCH, cause);
+                throw new CompletionException(cause);
+            }
+            return Optional.empty();
+        });
+    }
+}

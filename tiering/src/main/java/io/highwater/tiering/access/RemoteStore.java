@@ -1,0 +1,170 @@
+package io.highwater.tiering.access;
+
+import java.io.Closeable;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.server.log.remote.storage.LogSegmentData;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata.CustomMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
+
+/**
+ * A {@link RemoteStorageManager}, whose calls are counted. Whatever it throws becomes an {@link IOException}. Each call
+ * waits for the store. Any thread.
+ */
+public final class RemoteStore implements Closeable {
+    /** Kafka's own limit for an index is 10 MiB; a snapshot of a million producers has 46 MB. */
+    private static final int MAX_INDEX_BYTES = 128 << 20;
+
+    private final RemoteStorageManager manager;
+    private final Counters total = new Counters();
+    private final Map<String, Counters> byTopic = new ConcurrentHashMap<>();
+
+    /** The threads in a call. Only they are interrupted: elsewhere that would close the files of a log. */
+    private final Set<Thread> calling = new HashSet<>();
+
+    private boolean closed;
+
+    /** Becomes the owner of the manager. */
+    public RemoteStore(RemoteStorageManager manager) {
+        this.manager = manager;
+    }
+
+    /** Returns what the store wants to have in the segment's metadata. */
+    public Optional<CustomMetadata> copy(RemoteLogSegmentMetadata segment, LogSegmentData files) throws IOException {
+        return call(
+                Activity.COPY,
+                segment,
+                segment.segmentSizeInBytes(),
+                () -> Objects.requireNonNull(manager.copyLogSegmentData(segment, files)));
+    }
+
+    /** Exactly these bytes of a segment. */
+    public ByteBuffer read(RemoteLogSegmentMetadata segment, int position, int sizeBytes) throws IOException {
+        return call(Activity.FETCH, segment, sizeBytes, () -> {
+            try (InputStream in = manager.fetchLogSegment(segment, position, position + sizeBytes - 1)) {
+                byte[] bytes = in.readNBytes(sizeBytes);
+                if (bytes.length < sizeBytes) {
+                    throw new EOFException(
+                            "it ends at byte " + (position + bytes.length) + " of " + segment.segmentSizeInBytes());
+                }
+                return ByteBuffer.wrap(bytes);
+            }
+        });
+    }
+
+    /** A whole index. */
+    public ByteBuffer index(Activity activity, RemoteLogSegmentMetadata segment, IndexType type) throws IOException {
+        return call(activity, segment, 0, () -> {
+            try (InputStream in = manager.fetchIndex(segment, type)) {
+                byte[] bytes = in.readNBytes(MAX_INDEX_BYTES + 1);
+                if (bytes.length > MAX_INDEX_BYTES) {
+                    throw new IOException("its index " + type + " has more than " + MAX_INDEX_BYTES + " bytes");
+                }
+                return ByteBuffer.wrap(bytes);
+            }
+        });
+    }
+
+    /** Succeeds also if there is nothing to delete. */
+    public void delete(RemoteLogSegmentMetadata segment) throws IOException {
+        call(Activity.DELETE, segment, 0, () -> {
+            try {
+                manager.deleteLogSegmentData(segment);
+                return true;
+            } catch (RemoteResourceNotFoundException e) {
+                return false;
+            }
+        });
+    }
+
+    /** The counts of all topics together, deleted ones too. */
+    public Counters total() {
+        return total;
+    }
+
+    /** The counts of the topics of the last {@link #countTopics}. */
+    public Map<String, Counters> byTopic() {
+        return Collections.unmodifiableMap(byTopic);
+    }
+
+    /** Sets the topics that have counts of their own. */
+    public void countTopics(Set<String> topics) {
+        byTopic.keySet().retainAll(topics);
+        topics.forEach(topic -> byTopic.computeIfAbsent(topic, name -> new Counters()));
+    }
+
+    /** Interrupts the calls that are under way, and refuses later ones. */
+    public synchronized void endCalls() {
+        closed = true;
+        calling.forEach(Thread::interrupt);
+    }
+
+    @Override
+    public void close() throws IOException {
+        endCalls();
+        manager.close();
+    }
+
+    /** The name of a segment in messages. */
+    public static String nameOf(RemoteLogSegmentMetadata segment) {
+        return "segment " + segment.startOffset() + "-"
+                + segment.remoteLogSegmentId().id();
+    }
+
+    private <T> T call(Activity activity, RemoteLogSegmentMetadata segment, long recordBytes, Callable<T> work)
+            throws IOException {
+        enter();
+        boolean failed = true;
+        try {
+            T result = work.call();
+            failed = false;
+            return result;
+        } catch (Throwable e) { // a plug-in may lack a class, or overflow the stack
+            throw new IOException(nameOf(segment) + ": " + causes(e), e);
+        } finally {
+            leave();
+            total.add(activity, failed, recordBytes);
+            Counters ofTopic = byTopic.get(segment.topicIdPartition().topic());
+            if (ofTopic != null) {
+                ofTopic.add(activity, failed, recordBytes);
+            }
+        }
+    }
+
+    private synchronized void enter() throws IOException {
+        if (closed) {
+            throw new IOException("this broker is shutting down");
+        }
+        calling.add(Thread.currentThread());
+    }
+
+    private synchronized void leave() {
+        calling.remove(Thread.currentThread());
+        Thread.interrupted();
+    }
+
+    /** Plug-ins often hide the reason in a cause. */
+    private static String causes(Throwable thrown) {
+        StringBuilder text = new StringBuilder(Objects.requireNonNullElse(thrown.getMessage(), thrown.toString()));
+        Throwable cause = thrown.getCause();
+        for (int depth = 0; cause != null && depth < 5; depth++, cause = cause.getCause()) {
+            if (cause.getMessage() != null && text.indexOf(cause.getMessage()) < 0) {
+                text.append(": ").append(cause);
+            }
+        }
+        return text.toString();
+    }
+}

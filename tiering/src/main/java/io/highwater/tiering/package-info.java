@@ -1,0 +1,5 @@
+/** Tiered storage (KIP-405): the work of one broker, and what it needs of the broker. */
+@NullMarked
+package io.highwater.tiering;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Decides what to copy, read and delete, without clock or I/O. */
+@NullMarked
+package io.highwater.tiering.plan;
+
+import org.jspecify.annotations.NullMarked;

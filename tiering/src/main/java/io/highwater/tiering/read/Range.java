@@ -1,0 +1,95 @@
+package io.highwater.tiering.read;
+
+import io.highwater.storage.segment.BatchHeader;
+import io.highwater.tiering.access.RemoteStore;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+
+/**
+ * Whole batches of a remote segment, with good checksums.
+ *
+ * @param position of the first in the segment
+ * @param startOffset no record is below it
+ * @param endOffset exclusive
+ */
+record Range(int position, ByteBuffer batches, long startOffset, long endOffset) implements RemoteCache.Value {
+    /** A larger length is taken for damage. */
+    private static final long MAX_BATCH_BYTES = Runtime.getRuntime().maxMemory() / 8;
+
+    /** Reads the batches that end within {@code sizeBytes}, and at least one. */
+    static Range read(RemoteStore store, RemoteLogSegmentMetadata segment, int position, int sizeBytes)
+            throws IOException {
+        ByteBuffer bytes = store.read(segment, position, sizeBytes);
+        try {
+            long firstBytes = sizeBytes < BatchHeader.LENGTH_OVERHEAD ? 0 : BatchHeader.sizeInBytes(bytes, 0);
+            if (firstBytes > sizeBytes
+                    && firstBytes <= Math.min(MAX_BATCH_BYTES, (long) segment.segmentSizeInBytes() - position)) {
+                bytes = store.read(segment, position, (int) firstBytes);
+            }
+            return checked(segment, position, bytes);
+        } catch (KafkaException e) {
+            throw new IOException(
+                    RemoteStore.nameOf(segment) + " is damaged behind byte " + position + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** The checksum does not cover the offsets. The batches before the damage can still be read. */
+    private static Range checked(RemoteLogSegmentMetadata segment, int position, ByteBuffer bytes) {
+        long start = -1;
+        long end = segment.startOffset();
+        int sizeBytes = 0;
+        try {
+            for (RecordBatch batch : MemoryRecords.readableRecords(bytes).batches()) {
+                batch.ensureValid();
+                if (batch.baseOffset() < end || batch.lastOffset() > segment.endOffset()) {
+                    throw new CorruptRecordException("a batch begins at offset " + batch.baseOffset());
+                }
+                start = start < 0 ? batch.baseOffset() : start;
+                end = batch.nextOffset();
+                sizeBytes += batch.sizeInBytes();
+            }
+        } catch (KafkaException e) {
+            if (sizeBytes == 0) {
+                throw e;
+            }
+        }
+        if (sizeBytes == 0) {
+            throw new CorruptRecordException("no whole batch begins there");
+        }
+        return new Range(position, bytes.limit(sizeBytes), start, end);
+    }
+
+    int endPosition() {
+        return position + batches.limit();
+    }
+
+    /**
+     * The batches from the one with {@code offset} on that end at or below {@code upperBound}.
+     * The first may exceed {@code maxBytes}.
+     */
+    ByteBuffer slice(long offset, long upperBound, int maxBytes) {
+        int from = 0;
+        while (from < batches.limit() && BatchHeader.lastOffset(batches, from) < offset) {
+            from += BatchHeader.sizeInBytes(batches, from);
+        }
+        int to = from;
+        while (to < batches.limit() && BatchHeader.lastOffset(batches, to) < upperBound) {
+            int next = to + BatchHeader.sizeInBytes(batches, to);
+            if (next - from > maxBytes && to > from) {
+                break;
+            }
+            to = next;
+        }
+        return batches.slice(from, to - from);
+    }
+
+    @Override
+    public long sizeBytes() {
+        return batches.capacity();
+    }
+}

@@ -1,0 +1,183 @@
+package io.highwater.tiering.read;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What was read from the store, and what is being read. The least recently used goes first: a cache that favours the
+ * frequently used would drop what was read ahead. A reader keeps what it has got, also after that. Any thread.
+ */
+final class RemoteCache {
+    /** A failed read is not repeated sooner. */
+    static final long RETRY_MS = 1_000;
+
+    /** What nobody has asked for in this time is dropped. */
+    static final long IDLE_MS = 60_000;
+
+    /** Counted for each entry, besides its value. */
+    private static final int ENTRY_BYTES = 256;
+
+    private final long maxBytes;
+    private final Executor readers;
+    private final LongSupplier monotonicMs;
+    private final Map<Object, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+    private long sizeBytes;
+
+    /** Of the entries that were read ahead, and have not been asked for. */
+    private long aheadBytes;
+
+    /** Something that the cache can hold. */
+    interface Value {
+        long sizeBytes();
+    }
+
+    /** Reads a value from the store. */
+    interface Loader<V extends Value> {
+        V load() throws IOException;
+    }
+
+    private static final class Entry {
+        final CompletableFuture<Value> value = new CompletableFuture<>();
+        long sizeBytes = ENTRY_BYTES;
+        long aheadBytes;
+        long usedMs;
+        long loadedMs;
+    }
+
+    /** @param readers refuses work when its queue is full */
+    RemoteCache(long maxBytes, Executor readers, LongSupplier monotonicMs) {
+        this.maxBytes = maxBytes;
+        this.readers = readers;
+        this.monotonicMs = monotonicMs;
+    }
+
+    /** Never waits. Fails with {@link RejectedExecutionException} if too many reads are waiting. */
+    <V extends Value> CompletableFuture<V> get(Object key, Class<V> type, Loader<V> loader) {
+        Entry entry;
+        synchronized (this) {
+            entry = usable(key);
+            entry = entry == null ? load(key, loader) : entry;
+            aheadBytes -= entry.aheadBytes;
+            entry.aheadBytes = 0;
+        }
+        return entry.value.thenApply(type::cast);
+    }
+
+    /** For a reader's own thread, which must not wait for the queue: loads the value itself unless it is there. */
+    <V extends Value> V getNow(Object key, Class<V> type, Loader<V> loader) throws IOException {
+        synchronized (this) {
+            Entry entry = usable(key);
+            if (entry != null && entry.value.isDone() && !entry.value.isCompletedExceptionally()) {
+                return type.cast(entry.value.join());
+            }
+        }
+        V value = loader.load();
+        synchronized (this) {
+            if (!entries.containsKey(key)) {
+                Entry entry = add(key);
+                entry.value.complete(value);
+                onLoaded(key, entry, value.sizeBytes());
+            }
+        }
+        return value;
+    }
+
+    /** Loads a value that a reader will want soon; false if half of the cache has such values already. */
+    synchronized boolean readAhead(Object key, long expectedBytes, Loader<?> loader) {
+        if (entries.containsKey(key)) {
+            return true;
+        }
+        if (aheadBytes + expectedBytes > maxBytes / 2) {
+            return false;
+        }
+        Entry entry = load(key, loader);
+        if (entries.containsKey(key)) {
+            entry.aheadBytes = expectedBytes;
+            aheadBytes += expectedBytes;
+        }
+        return true;
+    }
+
+    synchronized void dropIdle() {
+        long nowMs = monotonicMs.getAsLong();
+        dropWhile(entry -> nowMs - entry.usedMs >= IDLE_MS);
+    }
+
+    synchronized long sizeBytes() {
+        return sizeBytes;
+    }
+
+    private @Nullable Entry usable(Object key) {
+        long nowMs = monotonicMs.getAsLong();
+        Entry entry = entries.get(key);
+        if (entry != null && entry.value.isCompletedExceptionally() && nowMs - entry.loadedMs >= RETRY_MS) {
+            remove(key);
+            return null;
+        }
+        if (entry != null) {
+            entry.usedMs = nowMs;
+        }
+        return entry;
+    }
+
+    private Entry add(Object key) {
+        Entry entry = new Entry();
+        entry.usedMs = monotonicMs.getAsLong();
+        entries.put(key, entry);
+        sizeBytes += entry.sizeBytes;
+        return entry;
+    }
+
+    private Entry load(Object key, Loader<?> loader) {
+        Entry entry = add(key);
+        try {
+            readers.execute(() -> {
+                try {
+                    Value value = loader.load();
+                    onLoaded(key, entry, value.sizeBytes());
+                    entry.value.complete(value);
+                } catch (IOException | RuntimeException | OutOfMemoryError e) {
+                    onLoaded(key, entry, 0);
+                    entry.value.completeExceptionally(e);
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            remove(key);
+            entry.value.completeExceptionally(e);
+        }
+        return entry;
+    }
+
+    private synchronized void onLoaded(Object key, Entry entry, long valueBytes) {
+        entry.loadedMs = monotonicMs.getAsLong();
+        if (entries.get(key) == entry) {
+            entry.sizeBytes += valueBytes;
+            sizeBytes += valueBytes;
+            dropWhile(oldest -> sizeBytes > maxBytes && oldest != entry);
+        }
+    }
+
+    private void dropWhile(Predicate<Entry> mustGo) {
+        while (!entries.isEmpty()) {
+            Map.Entry<Object, Entry> oldest = entries.entrySet().iterator().next();
+            if (!mustGo.test(oldest.getValue())) {
+                return;
+            }
+            remove(oldest.getKey());
+        }
+    }
+
+    private void remove(Object key) {
+        Entry entry = Objects.requireNonNull(entries.remove(key));
+        sizeBytes -= entry.sizeBytes;
+        aheadBytes -= entry.aheadBytes;
+    }
+}

@@ -1,0 +1,10 @@
+package io.highwater.tiering.read;
+
+/**
+ * A request to read from the remote part of a log.
+ *
+ * @param upperBound only batches below this offset; with {@code withAborted} at most the last stable offset
+ * @param maxBytes the first batch may exceed it
+ * @param withAborted for {@code read_committed}
+ */
+public record RemoteFetch(long offset, long upperBound, int maxBytes, boolean withAborted) {}

@@ -1,0 +1,14 @@
+package io.highwater.tiering.read;
+
+import io.highwater.storage.segment.AbortedTxn;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of a read from the store.
+ *
+ * @param batches whole ones
+ * @param aborted the transactions to skip; null unless they were asked for
+ */
+public record RemoteRecords(ByteBuffer batches, @Nullable List<AbortedTxn> aborted) {}

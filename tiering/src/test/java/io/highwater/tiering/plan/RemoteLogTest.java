@@ -1,0 +1,87 @@
+package io.highwater.tiering.plan;
+
+import io.highwater.storage.epoch.LeaderEpoch;
+import io.highwater.storage.log.LogSettings;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.junit.jupiter.api.Test;
+import static io.highwater.tiering.plan.Segments.finished;
+import static io.highwater.tiering.plan.Segments.started;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class RemoteLogTest {
+    private static final List<LeaderEpoch> EPOCHS =
+            List.of(new LeaderEpoch(0, 0), new LeaderEpoch(2, 50), new LeaderEpoch(5, 120));
+    private static final Lineage LINEAGE = new Lineage(EPOCHS, 300);
+
+    private final RemoteLogSegmentMetadata first = finished(0, 100, Map.of(0, 0L, 2, 50L));
+
+    @Test
+    void aSegmentOfAnotherLineageIsReadOnlyAsFarAsItIsOurs() {
+        RemoteLog log = of(first, finished(100, 200, Map.of(2, 100L, 3, 140L)), finished(200, 250, Map.of(3, 200L)));
+
+        assertThat(log.endFrom(0)).isEqualTo(120);
+        assertThat(log.at(220)).isNull();
+    }
+
+    @Test
+    void anUnfinishedCopyIsNotReadAndGoesOnceItIsMadeAgain() {
+        RemoteLogSegmentMetadata failed = started(0, 100, Map.of(0, 0L, 2, 50L));
+
+        assertThat(of(failed).endFrom(0)).isZero();
+        assertThat(Expiry.garbage(List.of(failed), of(failed), 0, 5)).isEmpty();
+        assertThat(Expiry.garbage(List.of(failed, first), of(failed, first), 0, 5))
+                .containsExactly(failed);
+    }
+
+    /** KAFKA-15479. */
+    @Test
+    void aSegmentWithSeveralEpochsCountsOnce() {
+        RemoteLog log = of(first, finished(100, 200, Map.of(2, 100L, 5, 120L)));
+
+        assertThat(Expiry.startByRetention(log, bytes(1001), 0, 0)).isZero();
+        assertThat(Expiry.startByRetention(log, bytes(1000), 0, 0)).isEqualTo(100);
+    }
+
+    /** KAFKA-20732. */
+    @Test
+    void whatTwoLeadersHaveCopiedCountsOnce() {
+        RemoteLog log = of(first, finished(10, 110, Map.of(0, 10L, 2, 50L)), finished(0, 100, Map.of(0, 0L, 2, 50L)));
+
+        assertThat(Expiry.startByRetention(log, bytes(900), 0, 0)).isZero();
+    }
+
+    @Test
+    void missingMetadataMovesTheStartOnlyIfADeletionExplainsIt() {
+        RemoteLog log = of(finished(100, 200, Map.of(2, 100L, 5, 120L)));
+
+        assertThat(Expiry.startAfterDeletions(log, 0, 200, 0)).isZero();
+        assertThat(Expiry.startAfterDeletions(log, 0, 200, 100)).isEqualTo(100);
+    }
+
+    @Test
+    void lostEpochsComeBackFromTheSegments() {
+        Lineage local = new Lineage(List.of(new LeaderEpoch(5, 200)), 300);
+
+        assertThat(local.extendedBackTo(0, List.of(first, finished(100, 200, Map.of(2, 100L, 5, 120L)))))
+                .isEqualTo(EPOCHS);
+    }
+
+    @Test
+    void aFollowerSkipsNothingThatTheStoreLacks() {
+        RemoteLogSegmentMetadata second = finished(100, 150, Map.of(2, 100L, 5, 120L));
+        List<RemoteLogSegmentMetadata> all = List.of(first, second, finished(160, 200, Map.of(5, 160L)));
+
+        assertThat(RestartPoints.among(all, 100, false)).containsExactly(first, second);
+        assertThat(RestartPoints.among(all, 100, true)).containsExactly(second, first);
+    }
+
+    private static RemoteLog of(RemoteLogSegmentMetadata... segments) {
+        return RemoteLog.of(List.of(segments), LINEAGE, 0);
+    }
+
+    private static LogSettings.Retention bytes(long bytes) {
+        return new LogSettings.Retention(true, -1, bytes, 0);
+    }
+}

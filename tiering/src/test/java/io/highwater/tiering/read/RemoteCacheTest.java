@@ -1,0 +1,61 @@
+package io.highwater.tiering.read;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class RemoteCacheTest {
+    private static final int MAX_BYTES = 100_000;
+
+    private final Deque<Runnable> waiting = new ArrayDeque<>();
+    private long nowMs;
+    private final RemoteCache cache = new RemoteCache(MAX_BYTES, waiting::add, () -> nowMs);
+
+    private record Bytes(long sizeBytes) implements RemoteCache.Value {}
+
+    /** KAFKA-19763, KAFKA-19795 and KAFKA-17184. */
+    @Test
+    void parallelReadsStayWithinTheLimitAndEachReaderKeepsItsResult() {
+        List<CompletableFuture<Bytes>> reads = IntStream.range(0, 100)
+                .mapToObj(key -> cache.get(key, Bytes.class, () -> new Bytes(10_000)))
+                .toList();
+        while (!waiting.isEmpty()) {
+            waiting.remove().run();
+            assertThat(cache.sizeBytes()).isLessThanOrEqualTo(MAX_BYTES);
+        }
+
+        assertThat(reads).allSatisfy(read -> assertThat(read).isCompletedWithValue(new Bytes(10_000)));
+        nowMs += RemoteCache.IDLE_MS;
+        cache.dropIdle();
+        assertThat(cache.sizeBytes()).isZero();
+    }
+
+    @Test
+    void readingAheadTakesAtMostHalfUntilSomebodyAsks() {
+        assertThat(cache.readAhead(1, 40_000, () -> new Bytes(40_000))).isTrue();
+        assertThat(cache.readAhead(2, 40_000, () -> new Bytes(40_000))).isFalse();
+        waiting.remove().run();
+
+        assertThat(cache.get(1, Bytes.class, () -> new Bytes(0))).isCompletedWithValue(new Bytes(40_000));
+        assertThat(cache.readAhead(2, 40_000, () -> new Bytes(40_000))).isTrue();
+    }
+
+    @Test
+    void aFailedReadIsRepeatedOnlyAfterAPause() {
+        var unused = cache.get(1, Bytes.class, () -> {
+            throw new IOException("down");
+        });
+        waiting.remove().run();
+
+        assertThat(cache.get(1, Bytes.class, () -> new Bytes(1))).isCompletedExceptionally();
+        nowMs += RemoteCache.RETRY_MS;
+        CompletableFuture<Bytes> again = cache.get(1, Bytes.class, () -> new Bytes(1));
+        waiting.remove().run();
+        assertThat(again).isCompletedWithValue(new Bytes(1));
+    }
+}
