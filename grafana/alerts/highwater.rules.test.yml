@@ -596,6 +596,27 @@ tests:
         eval_time: 4m
         exp_samples: []
 
+  - name: the remote store fails for eight minutes; the reader on b3 gives up at once
+    interval: 15s
+    input_series:
+      - {series: 'highwater_tiering_failing_partitions{job="hw",instance="b1",activity="copy"}', values: '0 2x31 0x20'}
+      - {series: 'highwater_tiering_failing_partitions{job="hw",instance="b2",activity="fetch"}', values: '0 1x31 0x20'}
+      - {series: 'highwater_tiering_failing_partitions{job="hw",instance="b3",activity="fetch"}', values: '0 1x52'}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetcherrors_total{job="hw",instance="b2"}', values: '0+5x32 160x20'}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetcherrors_total{job="hw",instance="b3"}', values: '0 1x52'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="TieringFails",alertstate="firing"}
+        eval_time: 4m
+        exp_samples: []
+      - expr: ALERTS{alertname="TieringFails",alertstate="firing"}
+        eval_time: 7m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="TieringFails",alertstate="firing",job="hw",instance="b1",activity="copy",severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="TieringFails",alertstate="firing",job="hw",instance="b2",activity="fetch",severity="warning"}', value: 1}
+      - expr: ALERTS{alertname="TieringFails",alertstate="firing"}
+        eval_time: 10m
+        exp_samples: []
+
   - name: the lint has found something, summed over brokers
     interval: 15s
     input_series:

@@ -290,6 +290,15 @@ groups:
           summary: "{{ $labels.instance }}: no replica has a good copy of {{ $value }} offsets"
           description: "Consumers stop at these offsets."
           runbook: "/api/events?kind=UNREPAIRED names the offsets, and the command that gives them up. Start absent replicas first."
+      # A failed read counts until the next one succeeds, and there may be no next one.
+      - alert: TieringFails
+        expr: sum by (job, instance, activity) (highwater_tiering_failing_partitions{activity!="fetch"}) > 0 or (sum by (job, instance, activity) (highwater_tiering_failing_partitions{activity="fetch"}) > 0 and on (job, instance) increase(kafka_server_brokertopicmetrics_remotefetcherrors_total{topic=""}[3m]) > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }}: tiered storage fails for {{ $value }} partitions ({{ $labels.activity }})"
+          description: "Segments that are not copied fill the disk, and records that are only in the store may be unreadable."
+          runbook: "/api/events?kind=TIERING_FAILED names the partitions and the cause. Check that this broker reaches the store, its credentials and the store's space; for metadata, that __remote_log_metadata has leaders. The broker tries again by itself."
       - alert: DurabilityLint
         expr: sum by (job, rule) (highwater_durability_lint_warnings) > 0
         for: 15m

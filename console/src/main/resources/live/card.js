@@ -94,7 +94,7 @@ export class Card {
       this.#summary = `${this.key}: ${isrLine(state)}. ${note}`;
     } else {
       state.replicas.forEach((replica, i) => this.#rows[i]?.update(replica));
-      say(this.#isr, isrLine(state));
+      say(this.#isr, isrLine(state) + remoteLine(state));
       say(this.#note, note === '' ? '' : ` – ${note}`);
       mark(this.#note.parentElement, 'title', note === '' ? null : note);
     }
@@ -178,6 +178,11 @@ function isrLine(state) {
   return `${who} · minimum ${number(state.minInsyncReplicas)}`;
 }
 
+function remoteLine(state) {
+  const remote = state.replicas.find((each) => each.leading)?.remote;
+  return remote && remote.localStart > state.logStart ? ` · only remote below ${number(remote.localStart)}` : '';
+}
+
 function trouble(state) {
   if (state.leader < 0) {
     return 'offline';
@@ -198,6 +203,9 @@ function noteOf(state) {
     if (replica.damaged.length > 0) {
       const ranges = replica.damaged.map((range) => `${range.firstOffset} to ${range.endOffset - 1}`);
       said.push(`${replica.broker} is damaged at offsets ${ranges.join(', ')}`);
+    }
+    if (replica.remote?.problem) {
+      said.push(`tiering fails on ${replica.broker}: ${replica.remote.problem}`);
     }
     if (!replica.inSync && replica.reason) {
       said.push(`${replica.broker} is out: ${replica.reason}`);

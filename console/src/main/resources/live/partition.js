@@ -2,7 +2,7 @@
 
 import { byId, h, rows, say } from './dom.js';
 import { ask } from './stream.js';
-import { age, count, holder, kind, list, number, time } from './words.js';
+import { age, bytes, count, holder, kind, list, number, time } from './words.js';
 
 const HISTORY_MS = 3000;
 const MOST_EVENTS = 30;
@@ -15,6 +15,8 @@ export class PartitionDialog {
   #facts = h('dl', { class: 'figures' });
   #trouble = h('p', { class: 'note', role: 'status' });
   #replicas = h('div', { class: 'wide' });
+  #remote = h('div', { class: 'wide' });
+  #tiered = h('div', { 'data-of': 'remote' }, h('h3', {}, 'Remote store'), this.#remote);
   #waiting = h('div', { class: 'wide' });
   #changes = h('div', { class: 'wide' });
   #events = h('ol', { class: 'history' });
@@ -29,7 +31,7 @@ export class PartitionDialog {
     byId('partition-close').addEventListener('click', () => this.#dialog.close());
     this.#dialog.addEventListener('click', (event) => event.target === this.#dialog && this.#dialog.close());
     this.#dialog.addEventListener('close', () => this.#closed());
-    this.#body.append(this.#trouble, this.#facts, h('h3', {}, 'Replicas'), this.#replicas, h('h3', {}, 'Waiting produces'), this.#waiting,
+    this.#body.append(this.#trouble, this.#facts, h('h3', {}, 'Replicas'), this.#replicas, this.#tiered, h('h3', {}, 'Waiting produces'), this.#waiting,
       h('h3', {}, 'Who was out of the ISR'), this.#changes, h('h3', {}, 'Events'), this.#events);
   }
 
@@ -43,6 +45,7 @@ export class PartitionDialog {
     this.#partition = partition;
     say(byId('partition-title'), `${topic}-${partition}`);
     [this.#facts, this.#replicas, this.#waiting, this.#changes, this.#events].forEach((part) => part.replaceChildren());
+    this.#tiered.hidden = true;
     say(this.#trouble, '');
     if (!this.#dialog.open) {
       this.#dialog.showModal();
@@ -62,11 +65,19 @@ export class PartitionDialog {
       state.replicas.map((each) => [each.broker, each.leading ? 'leader' : each.inSync ? 'in the ISR' : 'out of the ISR', number(each.logEnd), number(each.highWatermark),
         number(each.logStart), each.leading ? '' : number(each.lagRecords), each.leading ? '' : age(each.lagMs), each.leading ? '' : age(each.lastFetchAgeMs),
         each.reason ?? (each.known ? '' : 'does not answer')]), 'There are none.');
+    this.#showRemote(state.replicas.filter((each) => each.remote));
     rows(this.#waiting, 'Waiting produces', ['Offset', 'For', 'Waits for'],
       state.waitingProduces.slice(0, 20).map((each) => [number(each.offset), age(each.ageMs),
         each.waitsFor.length > 0 ? `broker ${list(each.waitsFor)}` : `more in-sync replicas than ${state.isr.length}`]),
       'No produce waits for longer than 100 ms.');
     this.#showEvents();
+  }
+
+  #showRemote(replicas) {
+    this.#tiered.hidden = replicas.length === 0;
+    rows(this.#remote, 'Remote store', ['Broker', 'Local start', 'Copied end', 'Size', 'Segments', 'Problem'],
+      replicas.map(({ broker, remote }) => [broker, number(remote.localStart), number(remote.copiedEnd), bytes(remote.bytes),
+        number(remote.segments), remote.problem ?? 'none']), '');
   }
 
   async #history() {

@@ -22,6 +22,13 @@ export function count(value, noun) {
   return `${NUMBERS.format(value)} ${noun}${value === 1 ? '' : 's'}`;
 }
 
+/** "512 B", "3.2 MiB". */
+export function bytes(value) {
+  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
+  const power = Math.min(Math.floor(Math.log2(Math.max(value, 1)) / 10), units.length - 1);
+  return `${(value / 1024 ** power).toFixed(power === 0 ? 0 : 1)}\u00a0${units[power]}`;
+}
+
 /** "850 ms", "3.2 s", "4 min", "2 h", "3 days". */
 export function age(ms) {
   if (ms === null || ms === undefined || ms < 0) {
@@ -84,6 +91,8 @@ const KINDS = {
   DAMAGE_FOUND: ['damage found', 'trouble'],
   REPAIRED: ['repaired', 'trouble'],
   UNREPAIRED: ['not repaired', 'trouble'],
+  TIERING_FAILED: ['tiering fails', 'trouble'],
+  TIERING_RESUMED: ['tiering works again', 'trouble'],
   REMOVED: ['removed', 'leaders'],
 };
 

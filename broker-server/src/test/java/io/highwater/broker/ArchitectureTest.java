@@ -146,10 +146,10 @@ class ArchitectureTest {
     }
 
     @Test
-    void kafkaServerModulesStayBehindTheTwoFacades() {
+    void kafkaServerModulesStayBehindTheirFacades() {
         check(noClasses()
                 .that()
-                .resideOutsideOfPackages(ROOT + "controlplane..", ROOT + "coordination..")
+                .resideOutsideOfPackages(ROOT + "controlplane..", ROOT + "coordination..", ROOT + "tiering..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(KAFKA_SERVER_MODULES));

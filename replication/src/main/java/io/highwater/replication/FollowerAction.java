@@ -12,6 +12,7 @@ public record FollowerAction(Kind kind, long offset) {
 
     static final FollowerAction APPEND = new FollowerAction(Kind.APPEND, -1);
     static final FollowerAction ASK_BOUNDS = new FollowerAction(Kind.ASK_BOUNDS, -1);
+    static final FollowerAction ASK_TIER = new FollowerAction(Kind.ASK_TIER, -1);
     static final FollowerAction BACK_OFF = new FollowerAction(Kind.BACK_OFF, -1);
     static final FollowerAction HALT = new FollowerAction(Kind.HALT, -1);
 
@@ -30,6 +31,9 @@ public record FollowerAction(Kind kind, long offset) {
         RESTART,
         /** Request start and end of the leader's log, then call {@link FollowerReplica#onLeaderBounds}. */
         ASK_BOUNDS,
+        /** Find where the leader's remote segments end, then call {@link FollowerReplica#onRemoteEnd}. */
+        ASK_TIER,
+
         /** Wait a little before the next fetch. */
         BACK_OFF,
         /** Do not fetch again in this leader epoch: new metadata will arrive. */

@@ -127,11 +127,18 @@ public final class FollowerReplica {
         if (leaderLogEnd < logEndOffset) {
             return truncateOrRestart(leaderLogEnd, leaderLogStart, log);
         }
-        boolean isEmpty = log.logStartOffset() == logEndOffset;
+        boolean isEmpty = log.localStartOffset() == logEndOffset;
         // In all other cases the follower fetches again after a pause.
         return isEmpty || leaderLogStart > logEndOffset
                 ? FollowerAction.restartAt(leaderLogStart)
                 : FollowerAction.BACK_OFF;
+    }
+
+    /** Called with the end of a remote segment, after the leader has said that an offset is only in tiered storage. */
+    public FollowerAction onRemoteEnd(FetchPosition asked, long remoteEndOffset, ReplicaLog log) {
+        return isStale(asked, log) || remoteEndOffset <= log.logEndOffset()
+                ? FollowerAction.IGNORE
+                : FollowerAction.restartAt(remoteEndOffset);
     }
 
     /**
@@ -140,7 +147,7 @@ public final class FollowerReplica {
      * leader has below that offset.
      */
     private static FollowerAction truncateOrRestart(long offset, long leaderLogStart, ReplicaLog log) {
-        boolean nothingRemains = offset <= Math.max(log.logStartOffset(), leaderLogStart);
+        boolean nothingRemains = offset <= Math.max(log.localStartOffset(), leaderLogStart);
         return nothingRemains ? FollowerAction.restartAt(leaderLogStart) : FollowerAction.truncateTo(offset);
     }
 
@@ -149,13 +156,14 @@ public final class FollowerReplica {
      * knows to be committed. Records below the offset of a RESTART do not count: the leader has deleted them on purpose.
      */
     public long keepAsideFrom(FollowerAction truncation, ReplicaLog log) {
-        long from = Math.max(truncation.offset(), log.logStartOffset());
+        long from = Math.max(truncation.offset(), log.localStartOffset());
         return from < highWatermark ? from : -1;
     }
 
     private FollowerAction onRefused(Refusal refusal) {
         return switch (refusal) {
             case OFFSET_OUT_OF_RANGE -> FollowerAction.ASK_BOUNDS;
+            case MOVED_TO_TIER -> FollowerAction.ASK_TIER;
             case FENCED_EPOCH -> {
                 halted = true;
                 yield FollowerAction.HALT;

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  * if it is neither refused nor diverging.
  *
  * @param refusal why the fetch is refused, null if it is not
- * @param highWatermark all below it is committed (exclusive); -1 if refused
- * @param logStartOffset log start offset; -1 if refused
+ * @param highWatermark all below it is committed (exclusive); may be -1 if refused
+ * @param logStartOffset log start offset; may be -1 if refused
  * @param diverging end of the follower's last epoch in the leader's log, if the two logs differ; else null
  */
 public record LeaderAnswer(
@@ -41,6 +41,7 @@ public record LeaderAnswer(
         if (fetchOffset < logStartOffset || fetchOffset > log.logEndOffset()) {
             return refused(Refusal.OFFSET_OUT_OF_RANGE);
         }
-        return new LeaderAnswer(null, highWatermark, logStartOffset, null);
+        Refusal moved = fetchOffset < log.localStartOffset() ? Refusal.MOVED_TO_TIER : null;
+        return new LeaderAnswer(moved, highWatermark, logStartOffset, null);
     }
 }

@@ -12,6 +12,9 @@ public enum Refusal {
     UNKNOWN_EPOCH,
     /** The log does not contain that offset or that leader epoch. */
     OFFSET_OUT_OF_RANGE,
+    /** That offset is only in tiered storage. */
+    MOVED_TO_TIER,
+
     /** The fetching broker is not a replica of the partition, as far as this leader knows. */
     NOT_ASSIGNED,
     /** The fetch has an older broker epoch than the broker's registration: it was sent before a restart. */

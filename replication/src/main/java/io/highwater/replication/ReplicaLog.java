@@ -5,6 +5,11 @@ public interface ReplicaLog {
     /** First offset of the log. */
     long logStartOffset();
 
+    /** First offset on this disk. Those before it are only in tiered storage, and followers do not fetch them. */
+    default long localStartOffset() {
+        return logStartOffset();
+    }
+
     /** Next offset to be written (exclusive end). */
     long logEndOffset();
 

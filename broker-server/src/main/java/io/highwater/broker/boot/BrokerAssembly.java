@@ -40,6 +40,7 @@ import io.highwater.broker.metrics.ScrubMetrics;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionEvents;
 import io.highwater.broker.partition.PartitionServices;
+import io.highwater.broker.partition.RemoteLogs;
 import io.highwater.broker.partition.RoleListener;
 import io.highwater.broker.peer.PeerConnector;
 import io.highwater.broker.peer.PeerRequests;
@@ -146,6 +147,7 @@ final class BrokerAssembly {
         PartitionEventLog eventLog = new PartitionEventLog(
                 status.journal(), status.isrHistory(), node.metrics().replicas());
         PartitionEvents events = node.testHooks().events().apply(eventLog);
+        RemoteLogs remote = TieringAssembly.create(node, this::partitions, this::peerRequests, status, steps);
         partitions = new Partitions(
                 config,
                 controlPlane::image,
@@ -157,9 +159,10 @@ final class BrokerAssembly {
                         new BatchValidator(),
                         new ImageMembership(controlPlane::image),
                         new ControllerLink(controlPlane, () -> config.current().getLong("log.dir.failure.timeout.ms")),
-                        RoleListener.all(List.of(scrubber, fetchers, coordinators, this::onRoleChanged)),
+                        RoleListener.all(List.of(scrubber, fetchers, coordinators, this::onRoleChanged, remote)),
                         events,
-                        node.metrics()),
+                        node.metrics(),
+                        remote),
                 cause -> stopRequest.byFault("no log directory can be used any more: " + cause, null));
         node.metrics().replicas().watch(partitions::states, partitions::offlineCount);
         node.metrics()
@@ -174,6 +177,8 @@ final class BrokerAssembly {
                                 .max()
                                 .orElse(0));
         steps.done("partitions", () -> partitions.close(controlPlane.lifecycle().brokerEpoch()), partitions::abandon);
+        partitions.loaded().onSuccess(loaded -> remote.start());
+        steps.done("calls to the remote store", remote::stop);
         PeerRequests logEnds = peerRequests("election");
         steps.done("comparisons of logs", logEnds::close);
         partitions.checkLeadersBy(new Elections(
@@ -324,6 +329,11 @@ final class BrokerAssembly {
     /** For the partitions, which are created first. */
     private void onRoleChanged(Partition partition) {
         shares.partitions().onRoleChanged(partition);
+    }
+
+    /** For tiered storage, which the partitions need. */
+    private Partitions partitions() {
+        return partitions;
     }
 
     /** For those that the coordinator itself needs. */

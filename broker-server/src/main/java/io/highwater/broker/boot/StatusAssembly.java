@@ -119,6 +119,11 @@ final class StatusAssembly {
         return journal;
     }
 
+    /** What this node knows about itself. */
+    BrokerStatus brokerStatus() {
+        return status;
+    }
+
     /** The removals from the ISR. */
     IsrHistory isrHistory() {
         return isrHistory;

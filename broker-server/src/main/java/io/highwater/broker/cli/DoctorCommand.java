@@ -2,12 +2,17 @@ package io.highwater.broker.cli;
 
 import io.highwater.broker.boot.SecurityWarnings;
 import io.highwater.broker.boot.StartChecks;
+import io.highwater.broker.boot.TieredStoreCheck;
 import io.highwater.broker.config.BrokerConfig;
 import java.io.PrintStream;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
-/** {@code highwater doctor}: checks whether the broker would start, and lists unsafe settings. Changes nothing. */
+/**
+ * {@code highwater doctor}: checks whether the broker would start and its tiered store works, and lists unsafe
+ * settings. Leaves nothing changed.
+ */
 final class DoctorCommand implements Command {
     private final PrintStream out;
 
@@ -22,7 +27,22 @@ final class DoctorCommand implements Command {
         config.warnings().forEach(warning -> out.println("warning: " + warning));
         SecurityWarnings.of(config, Instant.now()).forEach(warning -> out.println("warning: " + warning));
         findings.forEach(finding -> out.println("error: " + finding));
-        out.println(findings.isEmpty() ? "It would start." : "It would not start.");
-        return findings.isEmpty() ? 0 : 1;
+        if (!findings.isEmpty()) {
+            out.println("It would not start.");
+            return 1;
+        }
+        if (TieredStoreCheck.appliesTo(config) && !storeWorks(config)) {
+            out.println("It would start, but could not use its tiered store.");
+            return 1;
+        }
+        out.println("It would start.");
+        return 0;
+    }
+
+    private boolean storeWorks(BrokerConfig config) {
+        out.println("Trying the tiered store.");
+        Optional<String> problem = TieredStoreCheck.run(config);
+        problem.ifPresent(sentence -> out.println("error: " + sentence));
+        return problem.isEmpty();
     }
 }

@@ -73,6 +73,9 @@ final class Defaults {
         } else if (nodeId == null && brokerId != null) {
             all.put("node.id", brokerId);
         }
+        if (!settings.getOrDefault("highwater.tiered.store", "").isBlank()) {
+            all.putIfAbsent("remote.log.storage.system.enable", "true");
+        }
         return all;
     }
 }

@@ -9,7 +9,7 @@ import java.util.Locale;
  * @param reason why it does not, as part of a sentence; empty if it is obeyed
  */
 public record Fate(Kind kind, String reason) {
-    private static final Fate OBEYED = new Fate(Kind.OBEYED, "");
+    static final Fate OBEYED = new Fate(Kind.OBEYED, "");
 
     /** Whether a setting works. */
     public enum Kind {
@@ -26,7 +26,7 @@ public record Fate(Kind kind, String reason) {
         PURGATORY("a waiting request is removed as soon as it ends"),
         UNUSED("controllers send no requests to brokers"),
         SHARE("Highwater stores the state and dead letters of share groups itself"),
-        TIERING("Highwater has no tiered storage"),
+        TIERING("Highwater has its own cache, pacing and metadata manager for tiered storage"),
         UNSTABLE("only stable versions are offered"),
         METRICS("Highwater records its metrics in its own way");
 
@@ -44,13 +44,5 @@ public record Fate(Kind kind, String reason) {
         }
         String[] parts = text.toUpperCase(Locale.ROOT).split(":", 2);
         return new Fate(Kind.valueOf(parts[0]), Reason.valueOf(parts[1]).words);
-    }
-
-    /** Topic settings have no line in a table, because Kafka defines them. */
-    static Fate ofTopicSetting(String name) {
-        if (name.startsWith("remote.") || name.startsWith("local.")) {
-            return new Fate(name.equals("remote.storage.enable") ? Kind.REFUSED : Kind.IDLE, Reason.TIERING.words);
-        }
-        return OBEYED;
     }
 }

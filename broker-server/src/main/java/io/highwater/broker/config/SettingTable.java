@@ -108,7 +108,7 @@ public final class SettingTable {
                                     .map(each -> new Setting.Fallback(each.getKey(), each.getValue()))
                                     .toList(),
                             AllowedValues.of(key.validator),
-                            Fate.ofTopicSetting(key.name)));
+                            Fate.OBEYED));
         }
         return new SettingTable(Collections.unmodifiableMap(settings));
     }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param log the size of its log
  * @param asLeader what only the leader knows; null if another broker leads
  * @param damaged its lowest ranges with known damage, ascending
+ * @param remote null if its log is not tiered; read a moment after the rest, and only for an {@link InspectionRequest}
  */
 public record ReplicaState(
         String topic,
@@ -33,7 +34,38 @@ public record ReplicaState(
         long fetcherLag,
         LogSize log,
         @Nullable LeaderState asLeader,
-        List<DamagedRange> damaged) {
+        List<DamagedRange> damaged,
+        @Nullable RemoteState remote) {
+
+    /** A replica without a remote part. */
+    public ReplicaState(
+            String topic,
+            int partition,
+            int leader,
+            int leaderEpoch,
+            long logStartOffset,
+            long highWatermark,
+            long lastStableOffset,
+            long logEndOffset,
+            long fetcherLag,
+            LogSize log,
+            @Nullable LeaderState asLeader,
+            List<DamagedRange> damaged) {
+        this(
+                topic,
+                partition,
+                leader,
+                leaderEpoch,
+                logStartOffset,
+                highWatermark,
+                lastStableOffset,
+                logEndOffset,
+                fetcherLag,
+                log,
+                asLeader,
+                damaged,
+                null);
+    }
 
     /** A replica without known damage. */
     public ReplicaState(
@@ -72,6 +104,24 @@ public record ReplicaState(
      * @param producers idempotent producers that it remembers
      */
     public record LogSize(long bytes, int retentionPercent, int segments, int producers) {}
+
+    /** The same with this remote part. */
+    public ReplicaState with(@Nullable RemoteState part) {
+        return new ReplicaState(
+                topic,
+                partition,
+                leader,
+                leaderEpoch,
+                logStartOffset,
+                highWatermark,
+                lastStableOffset,
+                logEndOffset,
+                fetcherLag,
+                log,
+                asLeader,
+                damaged,
+                part);
+    }
 
     /** Whether this replica leads. */
     public boolean leads() {

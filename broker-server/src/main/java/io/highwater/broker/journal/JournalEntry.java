@@ -56,6 +56,10 @@ public record JournalEntry(
         /** Its damage cannot be repaired now, or only with a loss. */
         UNREPAIRED,
         /** It was removed from this broker. */
-        REMOVED
+        REMOVED,
+        /** Copies to the remote store, or reads or deletions there, have begun to fail. */
+        TIERING_FAILED,
+        /** They work again. */
+        TIERING_RESUMED
     }
 }

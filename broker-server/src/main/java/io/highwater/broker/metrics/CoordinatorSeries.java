@@ -11,7 +11,7 @@ import java.util.TreeMap;
 public final class CoordinatorSeries {
     private CoordinatorSeries() {}
 
-    /** @param group Kafka's name for all of them, such as {@code group-coordinator-metrics} */
+    /** The {@code group} is Kafka's name for all of them, such as {@code group-coordinator-metrics}. */
     public static void write(SeriesWriter out, String group, Collection<CoordinatorMetric> metrics) {
         Map<String, List<CoordinatorMetric>> families = new TreeMap<>();
         for (CoordinatorMetric each : metrics) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a read from one partition. The caller must release the slice.
  *
- * @param error if it is not NONE, all offsets are -1
+ * @param error if it is not NONE, all offsets are -1, unless the records {@link #isRemote}
  * @param highWatermark all below is committed
  * @param lastStableOffset no open transaction below it
  * @param logStartOffset first offset kept
@@ -30,6 +30,11 @@ public record FetchOutcome(
         int preferredReplica) {
     /** There is no better broker. */
     public static final int NO_OTHER = -1;
+
+    /** Whether the records are in tiered storage. A consumer gets them from {@link RemotePart#read}. */
+    public boolean isRemote() {
+        return error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE;
+    }
 
     /** Nothing, because of {@code error}. */
     public static FetchOutcome refused(Errors error) {

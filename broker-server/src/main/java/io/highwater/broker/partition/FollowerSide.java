@@ -13,10 +13,13 @@ import io.highwater.storage.log.FetchedRecords;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.log.LogTail;
 import io.highwater.storage.log.PartitionLog;
+import io.highwater.storage.log.RemoteEnd;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +36,7 @@ public final class FollowerSide {
     private static final Future<FetcherAction> BACK_OFF = Future.succeededFuture(FetcherAction.BACK_OFF);
     private static final Future<FetcherAction> HALTED = Future.succeededFuture(FetcherAction.HALTED);
 
+    private final Uuid topicId;
     private final PartitionLock lock;
     private final PartitionLog log;
     private final PartitionServices services;
@@ -46,11 +50,13 @@ public final class FollowerSide {
     private final Absence absence = new Absence();
 
     FollowerSide(
+            Uuid topicId,
             PartitionLock lock,
             PartitionLog log,
             PartitionServices services,
             DirectoryTasks tasks,
             LogMaintenance maintenance) {
+        this.topicId = topicId;
         this.lock = lock;
         this.log = log;
         this.services = services;
@@ -145,6 +151,14 @@ public final class FollowerSide {
         Decision decision = follower -> follower.onLeaderBounds(asked, leaderLogStart, leaderLogEnd, facts);
         String cause = "the leader's log reaches from " + leaderLogStart + " to " + leaderLogEnd;
         return carryOut(decide(decision), asked, cause, decision);
+    }
+
+    /** The result of {@link RemoteLogs#rebuild}: the log goes on behind a remote segment. Never fails. */
+    public Future<FetcherAction> onRemoteEnd(FetchPosition asked, RemoteEnd end) {
+        Decision decision = follower -> follower.onRemoteEnd(asked, end.offset(), facts);
+        String cause = "the records from offset " + end.logStartOffset() + " to there are in tiered storage";
+        return tasks.submit(() -> truncate(decision, asked, cause, end), FetcherAction.IGNORED)
+                .recover(this::diskFailed);
     }
 
     /**
@@ -332,13 +346,17 @@ public final class FollowerSide {
             case APPEND -> GO_ON;
             case IGNORE -> IGNORED;
             case ASK_BOUNDS -> ASK_BOUNDS;
+            case ASK_TIER -> {
+                services.remote().rebuild(new TopicIdPartition(topicId, log.topicPartition()), asked);
+                yield BACK_OFF;
+            }
             case BACK_OFF -> BACK_OFF;
             case HALT -> {
                 services.events().onFenced(log.topicPartition(), asked.leaderId(), asked.leaderEpoch());
                 yield HALTED;
             }
             case TRUNCATE, RESTART ->
-                tasks.submit(() -> truncate(decision, asked, cause), FetcherAction.IGNORED)
+                tasks.submit(() -> truncate(decision, asked, cause, null), FetcherAction.IGNORED)
                         .recover(this::diskFailed);
         };
     }
@@ -353,7 +371,8 @@ public final class FollowerSide {
      * lock; see {@link ReplicaRole#beginTruncation}. The decision is made again first: the role may have changed while
      * this waited for a disk worker.
      */
-    private FetcherAction truncate(Decision decision, FetchPosition asked, String cause) throws IOException {
+    private FetcherAction truncate(Decision decision, FetchPosition asked, String cause, @Nullable RemoteEnd remoteEnd)
+            throws IOException {
         keepCommittedAside(decision, asked, cause);
         FollowerAction step = lock.ask(role -> {
             FollowerReplica follower = role.follower();
@@ -372,6 +391,8 @@ public final class FollowerSide {
             long wallMs = services.clock().wallMs();
             if (step.kind() == FollowerAction.Kind.TRUNCATE) {
                 log.truncateTo(step.offset(), wallMs);
+            } else if (remoteEnd != null) {
+                log.tiering().restartAt(remoteEnd, wallMs);
             } else {
                 log.truncateFullyAndStartAt(step.offset(), wallMs);
             }

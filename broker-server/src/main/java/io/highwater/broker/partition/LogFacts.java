@@ -12,6 +12,11 @@ record LogFacts(PartitionLog log) implements ReplicaLog {
     }
 
     @Override
+    public long localStartOffset() {
+        return log.localStartOffset();
+    }
+
+    @Override
     public long logEndOffset() {
         return log.logEndOffset();
     }

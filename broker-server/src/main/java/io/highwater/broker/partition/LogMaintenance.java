@@ -34,6 +34,14 @@ public final class LogMaintenance {
             log.updateSettings(settings);
             return role.onSettings(lagLimits.with(settings), nowMs);
         });
+        forgetRemotePartIfOff();
+    }
+
+    private void forgetRemotePartIfOff() {
+        if (log.logStartOffset() < log.localStartOffset()) {
+            lock.change(
+                    (role, nowMs) -> !role.isLogLent() && log.tiering().forgetIfOff() ? role.onLogStartRaised() : null);
+        }
     }
 
     /**
@@ -42,6 +50,7 @@ public final class LogMaintenance {
      * @throws UncheckedIOException if the disk failed
      */
     public void retain() {
+        forgetRemotePartIfOff();
         try {
             log.prepareRetention(services.clock().wallMs());
             log.preparation().run(this::tryToRetain);

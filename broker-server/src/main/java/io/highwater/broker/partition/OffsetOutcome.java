@@ -11,7 +11,8 @@ import org.apache.kafka.common.protocol.Errors;
  * @param leaderEpoch of that offset, -1 if none
  */
 public record OffsetOutcome(Errors error, long offset, long timestampMs, int leaderEpoch) {
-    static final OffsetOutcome NOTHING = new OffsetOutcome(Errors.NONE, -1, -1, -1);
+    /** No record is that new. */
+    public static final OffsetOutcome NOTHING = new OffsetOutcome(Errors.NONE, -1, -1, -1);
 
     /** Nothing was done, because of {@code error}. */
     public static OffsetOutcome refused(Errors error) {

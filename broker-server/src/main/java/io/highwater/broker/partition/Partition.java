@@ -7,6 +7,7 @@ import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.producer.ActiveProducer;
 import io.highwater.storage.producer.OpenTransaction;
 import java.util.List;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -56,7 +57,7 @@ public final class Partition {
         this.maintenance = new LogMaintenance(log, lock, services, tasks);
         this.cleaning = new LogCleaning(log, lock, state, services.clock(), tasks);
         this.leaderSide = new LeaderSide(lock, log, services, tasks, maintenance);
-        this.followerSide = new FollowerSide(lock, log, services, tasks, maintenance);
+        this.followerSide = new FollowerSide(topicId, lock, log, services, tasks, maintenance);
         this.traffic = services.metrics().traffic().topic(topicPartition.topic());
         tasks.onOpened(log);
     }
@@ -79,6 +80,12 @@ public final class Partition {
     /** What its log needs beside requests. */
     public LogMaintenance maintenance() {
         return maintenance;
+    }
+
+    /** Its records in tiered storage. */
+    public RemotePart remote() {
+        return new RemotePart(
+                new TopicIdPartition(topicId, topicPartition), log, state, lock, reads, services.remote());
     }
 
     /** The compaction of its log. */

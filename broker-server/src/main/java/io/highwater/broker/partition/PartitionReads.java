@@ -6,6 +6,7 @@ import io.highwater.replication.Refusal;
 import io.highwater.replication.ReplicaLog;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.DamagedReadException;
+import io.highwater.storage.log.LogTiering;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.BatchHeader;
@@ -49,6 +50,9 @@ public final class PartitionReads {
         long highWatermark = state.highWatermark();
         long lastStableOffset = state.lastStableOffset();
         LeaderAnswer answer = LeaderAnswer.to(spec.fetchOffset(), spec.lastFetchedEpoch(), facts, highWatermark);
+        if (answer.refusal() == Refusal.MOVED_TO_TIER) {
+            return notLocal(spec.fetchOffset());
+        }
         if (answer.refusal() != null) {
             return FetchOutcome.refused(Refusals.error(answer.refusal()));
         }
@@ -56,13 +60,12 @@ public final class PartitionReads {
         try {
             LogSlice slice = answer.diverging() != null ? NOTHING : read(spec, bound(spec.isolation()));
             if (slice == null) {
-                // The offset has been deleted since the check.
-                return FetchOutcome.refused(Refusals.error(Refusal.OFFSET_OUT_OF_RANGE));
+                return notLocal(spec.fetchOffset()); // it has been deleted since the check
             }
             List<AbortedTxn> aborted = committedOnly ? abortedTransactions(slice) : null;
-            if (committedOnly && !slice.isEmpty() && spec.fetchOffset() < log.logStartOffset()) {
+            if (committedOnly && !slice.isEmpty() && spec.fetchOffset() < log.localStartOffset()) {
                 slice.release(); // the segments with its abort markers may have been deleted too, before they were read
-                return FetchOutcome.refused(Refusals.error(Refusal.OFFSET_OUT_OF_RANGE));
+                return notLocal(spec.fetchOffset());
             }
             return new FetchOutcome(
                     Errors.NONE,
@@ -76,6 +79,26 @@ public final class PartitionReads {
         } catch (IOException | KafkaStorageException e) {
             return FetchOutcome.refused(failed(e));
         }
+    }
+
+    /** Kafka's followers take the log start from the error for a remote offset. */
+    private FetchOutcome notLocal(long offset) {
+        return offset >= log.logStartOffset() && offset < log.localStartOffset()
+                ? withWatermarks(Errors.OFFSET_MOVED_TO_TIERED_STORAGE, NOTHING, null)
+                : FetchOutcome.refused(Errors.OFFSET_OUT_OF_RANGE);
+    }
+
+    FetchOutcome withWatermarks(Errors error, LogSlice slice, @Nullable List<AbortedTxn> aborted) {
+        long lastStableOffset = state.lastStableOffset();
+        return new FetchOutcome(
+                error,
+                state.highWatermark(),
+                lastStableOffset,
+                log.logStartOffset(),
+                slice,
+                aborted,
+                null,
+                FetchOutcome.NO_OTHER);
     }
 
     /**
@@ -102,7 +125,7 @@ public final class PartitionReads {
      * disk.
      */
     public long timestampAt(long offset) {
-        if (state.gone() != Errors.NONE || offset < log.logStartOffset() || offset >= state.highWatermark()) {
+        if (state.gone() != Errors.NONE || offset < log.localStartOffset() || offset >= state.highWatermark()) {
             return -1;
         }
         LogSlice slice = null;
@@ -142,7 +165,7 @@ public final class PartitionReads {
 
     /** Whether there are records from that offset on that are perhaps not in memory. */
     public boolean isCold(long fetchOffset, Isolation isolation) {
-        return fetchOffset < bound(isolation) && fetchOffset >= log.logStartOffset() && !log.isHot(fetchOffset);
+        return fetchOffset < bound(isolation) && fetchOffset >= log.localStartOffset() && !log.isHot(fetchOffset);
     }
 
     /**
@@ -181,7 +204,8 @@ public final class PartitionReads {
 
     /**
      * The offset for a timestamp, or for one of the special ones of ListOffsets (-1 latest, -2 earliest, -3 of the
-     * largest timestamp, -4 earliest local). Blocks for the disk, except for -1, -2 and -4.
+     * largest timestamp, -4 earliest local, -5 last copied, -6 next to copy). Searches only local records, and blocks for
+     * the disk if it does.
      *
      * @param isolation what the reader may see; LOG_END for a replica
      */
@@ -199,9 +223,15 @@ public final class PartitionReads {
                         : new OffsetOutcome(
                                 Errors.NONE, bound(isolation), -1, state.role().leaderEpoch());
             }
-            if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP
-                    || timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
+            if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP) {
                 return outcome(log.earliest());
+            }
+            if (timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
+                return outcome(log.earliestLocal());
+            }
+            if (timestamp == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP
+                    || timestamp == ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP) {
+                return tieredOffset(timestamp == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP);
             }
             TimestampedOffset found = find(timestamp);
             if (found != null && found.offset() < bound(isolation)) {
@@ -217,8 +247,18 @@ public final class PartitionReads {
         if (timestamp == ListOffsetsRequest.MAX_TIMESTAMP) {
             return log.offsetOfMaxTimestamp();
         }
-        // There is no tiered storage, so there are no tiered offsets.
         return timestamp < 0 ? null : log.offsetForTimestamp(timestamp);
+    }
+
+    /** The last offset in the remote store, or the one behind it. */
+    private OffsetOutcome tieredOffset(boolean last) {
+        long start = log.logStartOffset();
+        long copiedEnd = log.tiering().copiedEndOffset();
+        boolean isKnown = copiedEnd != LogTiering.UNKNOWN || start == log.localStartOffset();
+        long offset = Math.max(copiedEnd, start) - (last ? 1 : 0);
+        return log.settings().tiering().enabled() && isKnown && offset >= start
+                ? new OffsetOutcome(Errors.NONE, offset, -1, log.epochAt(offset))
+                : OffsetOutcome.NOTHING;
     }
 
     /** Where the records of {@code leaderEpoch} end: offset and epoch -1 if that is not known. Leaders only. */
@@ -265,7 +305,7 @@ public final class PartitionReads {
         return state.lastStableOffset();
     }
 
-    private long bound(Isolation isolation) {
+    long bound(Isolation isolation) {
         return switch (isolation) {
             case LOG_END -> log.logEndOffset();
             case HIGH_WATERMARK -> state.highWatermark();

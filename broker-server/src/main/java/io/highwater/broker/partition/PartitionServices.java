@@ -20,6 +20,7 @@ import io.highwater.storage.validation.BatchValidator;
  * @param roles gets notice of role changes
  * @param events gets all events
  * @param metrics counters for frequent events
+ * @param remote tiered storage
  */
 public record PartitionServices(
         int nodeId,
@@ -31,4 +32,5 @@ public record PartitionServices(
         ControllerRequests controller,
         RoleListener roles,
         PartitionEvents events,
-        Metrics metrics) {}
+        Metrics metrics,
+        RemoteLogs remote) {}

@@ -19,6 +19,7 @@ final class Refusals {
             case FENCED_EPOCH -> Errors.FENCED_LEADER_EPOCH;
             case UNKNOWN_EPOCH, NOT_ASSIGNED -> Errors.UNKNOWN_LEADER_EPOCH;
             case OFFSET_OUT_OF_RANGE -> Errors.OFFSET_OUT_OF_RANGE;
+            case MOVED_TO_TIER -> Errors.OFFSET_MOVED_TO_TIERED_STORAGE;
             case NOT_ENOUGH_REPLICAS -> Errors.NOT_ENOUGH_REPLICAS;
         };
     }

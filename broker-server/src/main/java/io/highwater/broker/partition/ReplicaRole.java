@@ -186,7 +186,7 @@ final class ReplicaRole {
      */
     Completions onFetched(long leaderHighWatermark, long leaderLogStart) {
         FollowerReplica follows = following();
-        follows.onFetched(leaderHighWatermark, log.logStartOffset(), log.logEndOffset());
+        follows.onFetched(leaderHighWatermark, log.localStartOffset(), log.logEndOffset());
         if (leaderLogStart > log.logStartOffset() && leaderLogStart <= follows.highWatermark()) {
             log.raiseLogStartOffset(leaderLogStart);
             follows.onLogStartRaised(log.logStartOffset());
@@ -277,6 +277,7 @@ final class ReplicaRole {
     }
 
     private LogBounds bounds(long lastKnownHighWatermark) {
-        return new LogBounds(log.logStartOffset(), lastKnownHighWatermark, log.logEndOffset());
+        long committed = Math.max(lastKnownHighWatermark, log.localStartOffset());
+        return new LogBounds(log.logStartOffset(), committed, log.logEndOffset());
     }
 }

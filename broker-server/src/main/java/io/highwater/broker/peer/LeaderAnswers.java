@@ -30,6 +30,7 @@ final class LeaderAnswers {
     private static Refusal refusal(Errors error) {
         return switch (error) {
             case OFFSET_OUT_OF_RANGE -> Refusal.OFFSET_OUT_OF_RANGE;
+            case OFFSET_MOVED_TO_TIERED_STORAGE -> Refusal.MOVED_TO_TIER;
             case FENCED_LEADER_EPOCH -> Refusal.FENCED_EPOCH;
             case UNKNOWN_LEADER_EPOCH -> Refusal.UNKNOWN_EPOCH;
             default -> Refusal.NOT_LEADER;

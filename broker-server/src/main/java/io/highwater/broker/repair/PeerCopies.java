@@ -149,7 +149,7 @@ final class PeerCopies implements BatchSource {
         if (bounds.error() != Errors.NONE) {
             return bounds.verdictIfUseless();
         }
-        long offset = Math.max(log.logStartOffset(), bounds.logStartOffset());
+        long offset = Math.max(log.localStartOffset(), bounds.logStartOffset());
         while (offset < bounds.highWatermark()) {
             PeerLog.Read read = peer.read(offset, READ_BYTES);
             // Only offsets count: this replica's history of epochs may be what is damaged.
@@ -200,7 +200,7 @@ final class PeerCopies implements BatchSource {
     }
 
     private long startOf(Hole hole) {
-        return Math.max(hole.firstOffset(), log.logStartOffset());
+        return Math.max(hole.firstOffset(), log.localStartOffset());
     }
 
     /** The holes that were asked for. */

@@ -45,12 +45,11 @@ final class CurrentSettings {
             throw new ConfigException(e.getMessage() + ". Change it with kafka-configs.sh --alter --topic " + topic
                     + " --add-config NAME=VALUE");
         }
-        if (settings.tiering().enabled()) {
-            // Opening it would raise its start and cut its leader epochs, and Kafka would then delete the remote
-            // segments.
+        if (settings.tiering().enabled() && !config.current().getBoolean("remote.log.storage.system.enable")) {
+            // Nothing would copy its segments or read the remote ones.
             throw new ConfigException("topic " + topic
-                    + " has remote.storage.enable=true, and Highwater has no tiered storage. Its files are left as they are;"
-                    + " keep its replicas on Kafka brokers");
+                    + " has remote.storage.enable=true, and this broker has no remote store. Its files are left as they are;"
+                    + " set highwater.tiered.store, or a plug-in, as on the other brokers");
         }
         return settings;
     }

@@ -126,11 +126,12 @@ final class DirectoryCheckpoints {
     }
 
     private void writeLogStarts(boolean onlyIfLower) throws IOException {
-        // A log needs no entry if it starts at the base offset of its first segment.
+        // A log needs no entry if it starts at the base offset of its first segment, and always will.
         write(
                 files.logStartOffsets(),
                 onlyIfLower,
                 partition -> partition.logStartOffset() > partition.log().firstSegmentBaseOffset()
+                                || partition.log().settings().tiering().enabled()
                         ? partition.logStartOffset()
                         : -1,
                 ClosedLog::logStart);

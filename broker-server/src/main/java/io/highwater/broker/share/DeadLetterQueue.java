@@ -79,6 +79,7 @@ public final class DeadLetterQueue {
                 });
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // thenCompose uses the inner future
     private CompletableFuture<Attempt> attempt(String group, Partition source, List<DeadLetters> letters) {
         Callable<CompletableFuture<Attempt>> send =
                 () -> topics.usable(settings.apply(group).deadLetterTopic())

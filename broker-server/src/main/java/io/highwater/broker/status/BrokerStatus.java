@@ -13,6 +13,7 @@ import io.highwater.broker.inspection.InspectionResponse.ReplicaAnswer;
 import io.highwater.broker.inspection.InspectionResponse.Unread;
 import io.highwater.broker.inspection.IsrFilter;
 import io.highwater.broker.inspection.PartitionName;
+import io.highwater.broker.inspection.RemoteState;
 import io.highwater.broker.inspection.TopicAcks;
 import io.highwater.broker.journal.IsrChange;
 import io.highwater.broker.journal.IsrHistory;
@@ -32,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,8 @@ public final class BrokerStatus {
 
     /** Null until the node serves as a broker, and on one that is only a controller. */
     private volatile @Nullable Hosted hosted;
+
+    private volatile Function<Partition, @Nullable RemoteState> remoteParts = partition -> null;
 
     private record Hosted(
             Partitions partitions,
@@ -78,6 +82,11 @@ public final class BrokerStatus {
                 new CoordinatedGroups(groups),
                 new CoordinatedTransactions(transactions),
                 new GroupFactSource(groups, missedReads, unfinished));
+    }
+
+    /** From now on replicas have these remote parts. */
+    public void showRemoteParts(Function<Partition, @Nullable RemoteState> parts) {
+        remoteParts = parts;
     }
 
     /** The id of this node. */
@@ -145,7 +154,7 @@ public final class BrokerStatus {
         return isrHistory.change(partition, broker);
     }
 
-    private static List<ReplicaAnswer> replicas(@Nullable Hosted here, List<PartitionName> asked) {
+    private List<ReplicaAnswer> replicas(@Nullable Hosted here, List<PartitionName> asked) {
         List<ReplicaAnswer> answers = new ArrayList<>(asked.size());
         for (PartitionName name : asked.subList(0, Math.min(asked.size(), InspectionRequest.MOST_REPLICAS))) {
             answers.add(
@@ -156,11 +165,11 @@ public final class BrokerStatus {
         return answers;
     }
 
-    private static ReplicaAnswer replica(PartitionLookup found) {
+    private ReplicaAnswer replica(PartitionLookup found) {
         Partition partition = found.partition();
         return partition == null
                 ? new ReplicaAnswer(null, found.error().name())
-                : new ReplicaAnswer(partition.state(), null);
+                : new ReplicaAnswer(partition.state().with(remoteParts.apply(partition)), null);
     }
 
     private static List<Unread> unread(@Nullable Hosted here, List<Position> asked) {

@@ -9,7 +9,6 @@ import io.highwater.controlplane.access.PluginFailure;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -86,7 +85,11 @@ public final class TakeoverRules {
             return;
         }
         settings.forEach((name, value) -> {
-            if (PLUGIN_SETTING.matcher(name).matches()) {
+            // A remote store may have a class path of its own, on the broker. No metadata manager is loaded.
+            boolean isElsewhere = name.startsWith("remote.log.metadata.manager.")
+                    || (name.startsWith("remote.log.storage.manager.")
+                            && settings.containsKey("remote.log.storage.manager.class.path"));
+            if (PLUGIN_SETTING.matcher(name).matches() && !isElsewhere) {
                 Stream.of(value.split(",", -1)).forEach(type -> plugin(id, name, type.trim()));
             }
         });
@@ -127,10 +130,7 @@ public final class TakeoverRules {
             return;
         }
         try {
-            if (Objects.equals(setting.parse(entry.value()), true)
-                    && entry.name().equals("remote.storage.enable")) {
-                errors.add("topic", name, "remote.storage.enable=true, and Highwater has no tiered storage");
-            }
+            setting.parse(entry.value());
         } catch (InvalidSettingException e) {
             errors.add("topic", name, e.getMessage() + "; change it with kafka-configs.sh");
         }

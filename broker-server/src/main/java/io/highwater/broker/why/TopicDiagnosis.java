@@ -8,6 +8,7 @@ import io.highwater.broker.inspection.CoordinatedGroup;
 import io.highwater.broker.inspection.GroupEventReport;
 import io.highwater.broker.inspection.GroupFacts.GroupDetails;
 import io.highwater.broker.inspection.PartitionName;
+import io.highwater.broker.inspection.RemoteState;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.why.Evidence.Coordinated;
 import io.highwater.broker.why.Evidence.LongTransaction;
@@ -68,6 +69,7 @@ final class TopicDiagnosis {
         addReplication(
                 "UNDER_REPLICATED", state -> state.isUnderReplicated() && !state.isUnderMinIsr(), "writes go on");
         addDamage();
+        addTiering();
         addTransaction();
         boolean isWell = findings.isEmpty() && evidence.gaps().isEmpty();
         List<Coordinated> groups = evidence.groups();
@@ -157,6 +159,24 @@ final class TopicDiagnosis {
                     "The leader has damaged records in " + names(found)
                             + "; readers stop there until they are repaired."));
         }
+    }
+
+    private void addTiering() {
+        List<ReplicaState> found = leaders().stream()
+                .filter(state -> tieringProblem(state) != null)
+                .toList();
+        if (!found.isEmpty()) {
+            findings.add(new Finding(
+                    "TIERING_FAILED",
+                    true,
+                    null,
+                    "Tiered storage fails for " + names(found) + ". " + tieringProblem(found.get(0)) + "."));
+        }
+    }
+
+    private static @Nullable String tieringProblem(ReplicaState state) {
+        RemoteState remote = state.remote();
+        return remote == null ? null : remote.problem();
     }
 
     private void addTransaction() {

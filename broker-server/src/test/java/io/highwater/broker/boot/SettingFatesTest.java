@@ -9,6 +9,7 @@ import io.highwater.broker.config.Setting;
 import io.highwater.broker.config.SettingTable;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.coordination.group.GroupCoordination;
+import io.highwater.tiering.Tiering;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ class SettingFatesTest {
 
     @BeforeAll
     static void readOurCodeAndThePartsOfKafkaThatItRuns() throws Exception {
-        for (Class<?> module : List.of(Broker.class, ControlPlane.class, GroupCoordination.class)) {
+        for (Class<?> module : List.of(Broker.class, ControlPlane.class, GroupCoordination.class, Tiering.class)) {
             CODE.addAll(CompiledMethod.beside(module, "io/highwater/"));
         }
         CODE.addAll(CompiledMethod.beside(SslConfigs.class, "common/(security|network)/"));

@@ -18,6 +18,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -153,6 +154,26 @@ class DoctorTest {
             assertThat(result).isEqualTo(exitCode);
         } finally {
             broker.stop();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"new,0,It would start.", "file/store,1,error: the tiered store does not work: cannot write to"})
+    void theTieredStoreIsTried(String path, int exitCode, String line, @TempDir Path stores) throws IOException {
+        Path file = Files.createFile(stores.resolve("file"));
+        List<String> words = new ArrayList<>(List.of("doctor"));
+        config("highwater.tiered.store=file:" + stores.resolve(path))
+                .fromFile()
+                .forEach((name, value) -> words.addAll(List.of("--set", name + "=" + value)));
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
+
+        int result = Commands.run(words.toArray(String[]::new), out, out);
+
+        assertThat(printed.toString(StandardCharsets.UTF_8)).contains("Trying the tiered store.", line);
+        assertThat(result).isEqualTo(exitCode);
+        try (Stream<Path> left = Files.list(stores)) {
+            assertThat(left).containsExactly(file);
         }
     }
 

@@ -66,7 +66,8 @@ public final class PartitionRoom implements AutoCloseable, ControllerRequests, P
             this,
             RoleListener.NONE,
             this,
-            new Metrics(1, Dialects.usual()));
+            new Metrics(1, Dialects.usual()),
+            RemoteLogs.NONE);
     private final Path directory;
     private final List<Partition> partitions = new ArrayList<>();
 
@@ -91,7 +92,8 @@ public final class PartitionRoom implements AutoCloseable, ControllerRequests, P
                 this,
                 RoleListener.NONE,
                 this,
-                new Metrics(1, Dialects.usual()));
+                new Metrics(1, Dialects.usual()),
+                RemoteLogs.NONE);
         DirectoryTasks tasks = new DirectoryTasks(disk, this);
         try {
             PartitionLog log = PartitionLog.open(

@@ -9,6 +9,7 @@ import io.highwater.broker.partition.ControllerRequests;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionEvents;
 import io.highwater.broker.partition.PartitionServices;
+import io.highwater.broker.partition.RemoteLogs;
 import io.highwater.broker.partition.RoleListener;
 import io.highwater.broker.time.ManualClock;
 import io.highwater.controlplane.BrokerView;
@@ -124,7 +125,8 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
                         this,
                         new Listener(),
                         this,
-                        new Metrics(1, Dialects.usual())),
+                        new Metrics(1, Dialects.usual()),
+                        RemoteLogs.NONE),
                 cause -> {});
         previousEpoch = partitions.use(directories);
         apply(List.of(), Set.of());

@@ -36,7 +36,7 @@ class TakeoverRulesTest {
                 "old",
                 List.of(
                         new ConfigEntry("message.format.version", "3.0"),
-                        new ConfigEntry("remote.storage.enable", "false")));
+                        new ConfigEntry("remote.storage.enable", "true")));
         group("stopped", GroupType.STREAMS, GroupState.EMPTY);
         group("readers", GroupType.CONSUMER, GroupState.STABLE);
 
@@ -66,22 +66,23 @@ class TakeoverRulesTest {
     @Test
     void eachWrongSettingAndMissingPluginIsNamed() {
         broker.add(new ConfigEntry("log.segment.bytes", "1000"));
-        broker.add(new ConfigEntry("remote.log.storage.system.enable", "true"));
+        broker.add(new ConfigEntry("remote.log.metadata.manager.class.name", "OwnIndex"));
+        broker.add(new ConfigEntry("remote.log.storage.manager.class.name", "OwnStore"));
+        broker.add(new ConfigEntry("remote.log.storage.manager.class.path", "/opt/store/*"));
         broker.add(new ConfigEntry("authorizer.class.name", "OwnRules"));
         topics.put("small", List.of(new ConfigEntry("segment.bytes", "1000")));
 
         assertThat(rules().errors())
                 .hasSize(4)
                 .asString()
-                .contains("log.segment.bytes", "remote.log.storage", "OwnRules", "topic small");
+                .contains("log.segment.bytes", "remote.log.metadata.manager", "OwnRules", "topic small");
     }
 
     @Test
-    void manyTieredTopicsAreOneLine() {
-        IntStream.range(0, 500)
-                .forEach(i -> topics.put("t" + i, List.of(new ConfigEntry("remote.storage.enable", "true"))));
+    void manyTopicsWithOneObstacleAreOneLine() {
+        IntStream.range(0, 500).forEach(i -> topics.put("t" + i, List.of(new ConfigEntry("segment.bytes", "1000"))));
 
-        assertThat(rules().errors()).singleElement().asString().contains("topics t0, t1", "490 more", "tiered");
+        assertThat(rules().errors()).singleElement().asString().contains("topics t0, t1", "490 more", "segment.bytes");
     }
 
     @Test

@@ -84,7 +84,7 @@ final class ClusterSummary {
         }
         return new TopicState(
                 topic.name(),
-                Topic.isInternal(topic.name()),
+                Topic.isInternal(topic.name()) || topic.name().equals("__remote_log_metadata"),
                 topic.partitions().size(),
                 topic.partitions().isEmpty()
                         ? 0

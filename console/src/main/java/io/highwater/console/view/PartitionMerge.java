@@ -108,7 +108,8 @@ final class PartitionMerge {
                 leads ? 0 : seen == null ? -1 : seen.lagMs() == 0 ? seen.silentMs() : seen.lagMs(),
                 leads || seen == null ? -1 : seen.silentMs(),
                 isInSync ? null : reason(broker, own, seen, lagRecords),
-                own == null ? List.of() : own.damaged());
+                own == null ? List.of() : own.damaged(),
+                own == null ? null : own.remote());
     }
 
     /** Why it was removed from the ISR, and why it is still out. */

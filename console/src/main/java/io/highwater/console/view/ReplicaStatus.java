@@ -1,6 +1,7 @@
 package io.highwater.console.view;
 
 import io.highwater.broker.inspection.DamagedRange;
+import io.highwater.broker.inspection.RemoteState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastFetchAgeMs how long ago it last asked the leader; -1 for the leader itself, and if it has not
  * @param reason why it is not in sync; null if it is
  * @param damaged what it refuses until it is repaired
+ * @param remote its part in the remote store; null if its log is not tiered, or its broker has not answered
  */
 public record ReplicaStatus(
         int broker,
@@ -34,7 +36,8 @@ public record ReplicaStatus(
         long caughtUpAgeMs,
         long lastFetchAgeMs,
         @Nullable String reason,
-        List<DamagedRange> damaged) {
+        List<DamagedRange> damaged,
+        @Nullable RemoteState remote) {
     ReplicaStatus ageless() {
         return new ReplicaStatus(
                 broker,
@@ -49,6 +52,7 @@ public record ReplicaStatus(
                 caughtUpAgeMs < 0 ? -1 : 0,
                 lastFetchAgeMs < 0 ? -1 : 0,
                 reason,
-                damaged);
+                damaged,
+                remote);
     }
 }

@@ -57,7 +57,8 @@ class PartitionMergeTest {
                         4_000,
                         3_900,
                         "it lags by 40 records",
-                        List.of()));
+                        List.of(),
+                        null));
     }
 
     @Test

@@ -59,6 +59,9 @@ final class FetchOperation {
     /** Null without plugins. */
     private @Nullable PluginDecisions plugins;
 
+    /** Null unless a consumer wants records that are in tiered storage. */
+    private @Nullable RemoteReads remote;
+
     private int bytesRead;
 
     /** Whether there is a result that must be returned at once. */
@@ -197,11 +200,12 @@ final class FetchOperation {
             bytesRead += outcome.slice().sizeBytes();
             if (!isUnknown(lookup.error())) {
                 readable++;
-                // Java's consumer asks again without a pause, and damage lasts.
+                // Java's consumer asks again without a pause, and damage or an outage of the store lasts.
                 boolean isDamaged = outcome.error() == Errors.KAFKA_STORAGE_ERROR
                         && partition != null
                         && partition.reads().isDamagedAt(wanted.get(i).fetchOffset());
-                urgent |= (outcome.error() != Errors.NONE && !isDamaged)
+                boolean lasts = isDamaged || (remote != null && remote.isWaiting(i));
+                urgent |= (outcome.error() != Errors.NONE && !lasts)
                         || outcome.diverging() != null
                         || outcome.preferredReplica() != FetchOutcome.NO_OTHER;
             }
@@ -209,8 +213,11 @@ final class FetchOperation {
     }
 
     private void decide(boolean again) {
-        int minBytes = Math.min(body.minBytes(), budget());
-        if (again || body.maxWaitMs() <= 0 || readable == 0 || urgent || bytesRead >= minBytes || !mayWait()) {
+        // As in Kafka, a fetch that would not wait for new records still waits for the store.
+        boolean awaitsStore = remote != null && remote.isWaiting();
+        int minBytes = Math.min(awaitsStore ? Math.max(1, body.minBytes()) : body.minBytes(), budget());
+        boolean wantsWait = body.maxWaitMs() > 0 || awaitsStore;
+        if (again || !wantsWait || readable == 0 || urgent || bytesRead >= minBytes || !mayWait()) {
             answer();
         } else {
             release();
@@ -237,7 +244,7 @@ final class FetchOperation {
             }
         }
         heldBack[at] = follower != null && isHeldBack(partition);
-        return partition.fetch(new FetchSpec(
+        FetchSpec spec = new FetchSpec(
                 one.fetchOffset(),
                 heldBack[at] ? 0 : Math.min(one.maxBytes(), limit),
                 bytesRead == 0 && !heldBack[at],
@@ -245,7 +252,15 @@ final class FetchOperation {
                 one.lastFetchedEpoch(),
                 isolation,
                 leaderOnly,
-                follower));
+                follower);
+        FetchOutcome local = partition.fetch(spec);
+        if (!local.isRemote() || follower != null) {
+            return local;
+        }
+        if (remote == null) {
+            remote = new RemoteReads();
+        }
+        return remote.read(at, partition.remote(), spec);
     }
 
     private boolean isHeldBack(Partition partition) {
@@ -267,12 +282,17 @@ final class FetchOperation {
         });
         for (int i = 0; i < lookups.length; i++) {
             Partition partition = lookups[i].partition();
-            if (partition != null && !heldBack[i]) {
+            if (partition != null && !heldBack[i] && !(remote != null && remote.isWaiting(i))) {
                 RequestedPartition one = wanted.get(i);
                 delayed.watch(partition, one.fetchOffset(), isolation, one.maxBytes(), one.knownHighWatermark());
             }
         }
-        delayed.park(body.maxWaitMs());
+        if (remote != null && remote.isWaiting()) {
+            delayed.park(remote.maxWaitMs());
+            remote.whenAnyHasRecords(delayed::wake);
+        } else {
+            delayed.park(body.maxWaitMs());
+        }
         if (FetchRequest.isValidBrokerId(replicaId)) {
             // This is how a follower says that it wants to fetch more partitions.
             request.whenFollowed().accept(delayed::wake);
@@ -326,7 +346,7 @@ final class FetchOperation {
                 continue;
             }
             int sizeBytes = outcome.slice().sizeBytes();
-            if (outcome.error() != Errors.NONE) {
+            if (outcome.error() != Errors.NONE && !outcome.isRemote()) {
                 partition.traffic().fetchFailed();
                 if (consumer && outcome.error() == Errors.OFFSET_OUT_OF_RANGE) {
                     reportIfDeleted(partition, wanted.get(i).fetchOffset());

@@ -10,8 +10,11 @@ import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.PartitionLookup;
 import io.highwater.broker.replicas.Partitions;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -28,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Returns offsets for timestamps, or the first, the last and other special ones.
  *
- * <p>Searches for timestamps on a disk worker. v2: isolation level. v4: leader epochs. v5: OFFSET_NOT_AVAILABLE after
+ * <p>Searches for timestamps on a disk worker, and then in tiered storage. v2: isolation level. v4: leader epochs. v5: OFFSET_NOT_AVAILABLE after
  * an election. v7, v8, v9, v11: one more special timestamp each.
  */
 public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestData> {
@@ -57,10 +60,11 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
                 || body.topics().stream()
                         .flatMap(topic -> topic.partitions().stream())
                         .anyMatch(partition -> mayReadSegments(partition.timestamp()));
-        return mayTakeLong ? disk.submit(() -> answer(request, body)) : Future.succeededFuture(answer(request, body));
+        return mayTakeLong ? disk.submit(() -> answer(request, body)).compose(answer -> answer) : answer(request, body);
     }
 
-    private ListOffsetsResponseData answer(ApiRequest request, ListOffsetsRequestData body) {
+    private Future<@Nullable ApiMessage> answer(ApiRequest request, ListOffsetsRequestData body) {
+        List<CompletableFuture<?>> remoteSearches = new ArrayList<>();
         Set<TopicPartition> duplicates = duplicates(body);
         ListOffsetsResponseData response = new ListOffsetsResponseData();
         for (ListOffsetsTopic topic : body.topics()) {
@@ -70,27 +74,43 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
             ListOffsetsTopicResponse answered = new ListOffsetsTopicResponse().setName(topic.name());
             response.topics().add(answered);
             for (ListOffsetsPartition partition : topic.partitions()) {
-                OffsetOutcome outcome =
+                ListOffsetsPartitionResponse part =
+                        new ListOffsetsPartitionResponse().setPartitionIndex(partition.partitionIndex());
+                answered.partitions().add(part);
+                CompletableFuture<OffsetOutcome> outcome =
                         duplicates.contains(new TopicPartition(topic.name(), partition.partitionIndex()))
-                                ? OffsetOutcome.refused(Errors.INVALID_REQUEST)
+                                ? refused(Errors.INVALID_REQUEST)
                                 : find(request.version(), body, topic.name(), partition);
-                answered.partitions().add(part(request.version(), partition.partitionIndex(), outcome));
+                CompletableFuture<Void> filled = outcome.thenAccept(found -> fill(part, request.version(), found));
+                if (!filled.isDone()) {
+                    remoteSearches.add(filled);
+                }
             }
         }
-        return response;
+        return Future.fromCompletionStage(CompletableFuture.allOf(remoteSearches.toArray(CompletableFuture<?>[]::new)))
+                .map(response);
     }
 
-    private OffsetOutcome find(short version, ListOffsetsRequestData body, String topic, ListOffsetsPartition asked) {
+    private static CompletableFuture<OffsetOutcome> refused(Errors error) {
+        return CompletableFuture.completedFuture(OffsetOutcome.refused(error));
+    }
+
+    private CompletableFuture<OffsetOutcome> find(
+            short version, ListOffsetsRequestData body, String topic, ListOffsetsPartition asked) {
         if (isUndefined(asked.timestamp(), version)) {
-            return OffsetOutcome.refused(Errors.UNSUPPORTED_VERSION);
+            return refused(Errors.UNSUPPORTED_VERSION);
         }
         PartitionLookup lookup = partitions.lookup(topic, asked.partitionIndex());
         Partition partition = lookup.partition();
         if (partition == null) {
-            return OffsetOutcome.refused(lookup.error());
+            return refused(lookup.error());
         }
         boolean leaderOnly = body.replicaId() != ListOffsetsRequest.DEBUGGING_REPLICA_ID;
-        return partition.reads().offsetFor(asked.timestamp(), asked.currentLeaderEpoch(), isolation(body), leaderOnly);
+        OffsetOutcome local =
+                partition.reads().offsetFor(asked.timestamp(), asked.currentLeaderEpoch(), isolation(body), leaderOnly);
+        return asked.timestamp() >= 0
+                ? partition.remote().findBefore(local, asked.timestamp(), body.timeoutMs())
+                : CompletableFuture.completedFuture(local);
     }
 
     private static Isolation isolation(ListOffsetsRequestData body) {
@@ -102,17 +122,15 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
                 : Isolation.HIGH_WATERMARK;
     }
 
-    private static ListOffsetsPartitionResponse part(short version, int index, OffsetOutcome outcome) {
+    private static void fill(ListOffsetsPartitionResponse part, short version, OffsetOutcome outcome) {
         Errors error = outcome.error();
         if (error == Errors.OFFSET_NOT_AVAILABLE && version < OFFSET_NOT_AVAILABLE_FROM) {
             error = Errors.LEADER_NOT_AVAILABLE;
         }
-        ListOffsetsPartitionResponse part = new ListOffsetsPartitionResponse()
-                .setPartitionIndex(index)
-                .setErrorCode(error.code())
-                .setTimestamp(outcome.timestampMs())
-                .setOffset(outcome.offset());
-        return version >= LEADER_EPOCH_FROM ? part.setLeaderEpoch(outcome.leaderEpoch()) : part;
+        part.setErrorCode(error.code()).setTimestamp(outcome.timestampMs()).setOffset(outcome.offset());
+        if (version >= LEADER_EPOCH_FROM) {
+            part.setLeaderEpoch(outcome.leaderEpoch());
+        }
     }
 
     private static boolean mayReadSegments(long timestamp) {

@@ -160,6 +160,7 @@ final class ShareFetchOperation {
             for (SharePartitionRead read : reads) {
                 if (!read.hasEnded()) {
                     read.shared().watch(this, read.fetchOffset());
+                    read.whenRemoteHasRecords(this);
                 }
             }
             if (!mayWait) {

@@ -4,6 +4,7 @@ import io.highwater.broker.partition.FetchOutcome;
 import io.highwater.broker.partition.FetchSpec;
 import io.highwater.broker.partition.Isolation;
 import io.highwater.broker.partition.Partition;
+import io.highwater.broker.partition.RemoteRead;
 import io.highwater.broker.share.SharePartition;
 import io.highwater.broker.share.ShareSettings;
 import io.highwater.coordination.delivery.AcquireRequest;
@@ -19,6 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ApiError;
+import org.jspecify.annotations.Nullable;
 
 /** One partition of a ShareFetch: reads the log, acquires, and keeps the result. One thread at a time. */
 final class SharePartitionRead {
@@ -34,6 +36,9 @@ final class SharePartitionRead {
 
     /** The log has records from the fetch offset on, but reading them again at once would not help. */
     private boolean isStuck;
+
+    /** A read from tiered storage that had no records yet. */
+    private @Nullable RemoteRead awaited;
 
     private List<AcquiredRange> acquired = List.of();
     private BaseRecords records = MemoryRecords.EMPTY;
@@ -70,15 +75,17 @@ final class SharePartitionRead {
         if (!mayBlock && partition.reads().isCold(fetchOffset, settings.isolation())) {
             return false;
         }
-        FetchOutcome outcome = partition.fetch(new FetchSpec(
-                fetchOffset,
-                Math.min(maxBytes, MAX_BYTES),
-                minOneBatch,
-                shared.leaderEpoch(),
-                -1,
-                settings.isolation(),
-                true,
-                null));
+        FetchOutcome outcome = fetch(
+                partition,
+                new FetchSpec(
+                        fetchOffset,
+                        Math.min(maxBytes, MAX_BYTES),
+                        minOneBatch,
+                        shared.leaderEpoch(),
+                        -1,
+                        settings.isolation(),
+                        true,
+                        null));
         LogSlice slice = outcome.slice();
         if (slice.isEmpty()) {
             onNothingRead(outcome);
@@ -97,6 +104,27 @@ final class SharePartitionRead {
             if (acquired.isEmpty()) {
                 slice.release();
             }
+        }
+    }
+
+    private FetchOutcome fetch(Partition partition, FetchSpec spec) {
+        RemoteRead earlier = awaited;
+        awaited = null;
+        FetchOutcome local = partition.fetch(spec);
+        if (!local.isRemote()) {
+            return local;
+        }
+        RemoteRead read = earlier != null && earlier.offset() == fetchOffset
+                ? earlier
+                : partition.remote().read(spec);
+        awaited = read.hasRecords() ? null : read;
+        return read.outcome(spec);
+    }
+
+    /** Calls {@code wake} when the records that it waits for have come from tiered storage. */
+    void whenRemoteHasRecords(Runnable wake) {
+        if (awaited != null && awaited.offset() == fetchOffset) {
+            awaited.whenHasRecords(wake);
         }
     }
 
@@ -130,7 +158,7 @@ final class SharePartitionRead {
         }
         int from = batches.startOfBatch(taken.get(0).firstOffset());
         int sizeBytes = batches.endOfBatch(taken.get(taken.size() - 1).lastOffset()) - from;
-        records = plaintext && sizeBytes >= LogSlice.FILE_REGION_MIN_BYTES
+        records = plaintext && slice.prefersFileRegion() && sizeBytes >= LogSlice.FILE_REGION_MIN_BYTES
                 ? LeasedRecords.file(slice.channel(), (long) slice.position() + from, sizeBytes, slice::release)
                 : LeasedRecords.mapped(view.slice(view.position() + from, sizeBytes), slice::release);
         acquired = taken;

@@ -1,0 +1,31 @@
+package io.highwater.broker.boot;
+
+import io.highwater.broker.partition.RemoteLogs;
+import io.highwater.broker.peer.PeerRequests;
+import io.highwater.broker.replicas.Partitions;
+import io.highwater.broker.tier.TieredStorage;
+import io.highwater.broker.tier.TieringMetrics;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Creates tiered storage if it is switched on. Otherwise none of its classes is loaded. */
+final class TieringAssembly {
+    private TieringAssembly() {}
+
+    static RemoteLogs create(
+            NodeParts node,
+            Supplier<Partitions> partitions,
+            Function<String, PeerRequests> peers,
+            StatusAssembly status,
+            StartSteps steps) {
+        if (!node.config().getBoolean("remote.log.storage.system.enable")) {
+            return RemoteLogs.NONE;
+        }
+        TieredStorage storage =
+                new TieredStorage(node.live(), node.controlPlane(), partitions, peers, status.journal());
+        steps.done("tiered storage", storage::stop);
+        node.metrics().add(new TieringMetrics(storage.tiering()));
+        status.brokerStatus().showRemoteParts(storage::stateOf);
+        return storage;
+    }
+}

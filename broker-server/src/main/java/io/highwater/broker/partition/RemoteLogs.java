@@ -1,0 +1,53 @@
+package io.highwater.broker.partition;
+
+import io.highwater.replication.FetchPosition;
+import io.highwater.storage.log.PartitionLog;
+import io.highwater.storage.segment.AbortedTxn;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicIdPartition;
+import org.jspecify.annotations.Nullable;
+
+/** Tiered storage, as partitions use it. No call waits. Any thread. */
+public interface RemoteLogs extends RoleListener {
+    /** Of a broker without a store. It opens no tiered log, so it can only meet one on a leader that has a store. */
+    RemoteLogs NONE = new RemoteLogs() {};
+
+    /** Records of the store, and the aborted transactions among them if the reader has asked for those. */
+    record Records(ByteBuffer batches, @Nullable List<AbortedTxn> aborted) {}
+
+    /** The logs are open. */
+    default void start() {}
+
+    /** The logs are about to be closed. */
+    default void stop() {}
+
+    @Override
+    default void onRoleChanged(Partition partition) {}
+
+    /** Batches below {@code upperBound}. Empty if the reader has to ask again; fails if the store does. */
+    default CompletableFuture<Optional<Records>> read(
+            TopicIdPartition id, PartitionLog log, FetchSpec spec, long upperBound) {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    /**
+     * The first record below {@code endOffset} with this timestamp or a later one. Never fails.
+     *
+     * @param timeoutMs of the client; 0 if it has none
+     */
+    default CompletableFuture<OffsetOutcome> find(
+            TopicIdPartition id, PartitionLog log, long timestampMs, long endOffset, int timeoutMs) {
+        return CompletableFuture.completedFuture(OffsetOutcome.NOTHING);
+    }
+
+    /** The leader has that offset only in the store. Leads to {@link FollowerSide#onRemoteEnd}, unless it fails. */
+    default void rebuild(TopicIdPartition id, FetchPosition asked) {}
+
+    /** {@code remote.fetch.max.wait.ms}. */
+    default int maxWaitMs() {
+        return 0;
+    }
+}

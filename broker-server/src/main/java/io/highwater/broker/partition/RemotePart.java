@@ -1,0 +1,95 @@
+package io.highwater.broker.partition;
+
+import io.highwater.storage.epoch.LeaderEpoch;
+import io.highwater.storage.log.PartitionLog;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.protocol.Errors;
+
+/** The records of a partition that are in tiered storage, and what tiering may change in its log. Any thread. */
+public final class RemotePart {
+    private final TopicIdPartition id;
+    private final PartitionLog log;
+    private final PublishedState state;
+    private final PartitionLock lock;
+    private final PartitionReads reads;
+    private final RemoteLogs remote;
+
+    RemotePart(
+            TopicIdPartition id,
+            PartitionLog log,
+            PublishedState state,
+            PartitionLock lock,
+            PartitionReads reads,
+            RemoteLogs remote) {
+        this.id = id;
+        this.log = log;
+        this.state = state;
+        this.lock = lock;
+        this.reads = reads;
+        this.remote = remote;
+    }
+
+    /** Begins a read whose outcome {@link FetchOutcome#isRemote}. */
+    public RemoteRead read(FetchSpec spec) {
+        // A follower may lack the marker that ends a remote transaction.
+        long upperBound = Math.min(log.localStartOffset(), reads.bound(spec.isolation()));
+        return new RemoteRead(spec.fetchOffset(), reads, remote.read(id, log, spec, upperBound));
+    }
+
+    /** A read that gets no records, because its fetch reads enough other partitions. */
+    public RemoteRead skip(FetchSpec spec) {
+        return new RemoteRead(spec.fetchOffset(), reads, CompletableFuture.completedFuture(Optional.empty()));
+    }
+
+    /** See {@link RemoteLogs#maxWaitMs}. */
+    public int maxWaitMs() {
+        return remote.maxWaitMs();
+    }
+
+    /**
+     * Completes a search by timestamp: a remote record comes before a local one. Never fails.
+     *
+     * @param local the result of the local search, which must come first because segments may leave the disk
+     */
+    public CompletableFuture<OffsetOutcome> findBefore(OffsetOutcome local, long timestampMs, int timeoutMs) {
+        long localStart = log.localStartOffset();
+        boolean isRefused = local.error() != Errors.NONE && local.error() != Errors.OFFSET_NOT_AVAILABLE;
+        return isRefused || localStart == log.logStartOffset()
+                ? CompletableFuture.completedFuture(local)
+                : remote.find(id, log, timestampMs, localStart, timeoutMs)
+                        .thenApply(found -> found.equals(OffsetOutcome.NOTHING) ? local : found);
+    }
+
+    /** See {@link LogTiering#onCopied}. */
+    public void onCopied(long endOffset, List<LeaderEpoch> epochs) {
+        asOwner(role -> {
+            log.tiering().onCopied(endOffset, epochs);
+            return Completions.NOTHING;
+        });
+    }
+
+    /** See {@link LogTiering#restoreEpochs}. */
+    public void restoreEpochs(List<LeaderEpoch> incomplete, List<LeaderEpoch> whole) {
+        asOwner(role -> {
+            log.tiering().restoreEpochs(incomplete, whole);
+            return Completions.NOTHING;
+        });
+    }
+
+    /** Raises the log start, at most to the high watermark, if this replica leads in that epoch. */
+    public void raiseLogStart(long offset, int leaderEpoch) {
+        asOwner(role -> role.leader() != null
+                        && state.role().leaderEpoch() == leaderEpoch
+                        && log.raiseLogStartOffset(Math.min(offset, state.highWatermark()))
+                ? role.onLogStartRaised()
+                : Completions.NOTHING);
+    }
+
+    private void asOwner(Function<ReplicaRole, Completions> change) {
+        lock.change((role, nowMs) -> role.isLogLent() || state.gone() != Errors.NONE ? null : change.apply(role));
+    }
+}
