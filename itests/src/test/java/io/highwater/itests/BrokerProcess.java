@@ -26,6 +26,7 @@ final class BrokerProcess implements AutoCloseable {
     private final int clientPort;
     private final int controllerPort;
     private final NodeProcess process;
+    private String moreSettings = "";
 
     /** @param directory for all files of the node */
     BrokerProcess(Path directory, String... javaOptions) {
@@ -42,6 +43,11 @@ final class BrokerProcess implements AutoCloseable {
 
     Path data() {
         return directory.resolve("data");
+    }
+
+    /** Lines for server.properties, from the next start on. */
+    void addSettings(String lines) {
+        moreSettings += lines + "\n";
     }
 
     /** Starts Highwater and returns when it is unfenced. */
@@ -126,7 +132,7 @@ final class BrokerProcess implements AutoCloseable {
             highwater.http.port=-1
             """.formatted(clientPort, controllerPort, controllerPort, data());
         try {
-            return Files.writeString(directory.resolve("server.properties"), text);
+            return Files.writeString(directory.resolve("server.properties"), text + moreSettings);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -22,6 +22,7 @@ class DashboardQueriesIT {
         List<PromQuery> queries = Dashboards.everyQuery().stream()
                 // A healthy cluster has no such series; PrometheusIT has offline partitions.
                 .filter(query -> !query.contains("highwater_partition_offline"))
+                .filter(query -> !Dashboards.needsTiering(query))
                 .map(PromQuery::parse)
                 .toList();
 

@@ -88,6 +88,11 @@ final class Dashboards {
         return queries;
     }
 
+    /** Whether only a broker with a remote store has the series; {@link TieringVisibleIT} looks for those. */
+    static boolean needsTiering(String query) {
+        return query.contains("highwater_tiering_") || query.contains("brokertopicmetrics_remote");
+    }
+
     private static List<String> found(Pattern pattern, Path file) {
         try {
             return pattern.matcher(Files.readString(file))

@@ -42,7 +42,8 @@ class PrometheusIT {
     private static final Set<String> OF_THE_PAST = Set.of("IsrChurn", "RefusedIsrChanges", "PreferredReplicaImbalance");
 
     /** Queries that list only what is wrong or has changed. */
-    private static final Pattern MAY_BE_EMPTY = Pattern.compile("topk|@ end|^\\(max by [^{]*partition_offline");
+    private static final Pattern MAY_BE_EMPTY =
+            Pattern.compile("topk|@ end|^\\(max by [^{]*partition_offline|group_rebalances_total.*> 0");
 
     @TempDir
     Path directory;
@@ -86,7 +87,7 @@ class PrometheusIT {
             eventually(() -> assertThat(PANELS.stream()
                             .flatMap(panel -> panel.queries().stream())
                             .filter(query -> prometheus.query(query).isEmpty()))
-                    .allMatch(MAY_BE_EMPTY.asPredicate()));
+                    .allMatch(MAY_BE_EMPTY.asPredicate().or(Dashboards::needsTiering)));
             eventually(this::assertHealthy);
             assertThat(shown("broker: Requests"))
                     .containsKeys("FetchConsumer", "FetchFollower")

@@ -21,7 +21,7 @@ public enum RecordState {
         return id;
     }
 
-    /** @throws IllegalArgumentException if there is no such state */
+    /** Throws {@link IllegalArgumentException} if there is no such state. */
     public static RecordState of(byte id) {
         for (RecordState state : values()) {
             if (state.id == id) {

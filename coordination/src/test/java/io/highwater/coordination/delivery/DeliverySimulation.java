@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -88,7 +89,7 @@ final class DeliverySimulation {
         } else if (dice < 37) {
             fetch(new AcquireRequest(member, 1 + random.nextInt(12), 5, random.nextBoolean()));
         } else if (dice < 62) {
-            acknowledge(member, () -> AcknowledgeType.values()[Math.max(1, random.nextInt(7) - 2)]);
+            acknowledge(member, () -> List.of(AcknowledgeType.values()).get(Math.max(1, random.nextInt(7) - 2)));
         } else if (dice < 72) {
             network.add(new Write(epoch, leader.update()));
         } else if (dice < 86) {
@@ -157,12 +158,12 @@ final class DeliverySimulation {
         Lock former = locks.put(offset, new Lock(member, nowMs + LOCK_MS));
         require(former == null || former.untilMs() <= nowMs, offset, "is held by two members");
         mustBeDelivered.remove(offset);
-        received.get(member).add(offset);
+        Objects.requireNonNull(received.get(member)).add(offset);
     }
 
     private void acknowledge(String member, Supplier<AcknowledgeType> choice) {
         List<Acknowledgement> all = new ArrayList<>();
-        TreeSet<Long> own = received.get(member);
+        TreeSet<Long> own = Objects.requireNonNull(received.get(member));
         for (int left = 1 + random.nextInt(2 * MAX_BATCH); left > 0 && !own.isEmpty(); left--) {
             long offset = own.pollFirst();
             all.add(new Acknowledgement(offset, offset, choice.get()));
@@ -238,7 +239,7 @@ final class DeliverySimulation {
         pass(LOCK_MS);
         for (long round = 0; round <= 3 * logEndOffset && coordinator.startOffset() < logEndOffset; round++) {
             fetch(new AcquireRequest("a", 10, 5, true));
-            while (!received.get("a").isEmpty()) {
+            while (!Objects.requireNonNull(received.get("a")).isEmpty()) {
                 acknowledge("a", () -> AcknowledgeType.ACCEPT);
             }
             pass(LOCK_MS);

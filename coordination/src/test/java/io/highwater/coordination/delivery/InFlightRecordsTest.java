@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class InFlightRecordsTest {
@@ -205,7 +206,7 @@ class InFlightRecordsTest {
                 .collect(Collectors.joining(", "));
     }
 
-    private AcknowledgeRefusal acknowledge(String member, long first, long last, AcknowledgeType type) {
+    private @Nullable AcknowledgeRefusal acknowledge(String member, long first, long last, AcknowledgeType type) {
         return records.acknowledge(member, List.of(new Acknowledgement(first, last, type)), limits, nowMs);
     }
 }

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 
 /** HTTP requests to brokers. */
-final class Http {
+public final class Http {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final HttpClient CLIENT = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -36,7 +36,7 @@ final class Http {
     }
 
     /** The JSON object that a path returns. */
-    static JsonObject json(TestBroker broker, String path) {
+    public static JsonObject json(TestBroker broker, String path) {
         HttpResponse<String> answer = get(broker, path);
         if (answer.statusCode() != 200) {
             throw new AssertionError(path + " answers " + answer.statusCode() + ": " + answer.body());

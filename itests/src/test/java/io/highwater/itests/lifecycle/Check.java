@@ -56,6 +56,7 @@ final class Check {
         Map<String, Integer> found = new TreeMap<>();
         ClientFutures.of(tested.admin().describeTopics(names).allTopicNames())
                 .forEach((name, topic) -> found.put(name, topic.partitions().size()));
+        found.remove(TieredTopics.METADATA_TOPIC); // as in Kafka, it is not marked as internal
         return found;
     }
 
@@ -102,7 +103,11 @@ final class Check {
     }
 
     private Set<Long> readAndCheck(KafkaConsumer<String, byte[]> consumer, ExpectedLog log) {
+        long localStart = tested.isTiered(log) ? localStart(log) : 0;
         ReadLog read = read(consumer, log);
+        if (read.records().stream().anyMatch(record -> record.offset() < localStart)) {
+            tested.coverage().add(Coverage.Event.REMOTE_RECORD_READ);
+        }
         tested.onTimePassed();
         if (read.start() > 0) {
             tested.coverage().add(Coverage.Event.LOG_START_RAISED);
@@ -113,6 +118,11 @@ final class Check {
         Set<Long> deleted = log.check(read, tested.coverage());
         tested.shareGroup().check(log, read);
         return deleted;
+    }
+
+    private long localStart(ExpectedLog log) {
+        return ClientFutures.await(
+                "the local start of " + log.name(), () -> TieringSteps.localStart(tested, log), offset -> true);
     }
 
     private String events(ExpectedLog log) {

@@ -10,6 +10,7 @@ final class Coverage {
     enum Event {
         LOG_START_RAISED,
         RECORD_COMPACTED,
+        REMOTE_RECORD_READ,
         TOMBSTONE_EXPIRED,
         METADATA_SNAPSHOT,
         METADATA_DELETED,

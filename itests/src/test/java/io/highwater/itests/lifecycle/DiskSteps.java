@@ -72,7 +72,10 @@ final class DiskSteps {
         }
     }
 
-    /** Damages the first batch of one of three replicas, and waits for its repair. */
+    /**
+     * Damages the first batch of one of three replicas, and waits for its repair. Of a tiered topic it takes the last
+     * batch, which must stay on the disk.
+     */
     record DamageReplica(String topic, int broker) implements Step {
         @Override
         public void run(TestedCluster tested) throws Exception {
@@ -82,8 +85,9 @@ final class DiskSteps {
                     log == null || tested.state(log).assignedReplicas().size() < 3
                             ? null
                             : tested.state(log).replica(broker);
-            if (replica != null && replica.logStartOffset() < replica.logEndOffset()) {
-                DamagedBatch batch = tested.cluster().broker(broker).damage(topic, 0, replica.logStartOffset());
+            if (log != null && replica != null && replica.logStartOffset() < replica.logEndOffset()) {
+                long offset = tested.isTiered(log) ? replica.logEndOffset() - 1 : replica.logStartOffset();
+                DamagedBatch batch = tested.cluster().broker(broker).damage(topic, 0, offset);
                 Awaitility.await(toString()).atMost(Duration.ofMinutes(1)).until(batch::isRepaired);
                 tested.awaitAllReplicas();
                 tested.check();

@@ -43,6 +43,10 @@ final class ExpectedTopic {
         return policy().contains("delete");
     }
 
+    boolean isTiered() {
+        return Boolean.parseBoolean(settings.get(TieredTopics.TOPIC_SWITCH));
+    }
+
     private String policy() {
         return settings.getOrDefault("cleanup.policy", "delete");
     }

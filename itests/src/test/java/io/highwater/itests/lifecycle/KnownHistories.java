@@ -10,12 +10,14 @@ import io.highwater.itests.lifecycle.BrokerSteps.Return;
 import io.highwater.itests.lifecycle.RecordSteps.DeleteRecords;
 import io.highwater.itests.lifecycle.RecordSteps.Produce;
 import io.highwater.itests.lifecycle.RecordSteps.ProduceEverywhere;
+import io.highwater.itests.lifecycle.TopicSteps.Configure;
 import io.highwater.itests.lifecycle.TopicSteps.CreateTopic;
 import io.highwater.itests.lifecycle.TopicSteps.DeleteTopic;
 import io.highwater.itests.lifecycle.TransactionSteps.EndTransaction;
 import io.highwater.itests.lifecycle.TransactionSteps.WriteInTransaction;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Short histories in which earlier versions have lost acknowledged records or topics. */
 final class KnownHistories {
@@ -93,6 +95,42 @@ final class KnownHistories {
                         new DeleteRecords("a", 0, 60),
                         new DiskSteps.DamageReplica("a", 1),
                         new Restart(1)));
+    }
+
+    /**
+     * Not from a fault. A replica restarts behind remote segments, which end in an open transaction, and then leads. Each
+     * check reads from the store.
+     */
+    static History tieredTopic() {
+        Step remote = new TieringSteps.AwaitRemote("a", 0);
+        Step outage = new TieringSteps.StoreOutage(300);
+        return new TieredTopics(Set.of("a"))
+                .in(new History(
+                        3,
+                        Map.of("replica.fetch.backoff.ms", "100"),
+                        List.of(
+                                new CreateTopic("a", 1, 3, Map.of("internal.segment.bytes", "20000")),
+                                new TransactionSteps.RunTransactions("t", "a", 0, records(3), 3, false),
+                                outage,
+                                new Produce("a", 0, records(200), true),
+                                remote,
+                                new WriteInTransaction("t", "a", 0, records(3)),
+                                new DeleteRecords("a", 0, 2),
+                                new TopicSteps.CopyAnew("a", 0, 3),
+                                new Elect(3),
+                                new EndTransaction("t", false),
+                                new Produce("a", 0, records(10), true),
+                                remote,
+                                new DiskSteps.MoveToDisk("a", 0, 3, 0),
+                                new DiskSteps.MoveToDisk("a", 0, 3, 1),
+                                new Configure("a", Map.of("local.retention.ms", "-2")),
+                                new Produce("a", 0, records(1), true),
+                                new DiskSteps.DamageReplica("a", 3),
+                                new Kill(3),
+                                new Elect(3),
+                                outage,
+                                new DeleteTopic("a"),
+                                new TieringSteps.AwaitEmptyStore())));
     }
 
     private static Batch records(int count) {

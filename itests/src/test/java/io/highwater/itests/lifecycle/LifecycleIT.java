@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,12 @@ class LifecycleIT {
     private static final int STEPS =
             Integer.getInteger("steps", DURATION.isZero() ? 60 : OldHistoryGenerator.LONG_HISTORY);
 
+    /** One letter for each topic; histories have a, b and c. */
+    private static final TieredTopics TIERED = new TieredTopics(System.getProperty("tiered", "b")
+            .chars()
+            .mapToObj(Character::toString)
+            .collect(Collectors.toSet()));
+
     private final List<String> failures = new ArrayList<>();
 
     private final Coverage coverage = new Coverage();
@@ -72,6 +79,7 @@ class LifecycleIT {
                     .containsAll(EnumSet.complementOf(EnumSet.of(
                             Coverage.Event.TOMBSTONE_EXPIRED,
                             Coverage.Event.METADATA_DELETED,
+                            Coverage.Event.REMOTE_RECORD_READ,
                             Coverage.Event.SHARED_RECORD_DELIVERED_AGAIN)));
         }
     }
@@ -133,6 +141,13 @@ class LifecycleIT {
         assertThat(KnownHistories.damagedReplicas().run()).isNull();
     }
 
+    @Test
+    @Tag("long")
+    void aTieredTopicIsReadFromTheStoreAndLeavesNothingThere() {
+        assertThat(KnownHistories.tieredTopic().run(coverage)).isNull();
+        assertThat(coverage.seen()).contains(Coverage.Event.REMOTE_RECORD_READ);
+    }
+
     private static int brokers(long seed, int seedsPerCluster) {
         return BROKERS > 0 ? BROKERS : seed % seedsPerCluster == 0 ? 3 : 1;
     }
@@ -146,7 +161,7 @@ class LifecycleIT {
                     seed -> System.nanoTime() - startNanos < DURATION.toNanos() && failures.size() < MAX_FAILURES,
                     seed -> seed + 1);
         }
-        seeds.forEach(seed -> runSeed(seed, generator.apply(seed)));
+        seeds.forEach(seed -> runSeed(seed, TIERED.withOutagesIn(generator.apply(seed))));
         System.out.printf("%d histories failed; histories with each event: %s%n", failures.size(), coverage);
         if (!failures.isEmpty()) {
             fail(String.join("\n\n", failures));

@@ -24,6 +24,7 @@ final class LoggedFailures extends AppenderBase<ILoggingEvent> implements AutoCl
             "io.highwater.broker.replicas",
             "io.highwater.broker.partition",
             "io.highwater.broker.cleaner",
+            "io.highwater.tiering",
             SCRUB);
 
     private final AtomicReference<@Nullable AssertionError> first = new AtomicReference<>();

@@ -31,6 +31,12 @@ final class RawConnection implements AutoCloseable {
      * @throws AssertionError if it has another one
      */
     <R extends AbstractResponse> R send(AbstractRequest request, Class<R> responseType) throws IOException {
+        return send(request, responseType, Errors.NONE);
+    }
+
+    /** The same, but {@code passing} is thrown like a retriable error. */
+    <R extends AbstractResponse> R send(AbstractRequest request, Class<R> responseType, Errors passing)
+            throws IOException {
         RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "raw", correlationId++);
         ByteBuffer body = request.serializeWithHeader(header);
         socket.getOutputStream()
@@ -45,6 +51,9 @@ final class RawConnection implements AutoCloseable {
         for (Errors error : response.errorCounts().keySet()) {
             if (error.exception() instanceof RetriableException retriable) {
                 throw retriable;
+            }
+            if (error != Errors.NONE && error == passing) {
+                throw error.exception();
             }
             if (error != Errors.NONE) {
                 throw new AssertionError("%s has failed with %s: %s".formatted(request.apiKey(), error, response));

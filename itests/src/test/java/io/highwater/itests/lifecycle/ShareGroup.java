@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -37,7 +38,7 @@ final class ShareGroup {
     private static final String GROUP = "queue";
 
     private final TestedCluster tested;
-    private final Map<ExpectedLog, Progress> logs = new IdentityHashMap<>();
+    private final IdentityHashMap<ExpectedLog, Progress> logs = new IdentityHashMap<>();
 
     private static final class Progress {
         final Set<Long> delivered = new HashSet<>();
@@ -115,17 +116,18 @@ final class ShareGroup {
 
     /** Whether there were records. Without waiting it would often find the state still loading. */
     private boolean fetchOnce(ExpectedLog log, boolean releasesOne) throws Exception {
-        Progress progress = logs.get(log);
+        Progress progress = Objects.requireNonNull(logs.get(log));
         String topic = log.name().topic();
-        Uuid topicId = ClientFutures.of(
-                        tested.admin().describeTopics(List.of(topic)).allTopicNames())
-                .get(topic)
+        Uuid topicId = Objects.requireNonNull(ClientFutures.of(
+                                tested.admin().describeTopics(List.of(topic)).allTopicNames())
+                        .get(topic))
                 .topicId();
         ShareRequests member = new ShareRequests(
                 GROUP, Uuid.randomUuid().toString(), topicId, log.name().partition());
+        Errors ofOutage = tested.isTiered(log) ? Errors.UNKNOWN_SERVER_ERROR : Errors.NONE; // as in Kafka
         try (RawConnection leader = tested.logins().connect(tested.leaderOf(log))) {
             ShareFetchResponseData.PartitionData fetched =
-                    ShareRequests.partition(leader.send(member.fetch(100).build(), ShareFetchResponse.class)
+                    ShareRequests.partition(leader.send(member.fetch(100).build(), ShareFetchResponse.class, ofOutage)
                             .data());
             if (fetched.errorCode() != Errors.NONE.code()) {
                 throw Errors.forCode(fetched.errorCode()).exception(fetched.errorMessage());

@@ -24,13 +24,17 @@ import org.jspecify.annotations.Nullable;
 /** The brokers of a history, their clients, and the model of what they must contain. For one thread. */
 final class TestedCluster implements AutoCloseable {
     private static final List<String> STATE_TOPICS = List.of(
-            Topic.GROUP_METADATA_TOPIC_NAME, Topic.TRANSACTION_STATE_TOPIC_NAME, Topic.SHARE_GROUP_STATE_TOPIC_NAME);
+            Topic.GROUP_METADATA_TOPIC_NAME,
+            Topic.TRANSACTION_STATE_TOPIC_NAME,
+            Topic.SHARE_GROUP_STATE_TOPIC_NAME,
+            TieredTopics.METADATA_TOPIC);
 
     private final Map<String, String> settings;
     private final Coverage coverage;
     private final Logins logins;
     private final HighwaterTestCluster cluster;
     private final Disks disks;
+    private final RemoteStore store;
     private final Admin admin;
     private final Producers producers;
     private final Transactions transactions = new Transactions(this);
@@ -46,9 +50,13 @@ final class TestedCluster implements AutoCloseable {
         this.coverage = coverage;
         this.logins = new Logins(settings);
         this.disks = new Disks(directory, brokers);
+        this.store = new RemoteStore(directory);
         HighwaterTestCluster.Builder builder =
                 HighwaterTestCluster.builder().brokers(brokers).directory(directory);
         settings.forEach(builder::config);
+        if (settings.containsKey(TieredTopics.BROKER_SWITCH)) {
+            builder.config("highwater.tiered.store", store.setting());
+        }
         logins.brokerSettings().forEach(builder::config);
         for (int id = 1; id <= brokers; id++) {
             builder.config(id, "log.dirs", disks.setting(id));
@@ -117,6 +125,10 @@ final class TestedCluster implements AutoCloseable {
         return disks;
     }
 
+    RemoteStore store() {
+        return store;
+    }
+
     Admin admin() {
         return admin;
     }
@@ -168,6 +180,11 @@ final class TestedCluster implements AutoCloseable {
                 .filter(id -> cluster.broker(id).isRunning() && !disks.isMissingAny(id))
                 .count();
         return present >= 2;
+    }
+
+    boolean isTiered(ExpectedLog log) {
+        ExpectedTopic topic = topics.get(log.name().topic());
+        return topic != null && topic.isTiered();
     }
 
     /** The offsets that a group has committed; empty if it does not exist. */
@@ -276,5 +293,6 @@ final class TestedCluster implements AutoCloseable {
         admin.close(Duration.ZERO);
         cluster.brokers().forEach(TestBroker::kill);
         cluster.close();
+        store.awaitReturn();
     }
 }

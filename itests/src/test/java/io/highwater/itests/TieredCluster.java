@@ -1,0 +1,121 @@
+package io.highwater.itests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.URI;
+import io.highwater.testkit.HighwaterTestCluster;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** A test cluster with a directory as its remote store, and short rounds. */
+record TieredCluster(HighwaterTestCluster cluster, Path store) implements AutoCloseable {
+    /** Small segments, which leave the disk as soon as they are copied. */
+    static final Map<String, String> TIERED = Map.of(
+            "remote.storage.enable", "true",
+            "internal.segment.bytes", "4096",
+            "local.retention.bytes", "0",
+            "file.delete.delay.ms", "0");
+
+    static TieredCluster start(Path directory, int brokers, Map<String, String> settings) {
+        Path store = directory.resolve("store");
+        HighwaterTestCluster.Builder builder = HighwaterTestCluster.builder()
+                .brokers(brokers)
+                .config("highwater.tiered.store", "file:" + store)
+                .config("rlmm.config.remote.log.metadata.topic.num.partitions", "3")
+                .config("remote.log.manager.task.interval.ms", "100")
+                .config("log.initial.task.delay.ms", "0")
+                .config("highwater.http.port", "0")
+                .config("log.retention.check.interval.ms", "100")
+                .config("replica.fetch.backoff.ms", "100")
+                .config("offsets.topic.num.partitions", "1")
+                .config("transaction.state.log.num.partitions", "1")
+                .config("share.coordinator.state.topic.num.partitions", "1");
+        settings.forEach(builder::config);
+        return new TieredCluster(builder.start(), store);
+    }
+
+    String servers() {
+        return cluster.bootstrapServers();
+    }
+
+    Admin admin() {
+        return Clients.admin(cluster);
+    }
+
+    /** Of partition 0. */
+    long offset(String topic, OffsetSpec spec) throws Exception {
+        TopicPartition first = new TopicPartition(topic, 0);
+        return admin().listOffsets(Map.of(first, spec))
+                .partitionResult(first)
+                .get()
+                .offset();
+    }
+
+    /** Waits until the leader has the records below an offset only in the store. */
+    void awaitRemoteBelow(String topic, long offset) {
+        MixedCluster.eventually()
+                .ignoreExceptions()
+                .untilAsserted(() ->
+                        assertThat(offset(topic, OffsetSpec.earliestLocal())).isGreaterThanOrEqualTo(offset));
+    }
+
+    void set(String topic, Map<String, String> settings) throws Exception {
+        List<AlterConfigOp> changes = settings.entrySet().stream()
+                .map(each ->
+                        new AlterConfigOp(new ConfigEntry(each.getKey(), each.getValue()), AlterConfigOp.OpType.SET))
+                .toList();
+        admin().incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), changes))
+                .all()
+                .get();
+    }
+
+    /** All files in the store, unfinished ones too. */
+    List<Path> objects() throws IOException {
+        try (Stream<Path> files = Files.walk(store)) {
+            return files.filter(Files::isRegularFile).sorted().toList();
+        }
+    }
+
+    void awaitObjects(Consumer<List<Path>> check) {
+        MixedCluster.eventually().ignoreExceptions().untilAsserted(() -> check.accept(objects()));
+    }
+
+    /** As if it were no longer mounted. */
+    void takeStoreAway() throws IOException {
+        Files.move(store, store.resolveSibling("away"));
+    }
+
+    void bringStoreBack() throws IOException {
+        Files.move(store.resolveSibling("away"), store);
+    }
+
+    /** Of broker 1. */
+    void awaitEvent(String text) {
+        URI events = URI.create("http://127.0.0.1:" + cluster.broker(1).httpPort() + "/api/events");
+        MixedCluster.eventually().untilAsserted(() -> {
+            try (InputStream json = events.toURL().openStream()) {
+                assertThat(new String(json.readAllBytes(), StandardCharsets.UTF_8))
+                        .contains(text);
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}
