@@ -20,7 +20,14 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
 
     /** Whether its data must not be in a memory file system. */
     boolean needsDisk() {
-        return name.equals(Sections.COLD_DISK) || name.equals(Sections.VERIFY) || name.equals(Sections.SCRUB);
+        return name.equals(Sections.COLD_DISK)
+                || name.equals(Sections.VERIFY)
+                || name.equals(Sections.SCRUB)
+                || tiered();
+    }
+
+    boolean tiered() {
+        return name.equals(TieringSection.NAME);
     }
 
     Section with(List<Scenario> chosen) {

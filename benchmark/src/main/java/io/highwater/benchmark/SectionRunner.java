@@ -95,7 +95,8 @@ record SectionRunner(Workspace workspace, Product baseline, Product highwater, i
     }
 
     private MeasuredCluster cluster(Product product, Section section, int port) throws IOException {
-        return new MeasuredCluster(workspace, product, new ClusterPlan(section.nodes(), section.tls(), port));
+        return new MeasuredCluster(
+                workspace, product, new ClusterPlan(section.nodes(), section.tls(), section.tiered(), port));
     }
 
     private static void verify(MeasuredCluster cluster, Scenario scenario, MeasuredLoad load) throws IOException {

@@ -78,7 +78,8 @@ record Sections(double length, double size) {
                         true,
                         List.of(new Scenario("empty", "first record", repeated(5), StartLoad::new))),
                 new Section("failover", 3, false, false, failovers()),
-                new Section("growth", 1, false, true, growths()));
+                new Section("growth", 1, false, true, growths()),
+                new TieringSection(length, size).section());
     }
 
     private List<Scenario> oneNode() {

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
 /** The ports and settings of a cluster whose nodes are broker and controller. Both products get the same. */
-public record ClusterPlan(int nodes, boolean tls, int firstPort) {
+public record ClusterPlan(int nodes, boolean tls, boolean tiered, int firstPort) {
     /** The ports that a cluster of three nodes takes, rounded up. */
     public static final int PORTS = 10;
 
@@ -58,7 +58,7 @@ public record ClusterPlan(int nodes, boolean tls, int firstPort) {
                 PASSWORD);
     }
 
-    Properties nodeSettings(int id, Path data, Path keyStore) {
+    Properties nodeSettings(int id, Path data, Path keyStore, Path tieredStore) {
         Map<String, Object> settings = new HashMap<>();
         settings.put("process.roles", "broker,controller");
         settings.put("node.id", id);
@@ -84,6 +84,9 @@ public record ClusterPlan(int nodes, boolean tls, int firstPort) {
             settings.putAll(store("keystore", keyStore));
             settings.putAll(store("truststore", keyStore));
         }
+        if (tiered) {
+            settings.putAll(tiering(tieredStore));
+        }
         Properties properties = new Properties();
         settings.forEach((name, value) -> properties.setProperty(name, value.toString()));
         return properties;
@@ -98,6 +101,25 @@ public record ClusterPlan(int nodes, boolean tls, int firstPort) {
             settings.putAll(store("truststore", keyStore));
         }
         return settings;
+    }
+
+    /** Highwater's directory store, which Kafka loads as a plug-in. Segments move to it at once. */
+    private Map<String, Object> tiering(Path directory) {
+        return Map.of(
+                "remote.log.storage.system.enable",
+                true,
+                "remote.log.storage.manager.class.name",
+                "io.highwater.tiering.store.BuiltInStorage",
+                "rsm.config.address",
+                "file:" + directory,
+                "remote.log.metadata.manager.listener.name",
+                "CLIENTS",
+                "rlmm.config.remote.log.metadata.topic.replication.factor",
+                nodes,
+                "remote.log.manager.task.interval.ms",
+                200,
+                "log.retention.check.interval.ms",
+                200);
     }
 
     private static Map<String, String> store(String kind, Path file) {

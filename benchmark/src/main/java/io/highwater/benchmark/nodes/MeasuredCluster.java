@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 
@@ -41,11 +42,14 @@ public final class MeasuredCluster implements AutoCloseable {
         if (plan.tls()) {
             workspace.run(plan.keyCommand(keyStore), workspace.log("keytool"));
         }
+        if (plan.tiered()) {
+            Files.createDirectory(store());
+        }
         for (int id = 1; id <= plan.nodes(); id++) {
             Path log = workspace.log(label + "-" + name().replace(' ', '-') + "-node-" + id);
             MeasuredNode node =
                     new MeasuredNode(workspace, product, directory.resolve("node-" + id), log, plan.port(id));
-            node.configure(plan.nodeSettings(id, node.data(), keyStore));
+            node.configure(plan.nodeSettings(id, node.data(), keyStore, store()));
             node.format();
             nodes.add(node);
         }
@@ -65,11 +69,13 @@ public final class MeasuredCluster implements AutoCloseable {
 
     /** Creates a topic with a replica on each node, and waits until all its leaders serve. */
     public MeasuredTopic createTopic(int partitions, Map<String, String> settings) throws Exception {
+        return createTopic(partitions, name -> new NewTopic(name, partitions, (short) size()).configs(settings));
+    }
+
+    /** The same for a topic that the caller describes, given its name. */
+    public MeasuredTopic createTopic(int partitions, Function<String, NewTopic> described) throws Exception {
         String name = TOPIC_PREFIX + topicsCreated++;
-        clients.admin()
-                .createTopics(List.of(new NewTopic(name, partitions, (short) size()).configs(settings)))
-                .all()
-                .get();
+        clients.admin().createTopics(List.of(described.apply(name))).all().get();
         topics.add(name);
         MeasuredTopic topic = new MeasuredTopic(clients.admin(), name, partitions);
         Poll.until("the leaders of " + name, () -> topic.records() == 0);
@@ -104,6 +110,11 @@ public final class MeasuredCluster implements AutoCloseable {
     /** Ids begin at 1. */
     public MeasuredNode node(int id) {
         return nodes.get(id - 1);
+    }
+
+    /** The directory of tiered segments, which all nodes share. */
+    public Path store() {
+        return directory.resolve("store");
     }
 
     public OpenClients clients() {

@@ -86,10 +86,15 @@ public final class MeasuredNode {
     public void evict(TopicPartition partition) throws Exception {
         try (var segments = Files.newDirectoryStream(data.resolve(partition.toString()), "*.log")) {
             for (Path segment : segments) {
-                workspace.run(List.of("sync", segment.toString()), log);
-                workspace.run(List.of("dd", "if=" + segment, "iflag=nocache", "count=0", "status=none"), log);
+                evict(segment);
             }
         }
+    }
+
+    /** The same for one file. */
+    public void evict(Path file) throws Exception {
+        workspace.run(List.of("sync", file.toString()), log);
+        workspace.run(List.of("dd", "if=" + file, "iflag=nocache", "count=0", "status=none"), log);
     }
 
     /** Runs a command, with its output in this node's log. Fails unless it exits with 0. */

@@ -39,7 +39,8 @@ public record Product(String name, List<String> format, List<String> start) {
         Path jars = checkout.resolve("itests/kafka-reference/target/lib");
         String classPath = jars + "/*:" + checkout.resolve("benchmark/target/dist/kafka-logging") + "/*";
         String java = Workspace.javaTool("java");
-        List<String> start = new ArrayList<>(List.of(java, "-cp", classPath, "-Dlog4j2.level=INFO"));
+        List<String> start =
+                new ArrayList<>(List.of(java, "-cp", classPath + ":" + storePlugin(checkout), "-Dlog4j2.level=INFO"));
         start.addAll(KAFKA_JVM);
         start.add("kafka.Kafka");
         List<String> format = List.of(
@@ -53,6 +54,16 @@ public record Product(String name, List<String> format, List<String> start) {
                 CLUSTER_ID,
                 "-c");
         return new Product("Kafka " + kafkaVersion(jars), format, start);
+    }
+
+    /** The jar with Highwater's store, from the launcher's build. Kafka uses it only if its settings name it. */
+    private static Path storePlugin(Path checkout) throws IOException {
+        Path jars = checkout.resolve("console/target/dist/lib");
+        try (Stream<Path> files = Files.list(jars)) {
+            return files.filter(file -> file.getFileName().toString().startsWith("tiering-"))
+                    .findFirst()
+                    .orElseThrow(() -> new IOException(jars + " has no jar of tiering: delete it"));
+        }
     }
 
     private static String kafkaVersion(Path jars) throws IOException {

@@ -1,0 +1,42 @@
+package io.highwater.benchmark;
+
+import io.highwater.benchmark.Section.Scenario;
+import io.highwater.benchmark.load.NewReplicaLoad;
+import io.highwater.benchmark.load.RemoteHistory;
+import io.highwater.benchmark.load.RemoteReadLoad;
+import io.highwater.benchmark.measure.Alternation;
+import io.highwater.benchmark.report.FigureRow;
+import java.util.List;
+
+/**
+ * The section of tiered storage. The reads come first, so that both sizes of history meet warm brokers.
+ *
+ * @param length the factor for times and repetitions
+ * @param size the factor for the history
+ */
+record TieringSection(double length, double size) {
+    static final String NAME = "tiering";
+
+    Section section() {
+        int segmentsPerTurn = segments(512);
+        Scenario read = new Scenario(
+                "read",
+                "remote read",
+                new Alternation(1, 10 * length, 1, 15 * length),
+                cluster -> new RemoteReadLoad(cluster, segmentsPerTurn));
+        return new Section(NAME, 2, false, false, List.of(read, history(1), history(10)));
+    }
+
+    private Scenario history(int gib) {
+        int segments = segments(gib << 10);
+        return new Scenario(
+                "history-" + gib,
+                FigureRow.number(segments * RemoteHistory.SEGMENT_MIB / 1024.0) + " GiB stored",
+                new Alternation(1, 0, (int) Math.ceil(4 * length), 0),
+                cluster -> new NewReplicaLoad(cluster, segments));
+    }
+
+    private int segments(int mib) {
+        return (int) Math.max(1, Math.round(mib * size / RemoteHistory.SEGMENT_MIB));
+    }
+}
