@@ -2,7 +2,6 @@ package io.highwater.itests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.net.URI;
 import io.highwater.testkit.HighwaterTestCluster;
 import java.io.IOException;
 import java.io.InputStream;

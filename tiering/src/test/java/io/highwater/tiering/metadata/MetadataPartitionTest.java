@@ -1,5 +1,9 @@
 package io.highwater.tiering.metadata;
 
+import static io.highwater.tiering.plan.Segments.PARTITION;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.highwater.tiering.plan.Segments;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -14,9 +18,6 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import static io.highwater.tiering.plan.Segments.PARTITION;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class MetadataPartitionTest {
     private final List<byte[]> values = new ArrayList<>();

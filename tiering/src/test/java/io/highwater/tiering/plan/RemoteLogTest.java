@@ -1,14 +1,15 @@
 package io.highwater.tiering.plan;
 
+import static io.highwater.tiering.plan.Segments.finished;
+import static io.highwater.tiering.plan.Segments.started;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.highwater.storage.epoch.LeaderEpoch;
 import io.highwater.storage.log.LogSettings;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.junit.jupiter.api.Test;
-import static io.highwater.tiering.plan.Segments.finished;
-import static io.highwater.tiering.plan.Segments.started;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class RemoteLogTest {
     private static final List<LeaderEpoch> EPOCHS =
