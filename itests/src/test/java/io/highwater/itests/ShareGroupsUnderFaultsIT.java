@@ -7,10 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.highwater.testkit.HighwaterTestCluster;
 import io.highwater.testkit.TestBroker;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
 import org.junit.jupiter.api.Tag;
@@ -133,18 +134,29 @@ class ShareGroupsUnderFaultsIT {
                             .allMatch(offset -> offset.lag().equals(Optional.of(0L))));
         }
 
-        Set<Integer> deadLetters = Clients.readValues(servers, DEAD_LETTERS).stream()
-                .filter(Objects::nonNull)
-                .map(Integer::valueOf)
+        // By their headers: a leader that has just lost the partition cannot copy the value.
+        List<ConsumerRecord<String, String>> letters = Clients.readAll(servers, DEAD_LETTERS);
+        Set<Long> deadLetters = letters.stream()
+                .map(letter -> ShareLoad.position((int) header(letter, "partition"), header(letter, "offset")))
                 .collect(Collectors.toSet());
         int[] unfinished = load.neverAccepted()
-                .filter(value -> !deadLetters.contains(value))
+                .filter(value -> !deadLetters.contains(load.positionOf(value)))
                 .toArray();
         System.out.printf(
-                "%d records, %d faults: %s, %d dead letters, %d unfinished%n",
-                RECORDS, FAULTS, load, deadLetters.size(), unfinished.length);
+                "%d records, %d faults: %s, %d dead letters, %d without a value, %d unfinished%n",
+                RECORDS,
+                FAULTS,
+                load,
+                deadLetters.size(),
+                letters.stream().filter(letter -> letter.value() == null).count(),
+                unfinished.length);
         assertThat(load.violations()).isEmpty();
         assertThat(unfinished).isEmpty();
+    }
+
+    private static long header(ConsumerRecord<String, String> letter, String name) {
+        byte[] text = letter.headers().lastHeader("__dlq.errors." + name).value();
+        return Long.parseLong(new String(text, StandardCharsets.UTF_8));
     }
 
     private static Void write(String servers, int from, int to) {
@@ -153,7 +165,8 @@ class ShareGroupsUnderFaultsIT {
                 IntStream.range(from, to)
                         .mapToObj(value -> new ProducerRecord<>(TOPIC, "" + value, "" + value))
                         .toList(),
-                Map.of("batch.size", "2000"));
+                // If a new producer's first batch dies with its leader, the next leader takes the second one instead.
+                Map.of("batch.size", "2000", "max.in.flight.requests.per.connection", "1"));
         return null;
     }
 

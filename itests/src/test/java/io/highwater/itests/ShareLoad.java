@@ -46,6 +46,9 @@ final class ShareLoad implements AutoCloseable {
     /** By value: 1 once a consumer has accepted it, whether that was confirmed or not. */
     private final AtomicIntegerArray accepted;
 
+    /** By value: its partition and offset, see {@link #position}. */
+    private final AtomicLongArray positions;
+
     private final Queue<String> violations = new ConcurrentLinkedQueue<>();
     private final LongAdder deliveries = new LongAdder();
     private final LongAdder confirmed = new LongAdder();
@@ -56,6 +59,7 @@ final class ShareLoad implements AutoCloseable {
         this.topic = topic;
         this.confirmedAt = new AtomicLongArray(records);
         this.accepted = new AtomicIntegerArray(records);
+        this.positions = new AtomicLongArray(records);
         for (int i = 0; i < CONSUMERS; i++) {
             Random random = new Random(i);
             consumers.add(new Background<>(() -> {
@@ -74,6 +78,15 @@ final class ShareLoad implements AutoCloseable {
     /** Records that came again after they were confirmed. */
     Collection<String> violations() {
         return violations;
+    }
+
+    static long position(int partition, long offset) {
+        return ((long) partition + 1) << 32 | offset;
+    }
+
+    /** 0 if it was never delivered. */
+    long positionOf(int value) {
+        return positions.get(value);
     }
 
     IntStream neverAccepted() {
@@ -121,6 +134,7 @@ final class ShareLoad implements AutoCloseable {
 
     private void onDelivered(ConsumerRecord<String, String> record, long earliestFetch) {
         deliveries.increment();
+        positions.set(Integer.parseInt(record.value()), position(record.partition(), record.offset()));
         long at = confirmedAt.get(Integer.parseInt(record.value()));
         if (at != 0 && at < earliestFetch) {
             violations.add("offset %d of partition %d".formatted(record.offset(), record.partition()));
