@@ -102,15 +102,16 @@ record TieredCluster(HighwaterTestCluster cluster, Path store) implements AutoCl
         Files.move(store.resolveSibling("away"), store);
     }
 
-    /** Of broker 1. */
-    void awaitEvent(String text) {
+    /** Of broker 1, as JSON. */
+    String events() throws IOException {
         URI events = URI.create("http://127.0.0.1:" + cluster.broker(1).httpPort() + "/api/events");
-        MixedCluster.eventually().untilAsserted(() -> {
-            try (InputStream json = events.toURL().openStream()) {
-                assertThat(new String(json.readAllBytes(), StandardCharsets.UTF_8))
-                        .contains(text);
-            }
-        });
+        try (InputStream json = events.toURL().openStream()) {
+            return new String(json.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    void awaitEvent(String text) {
+        MixedCluster.eventually().untilAsserted(() -> assertThat(events()).contains(text));
     }
 
     @Override

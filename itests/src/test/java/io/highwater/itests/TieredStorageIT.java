@@ -3,10 +3,13 @@ package io.highwater.itests;
 import static io.highwater.itests.TieredCluster.TIERED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.storage.segment.BatchHeader;
 import io.highwater.testkit.PartitionCondition;
 import io.highwater.testkit.TestBroker;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -26,6 +29,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What clients and operators see of tiered storage. */
 class TieredStorageIT {
@@ -65,6 +70,37 @@ class TieredStorageIT {
         }
         assertThat(one.offset("read", OffsetSpec.forTimestamp(FIRST_MS + 5_000)))
                 .isEqualTo(-1);
+    }
+
+    /** The checksum does not cover it. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, -2})
+    void aRemoteBatchWithAWrongOffsetIsNotServed(int change) throws Exception {
+        String topic = "wrong" + (change > 0 ? "up" : "down");
+        create(one, topic, 1, 100);
+        one.awaitRemoteBelow(topic, 100);
+        Path object = of(topic, one.objects()).stream()
+                .filter(each -> each.toString().endsWith(".log"))
+                .findFirst()
+                .orElseThrow();
+        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(object));
+        int second = BatchHeader.sizeInBytes(bytes, 0);
+        long damagedOffset = bytes.getLong(second);
+        Files.write(object, bytes.putLong(second, damagedOffset + change).array());
+
+        TopicPartition partition = new TopicPartition(topic, 0);
+        try (var consumer = Clients.consumer(one.servers(), Map.of("fetch.max.wait.ms", "10"))) {
+            consumer.assign(List.of(partition));
+            consumer.seek(partition, 0);
+            MixedCluster.eventually().pollInSameThread().until(() -> {
+                consumer.poll(Duration.ofMillis(50));
+                return one.events()
+                        .contains("is damaged behind byte " + second + ": a batch begins at offset "
+                                + (damagedOffset + change));
+            });
+            consumer.poll(Duration.ZERO);
+            assertThat(consumer.position(partition)).isEqualTo(damagedOffset);
+        }
     }
 
     @Test

@@ -30,6 +30,16 @@ final class Contradictions {
         contradictions.replication();
         contradictions.groups();
         contradictions.acceptedLosses();
+        contradictions.tiering();
+    }
+
+    private void tiering() {
+        String store = config.getString("highwater.tiered.store");
+        require(
+                store == null || store.isBlank() || config.getBoolean("remote.log.storage.system.enable"),
+                "remote.log.storage.system.enable",
+                "remote.log.storage.system.enable=false switches off what highwater.tiered.store switches on;"
+                        + " remove one of them");
     }
 
     private void acceptedLosses() {

@@ -9,6 +9,7 @@ import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import io.highwater.tiering.TieredReplica;
 import io.highwater.tiering.TieringHost;
+import io.highwater.tiering.metadata.MetadataTopic;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ record BrokerHost(Supplier<Partitions> partitions, ControlPlane controlPlane, Jo
     public List<TieredReplica> replicas() {
         return partitions.get().hosted().stream()
                 .filter(partition -> partition.log().settings().tiering().enabled() && !partition.isGone())
+                .filter(partition -> !isOwn(partition.topicPartition().topic()))
                 .<TieredReplica>map(HostedReplica::new)
                 .toList();
     }
@@ -85,6 +87,11 @@ record BrokerHost(Supplier<Partitions> partitions, ControlPlane controlPlane, Jo
                 view == null ? -1 : view.leaderEpoch(),
                 text);
         LOG.atLevel(failed ? Level.WARN : Level.INFO).log("[{}] {}", partition, text);
+    }
+
+    /** Brokers load these from their disks, so nothing of them is copied, as in Kafka. */
+    private static boolean isOwn(String topic) {
+        return Topic.isInternal(topic) || topic.equals(MetadataTopic.NAME);
     }
 
     private static boolean isTrue(Map<String, String> settings, String name) {

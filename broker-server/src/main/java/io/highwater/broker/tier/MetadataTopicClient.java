@@ -96,7 +96,8 @@ final class MetadataTopicClient implements MetadataTopic {
                 .next();
         ApiError error = new ApiError(result.errorCode(), result.errorMessage());
         if (error.isFailure() && !error.is(Errors.TOPIC_ALREADY_EXISTS)) {
-            throw new IOException(NAME + " cannot be created: " + error.messageWithFallback() + " See "
+            throw new IOException(NAME + " cannot be created: " + error.messageWithFallback()
+                    + " It has as many replicas as offsets.topic.replication.factor, or rlmm.config."
                     + TierSettings.TOPIC + "replication.factor");
         }
     }

@@ -24,12 +24,12 @@ record Range(int position, ByteBuffer batches, long startOffset, long endOffset)
     /** Reads the batches that end within {@code sizeBytes}, and at least one. */
     static Range read(RemoteStore store, RemoteLogSegmentMetadata segment, int position, int sizeBytes)
             throws IOException {
-        ByteBuffer bytes = store.read(segment, position, sizeBytes);
+        ByteBuffer bytes = withNextOffset(store, segment, position, sizeBytes);
         try {
             long firstBytes = sizeBytes < BatchHeader.LENGTH_OVERHEAD ? 0 : BatchHeader.sizeInBytes(bytes, 0);
             if (firstBytes > sizeBytes
                     && firstBytes <= Math.min(MAX_BATCH_BYTES, (long) segment.segmentSizeInBytes() - position)) {
-                bytes = store.read(segment, position, (int) firstBytes);
+                bytes = withNextOffset(store, segment, position, (int) firstBytes);
             }
             return checked(segment, position, bytes);
         } catch (KafkaException e) {
@@ -38,7 +38,16 @@ record Range(int position, ByteBuffer batches, long startOffset, long endOffset)
         }
     }
 
-    /** The checksum does not cover the offsets. The batches before the damage can still be read. */
+    private static ByteBuffer withNextOffset(
+            RemoteStore store, RemoteLogSegmentMetadata segment, int position, int sizeBytes) throws IOException {
+        int left = segment.segmentSizeInBytes() - position;
+        return store.read(segment, position, (int) Math.min(left, (long) sizeBytes + Long.BYTES));
+    }
+
+    /**
+     * The checksum does not cover the offsets, and a compaction may have left gaps. So a batch is damaged if it overlaps
+     * the one before it, or the next one behind a gap. The batches before the damage can still be read.
+     */
     private static Range checked(RemoteLogSegmentMetadata segment, int position, ByteBuffer bytes) {
         long start = -1;
         long end = segment.startOffset();
@@ -46,12 +55,16 @@ record Range(int position, ByteBuffer batches, long startOffset, long endOffset)
         try {
             for (RecordBatch batch : MemoryRecords.readableRecords(bytes).batches()) {
                 batch.ensureValid();
-                if (batch.baseOffset() < end || batch.lastOffset() > segment.endOffset()) {
+                int next = sizeBytes + batch.sizeInBytes();
+                boolean overlapsNext = next + Long.BYTES <= bytes.limit() && bytes.getLong(next) < batch.nextOffset();
+                if (batch.baseOffset() < end
+                        || batch.lastOffset() > segment.endOffset()
+                        || (batch.baseOffset() > end && overlapsNext)) {
                     throw new CorruptRecordException("a batch begins at offset " + batch.baseOffset());
                 }
                 start = start < 0 ? batch.baseOffset() : start;
                 end = batch.nextOffset();
-                sizeBytes += batch.sizeInBytes();
+                sizeBytes = next;
             }
         } catch (KafkaException e) {
             if (sizeBytes == 0) {

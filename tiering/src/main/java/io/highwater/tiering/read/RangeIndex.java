@@ -1,10 +1,12 @@
 package io.highwater.tiering.read;
 
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
@@ -14,13 +16,16 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
  */
 final class RangeIndex implements RemoteCache.Value {
     private static final int ENTRY_BYTES = 8;
-    private static final int BYTES_PER_RANGE = 160;
+    private static final int BYTES_PER_RANGE = 240;
 
     private final int segmentBytes;
     private final int rangeBytes;
 
     /** No batch before the position has the offset, or a later one. Grows as ranges are read. */
     private final NavigableMap<Long, Integer> positions = new ConcurrentSkipListMap<>();
+
+    /** The end offset of each range that was read, by its end position. */
+    private final Map<Integer, Long> endOffsets = new ConcurrentHashMap<>();
 
     private final NavigableSet<Integer> ends = new TreeSet<>();
 
@@ -76,7 +81,13 @@ final class RangeIndex implements RemoteCache.Value {
     void onRead(Range range) {
         if (range.endPosition() < segmentBytes) {
             positions.put(range.endOffset(), range.endPosition());
+            endOffsets.put(range.endPosition(), range.endOffset());
         }
+    }
+
+    /** Whether the range begins inside the one before it, so that its first offset is damaged. */
+    boolean overlaps(Range range) {
+        return range.startOffset() < endOffsets.getOrDefault(range.position(), 0L);
     }
 
     @Override

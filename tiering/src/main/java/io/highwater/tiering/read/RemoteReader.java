@@ -25,7 +25,7 @@ public final class RemoteReader {
     private static final int AHEAD = 4;
 
     /** Smaller ranges cost S3 more CPU and time. With a small cache they are smaller all the same. */
-    private static final int MAX_RANGE_BYTES = 4 << 20;
+    private static final int MAX_RANGE_BYTES = (4 << 20) - Long.BYTES;
 
     private static final int MIN_RANGE_BYTES = 256 << 10;
     private static final int RANGES_IN_CACHE = 32;
@@ -100,6 +100,10 @@ public final class RemoteReader {
         CompletableFuture<Range> wanted =
                 cache.get(new Key(segment, Range.class, position), Range.class, loader(segment, index, position));
         return wanted.thenCompose(range -> {
+            if (index.overlaps(range)) {
+                return CompletableFuture.failedFuture(new IOException(RemoteStore.nameOf(segment)
+                        + " is damaged behind byte " + position + ": a batch begins at offset " + range.startOffset()));
+            }
             if (range.endOffset() > fetch.offset()) {
                 readAhead(log, span, index, range.endPosition());
                 return records(log, fetch, span, range);

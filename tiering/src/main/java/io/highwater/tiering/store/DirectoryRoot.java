@@ -61,8 +61,9 @@ final class DirectoryRoot {
     void check() throws IOException {
         if (!Files.isDirectory(uploads())) {
             if (wasUsed()) {
-                throw new IOException("the store " + path + " has vanished, is not mounted or cannot be read: "
-                        + uploads() + " is missing. If the store was replaced on purpose, create that directory");
+                throw new IOException("the store " + path
+                        + " has vanished, is not mounted, cannot be read, or is not the one used before: " + uploads()
+                        + " is missing. If the store was replaced on purpose, create that directory");
             }
             if (!hasEntries()) {
                 throw new IOException("the store " + path + " is missing or empty: it may not be mounted");
@@ -99,7 +100,7 @@ final class DirectoryRoot {
     }
 
     private boolean wasUsed() throws IOException {
-        return seen || isRecorded();
+        return seen || (usageFile != null && Files.exists(usageFile)); // another path may be mistyped
     }
 
     private boolean isRecorded() throws IOException {

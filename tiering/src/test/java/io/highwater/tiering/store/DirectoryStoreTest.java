@@ -81,6 +81,13 @@ class DirectoryStoreTest extends StoreContract {
             assertAllCallsFail(second, segment);
         }
         assertThat(root()).doesNotExist();
+
+        Path mistyped = temp.resolve("stoer");
+        try (RemoteStorageManager third = StorePlugins.open(
+                Map.of("highwater.tiered.store", "file:" + mistyped, "log.dirs", temp.toString()), 1)) {
+            assertAllCallsFail(third, segment);
+        }
+        assertThat(mistyped).doesNotExist();
     }
 
     @Test

@@ -133,9 +133,10 @@ class StorePluginsTest {
     @Test
     void theProbeFindsAFileInTheWayAndAStoreThatHasVanished() throws IOException {
         Path file = Files.writeString(temp.resolve("file"), "");
-        Files.writeString(temp.resolve("tiered-store-in-use"), temp.resolve("gone") + "\n");
-
         assertThat(probe(file).orElseThrow()).contains("cannot write to " + file);
+
+        Files.writeString(temp.resolve("tiered-store-in-use"), temp.resolve("gone") + "\n");
+        assertThat(probe(temp.resolve("mistyped")).orElseThrow()).contains("not the one used before");
         assertThat(probe(temp.resolve("gone")).orElseThrow()).contains("has vanished");
     }
 
