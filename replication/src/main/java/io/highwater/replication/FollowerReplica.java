@@ -136,9 +136,9 @@ public final class FollowerReplica {
 
     /** Called with the end of a remote segment, after the leader has said that an offset is only in tiered storage. */
     public FollowerAction onRemoteEnd(FetchPosition asked, long remoteEndOffset, ReplicaLog log) {
-        return isStale(asked, log) || remoteEndOffset <= log.logEndOffset()
-                ? FollowerAction.IGNORE
-                : FollowerAction.restartAt(remoteEndOffset);
+        return !isStale(asked, log) && remoteEndOffset > log.logEndOffset()
+                ? FollowerAction.restartAt(remoteEndOffset)
+                : FollowerAction.IGNORE;
     }
 
     /**

@@ -145,6 +145,19 @@ class FollowerReplicaTest {
     }
 
     @Test
+    void anOffsetInTieredStorageMakesItRestartBehindARemoteSegment() {
+        FollowerReplica follower = follower(new LogBounds(0, 10, 20));
+        FetchPosition asked = new FetchPosition(2, 3, 20, 3, 0, 10);
+
+        assertThat(answer(follower, LeaderAnswer.refused(Refusal.MOVED_TO_TIER)))
+                .isEqualTo(FollowerAction.ASK_TIER);
+        assertThat(follower.onRemoteEnd(asked, 50, LOG)).isEqualTo(FollowerAction.restartAt(50));
+        assertThat(follower.onRemoteEnd(asked, 20, LOG)).isEqualTo(FollowerAction.IGNORE);
+        assertThat(follower.onRemoteEnd(new FetchPosition(2, 3, 15, 3, 0, 10), 50, LOG))
+                .isEqualTo(FollowerAction.IGNORE);
+    }
+
+    @Test
     void aLogWithoutRemainingRecordsRestartsAtTheLeadersLogStart() {
         FollowerReplica follower = follower(new LogBounds(15, 20, 20));
         FetchPosition asked = new FetchPosition(2, 3, 20, 3, 15, 20);

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class BranchesTest {
     private static final int SEEDS = 100;
+    private static final String TIERED = "no log here is tiered; see FollowerReplicaTest and the simulation of tiering";
 
     /** Branches that the simulation cannot reach, and why. */
     private static final Map<String, String> UNREACHABLE = Map.ofEntries(
@@ -32,7 +33,13 @@ class BranchesTest {
                     "a follower that has not fetched yet is hardly ever about to join"),
             entry("!end.isDefined() is true", "only consumers ask for an epoch that the leader does not know"),
             entry("fetchOffset > log.logEndOffset() is true", "only consumers send no epoch"),
-            entry("registered != UNKNOWN is false", "brokers register before they fetch"));
+            entry("registered != UNKNOWN is false", "brokers register before they fetch"),
+            entry("fetchOffset < log.localStartOffset() is true", TIERED),
+            entry("case MOVED_TO_TIER", TIERED),
+            entry("!isStale(asked, log) is true", TIERED),
+            entry("!isStale(asked, log) is false", TIERED),
+            entry("remoteEndOffset > log.logEndOffset() is true", TIERED),
+            entry("remoteEndOffset > log.logEndOffset() is false", TIERED));
 
     @Test
     @SuppressWarnings("unchecked")
