@@ -108,6 +108,7 @@ final class Following {
     private void onFetched(FetchPosition asked, Fetched fetched) {
         FollowerAction step = replica.onAnswer(asked, fetched.answer(), broker.log());
         switch (step.kind()) {
+            case ASK_TIER -> throw new IllegalStateException("no simulated log is tiered");
             case APPEND -> {
                 append(fetched);
                 next(0);
@@ -148,6 +149,7 @@ final class Following {
 
     private void carryOut(FollowerAction step, Decision decision) {
         switch (step.kind()) {
+            case ASK_TIER -> throw new IllegalStateException("no simulated log is tiered");
             case IGNORE -> next(0);
             case BACK_OFF, HALT -> next(BACKOFF_MS);
             case TRUNCATE, RESTART -> {
