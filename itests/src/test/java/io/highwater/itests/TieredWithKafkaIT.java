@@ -75,7 +75,10 @@ class TieredWithKafkaIT {
         }
     }
 
-    /** Each move drops the old replica, so the new leader serves with the epochs that it took from the store. */
+    /**
+     * Each move drops the old replica, so the new leader serves with the epochs that it took from the store. Runs only
+     * with {@code -Dhighwater.tiered.mixed=true}, because it would add half a minute to the long tests.
+     */
     @Test
     @EnabledIfSystemProperty(named = "highwater.tiered.mixed", matches = "true")
     void emptyFollowersRebuildFromALeaderOfTheOtherKind(@TempDir Path directory) throws Exception {
