@@ -3,7 +3,11 @@ package io.highwater.broker.replicas;
 import io.highwater.broker.disk.DiskWorkers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -22,6 +26,9 @@ final class ReplicaWork {
 
     /** By partition and not by topic id, because a new topic of the same name needs the same directory. */
     private final Map<TopicPartition, Work> underWay = new ConcurrentHashMap<>();
+
+    /** These, and those whose result the applier is acting on: it may begin the next one. */
+    private final Set<Work> unfinished = Collections.synchronizedSet(new HashSet<>());
 
     private static final class Work {
         final Promise<Void> done = Promise.promise();
@@ -47,6 +54,8 @@ final class ReplicaWork {
     void begin(String what, TopicPartition replica, Callable<Runnable> task) {
         Work work = new Work();
         underWay.put(replica, work);
+        unfinished.add(work);
+        work.done.future().onComplete(done -> unfinished.remove(work));
         disk.after(0, what + " of " + replica, () -> {
             Runnable result = () -> {};
             try {
@@ -80,10 +89,10 @@ final class ReplicaWork {
         return work == null ? Future.succeededFuture() : work.done.future();
     }
 
-    /** Completes when all current tasks have ended. */
+    /** Completes when all current tasks have ended, with what the applier does afterwards. */
     Future<?> ended() {
         return Future.join(
-                underWay.values().stream().map(work -> work.done.future()).toList());
+                List.copyOf(unfinished).stream().map(work -> work.done.future()).toList());
     }
 
     private void end(TopicPartition replica, Work work, Runnable result) {
