@@ -31,7 +31,10 @@ final class Warnings {
                 .anyMatch(each -> KnownNames.namesPlugin(each.getKey())
                         && !each.getValue().isBlank());
         List<String> found = new ArrayList<>();
-        given.keySet().forEach(name -> KnownNames.complaint(name, hasPlugins).ifPresent(found::add));
+        TierNames tier = new TierNames(config);
+        for (String name : given.keySet()) {
+            (tier.covers(name) ? tier.complaint(name) : KnownNames.complaint(name, hasPlugins)).ifPresent(found::add);
+        }
         found.addAll(SettingTable.BROKER.withoutEffect(given.keySet()));
         return found;
     }

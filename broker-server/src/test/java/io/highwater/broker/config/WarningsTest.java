@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class WarningsTest {
@@ -50,6 +52,31 @@ class WarningsTest {
                 arguments("broker.session.timeout.ms=1000", "one late heartbeat"),
                 arguments("controller.quorum.voters=1@h:9093,2@h:9094", "no more losses than with 1"),
                 arguments("highwater.step.enabled=true", "never in production"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        STORE=file:/s;rlmm.config.remote.log.metadata.topic.num.partition=1 | did you mean rlmm.config.remote.log.metadata.topic.num.partitions?
+        STORE=file:/s;rlmm.config.remote.log.metadata.common.client.sasl.mechanism=PLAIN | use the connections between brokers
+        STORE=file:/s;rlmm.config.remote.log.metadata.consume.wait.ms=1 | is made again after
+        STORE=file:/s;rlmm.config.remote.log.metadata.topic.min.isr=1 |
+        STORE=s3://b;rsm.config.storage.aws.acess.key.id=k | did you mean rsm.config.storage.aws.access.key.id?
+        STORE=s3://b;rsm.config.chunk.size=1 | rsm.config.chunk.size is ignored; the built-in tiered store has no such setting
+        STORE=s3://b;rsm.config.storage.aws.access.key.id=k;rsm.config.storage.aws.secret.access.key=s;rsm.config.storage.s3.api.call.timeout=100 |
+        STORE=file:/s;rsm.config.storage.s3.api.call.timeout=100 | the tiered store is a directory
+        STORE=file:/s;remote.log.metadata.manager.impl.prefix=m.;m.remote.log.metadata.topic.min.isr=1 |
+        STORE=file:/s;remote.log.metadata.manager.impl.prefix=m.;rlmm.config.remote.log.metadata.topic.min.isr=1 | impl.prefix is m.
+        remote.log.storage.system.enable=true;remote.log.storage.manager.class.name=a.B;rsm.config.chunk.size=1 |
+        """)
+    void aNameOfTieredStorageIsObeyedOrExplained(String changes, @Nullable String sentence) {
+        BrokerConfig config =
+                BrokerConfig.of(ContradictionsTest.combinedWith(changes.replace("STORE", "highwater.tiered.store")));
+
+        if (sentence == null) {
+            assertThat(config.warnings()).isEmpty();
+        } else {
+            assertThat(config.warnings()).singleElement().asString().contains(sentence);
+        }
     }
 
     @Test
