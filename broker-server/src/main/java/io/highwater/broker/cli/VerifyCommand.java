@@ -16,7 +16,7 @@ record VerifyCommand(PrintStream out, PrintStream err) implements Command {
     private static final int INCOMPLETE = 3;
 
     /** What {@code --json} prints. */
-    record Report(long partitions, long bytes, List<VerifyFinding> findings) {}
+    record Report(long partitions, long bytes, List<VerifyFinding> findings, List<String> tieredTopics) {}
 
     @Override
     public int run(Arguments arguments) throws InterruptedException {
@@ -33,9 +33,14 @@ record VerifyCommand(PrintStream out, PrintStream err) implements Command {
                 .count();
         long wrong = findings.size() - unchecked;
         if (arguments.json()) {
-            out.println(Json.write(new Report(progress.partitions(), progress.bytes(), findings)));
+            out.println(
+                    Json.write(new Report(progress.partitions(), progress.bytes(), findings, progress.tieredTopics())));
         } else {
             findings.forEach(each -> out.println(each.kind() + " " + each.where() + ": " + each.text()));
+            if (!progress.tieredTopics().isEmpty()) {
+                out.println("Compared only what is on the brokers' disks, not in the remote store: "
+                        + String.join(", ", progress.tieredTopics()));
+            }
             out.printf(
                     "Partitions: %d, bytes read: %d, damaged or different: %d, unchecked: %d%n",
                     progress.partitions(), progress.bytes(), wrong, unchecked);

@@ -10,6 +10,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
@@ -62,15 +64,16 @@ public record ClusterVerifier(Map<String, Object> settings, VerifyProgress progr
             throws ExecutionException, InterruptedException {
         TopicDescription topic = Objects.requireNonNull(
                 admin.describeTopics(List.of(name)).allTopicNames().get().get(name));
-        boolean compacted = admin
-                .describeConfigs(List.of(new ConfigResource(ConfigResource.Type.TOPIC, name)))
-                .all()
-                .get()
-                .values()
-                .stream()
-                .anyMatch(config -> config.get(TopicConfig.CLEANUP_POLICY_CONFIG)
-                        .value()
-                        .contains(TopicConfig.CLEANUP_POLICY_COMPACT));
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
+        Config config = Objects.requireNonNull(
+                admin.describeConfigs(List.of(resource)).all().get().get(resource));
+        boolean compacted =
+                config.get(TopicConfig.CLEANUP_POLICY_CONFIG).value().contains(TopicConfig.CLEANUP_POLICY_COMPACT);
+        ConfigEntry remote = config.get(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG);
+        boolean isTiered = remote != null && Boolean.parseBoolean(remote.value());
+        if (isTiered) {
+            progress.onTiered(name);
+        }
         progress.expect(name, topic.partitions().size());
         for (TopicPartitionInfo info : topic.partitions()) {
             progress.onPartition();
@@ -81,7 +84,7 @@ public record ClusterVerifier(Map<String, Object> settings, VerifyProgress progr
                     findings.add(VerifyFinding.unchecked(partition, "broker " + broker.id() + " is not in sync"));
                 } else {
                     replicas.add(new RemoteReplica(
-                            connections, broker, new TopicIdPartition(topic.topicId(), partition), progress));
+                            connections, broker, new TopicIdPartition(topic.topicId(), partition), isTiered, progress));
                 }
             }
             if (!replicas.isEmpty()) {

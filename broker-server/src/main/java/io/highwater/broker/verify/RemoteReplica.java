@@ -16,7 +16,8 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** A leader or follower on a broker of Highwater or Kafka. */
-record RemoteReplica(BrokerConnections connections, Node broker, TopicIdPartition name, VerifyProgress progress)
+record RemoteReplica(
+        BrokerConnections connections, Node broker, TopicIdPartition name, boolean isTiered, VerifyProgress progress)
         implements ReplicaSource {
     private static final int FETCH_BYTES = 1 << 20;
     private static final int MAX_THROTTLED = 100;
@@ -28,9 +29,18 @@ record RemoteReplica(BrokerConnections connections, Node broker, TopicIdPartitio
 
     @Override
     public long logStartOffset() throws IOException {
+        return offsetFor(ListOffsetsRequest.EARLIEST_TIMESTAMP);
+    }
+
+    @Override
+    public long localStartOffset() throws IOException {
+        return isTiered ? offsetFor(ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) : 0;
+    }
+
+    private long offsetFor(long timestamp) throws IOException {
         var wanted = new ListOffsetsRequestData.ListOffsetsPartition()
                 .setPartitionIndex(name.partition())
-                .setTimestamp(ListOffsetsRequest.EARLIEST_TIMESTAMP);
+                .setTimestamp(timestamp);
         var request = ListOffsetsRequest.Builder.forReplica(
                         ApiKeys.LIST_OFFSETS.latestVersion(), ListOffsetsRequest.DEBUGGING_REPLICA_ID)
                 .setTargetTimes(List.of(new ListOffsetsRequestData.ListOffsetsTopic()

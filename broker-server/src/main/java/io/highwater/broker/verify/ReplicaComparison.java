@@ -52,7 +52,9 @@ final class ReplicaComparison {
         try {
             for (ReplicaSource replica : replicas) {
                 cursors.add(new ReplicaCursor(
-                        replica, compacted ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED, 0));
+                        replica,
+                        compacted ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED,
+                        replica.localStartOffset()));
             }
             long endOffset =
                     cursors.stream().mapToLong(ReplicaCursor::endOffset).min().orElseThrow();

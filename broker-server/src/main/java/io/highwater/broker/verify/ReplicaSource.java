@@ -10,5 +10,10 @@ interface ReplicaSource {
 
     long logStartOffset() throws IOException;
 
+    /** The records before it are only in the remote store, and are not compared. */
+    default long localStartOffset() throws IOException {
+        return 0;
+    }
+
     FetchResponseData.PartitionData fetch(long offset, IsolationLevel isolation) throws IOException;
 }

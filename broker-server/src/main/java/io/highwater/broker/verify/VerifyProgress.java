@@ -1,6 +1,8 @@
 package io.highwater.broker.verify;
 
 import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Counts what was read, and prints that now and then. */
@@ -8,6 +10,7 @@ public final class VerifyProgress {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final PrintStream out;
+    private final List<String> tieredTopics = new ArrayList<>();
     private long printedNanos = System.nanoTime();
     private long expected;
     private long partitions;
@@ -25,6 +28,15 @@ public final class VerifyProgress {
     /** How many were read. */
     public long bytes() {
         return bytes;
+    }
+
+    /** Those whose remote part was left out. */
+    public List<String> tieredTopics() {
+        return List.copyOf(tieredTopics);
+    }
+
+    void onTiered(String topic) {
+        tieredTopics.add(topic);
     }
 
     void expect(Object where, int count) {
