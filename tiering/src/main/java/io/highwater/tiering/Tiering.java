@@ -8,6 +8,7 @@ import io.highwater.tiering.access.ByteQuota;
 import io.highwater.tiering.access.Counters;
 import io.highwater.tiering.access.RemoteStore;
 import io.highwater.tiering.metadata.MetadataTopic;
+import io.highwater.tiering.metadata.PastCopies;
 import io.highwater.tiering.metadata.StoredSegments;
 import io.highwater.tiering.plan.RemoteLog;
 import io.highwater.tiering.read.NotReadyException;
@@ -70,7 +71,9 @@ public final class Tiering implements AutoCloseable {
             TieringHost host,
             MetadataTopic topic,
             Supplier<TieringSettings> settings) {
-        return new Tiering(StorePlugins.open(brokerSettings, settings.get().nodeId()), host, topic, settings);
+        RemoteStorageManager manager =
+                StorePlugins.open(brokerSettings, settings.get().nodeId(), new PastCopies(topic)::exist);
+        return new Tiering(manager, host, topic, settings);
     }
 
     /** Begins the rounds of copies and deletions. */
@@ -150,6 +153,11 @@ public final class Tiering implements AutoCloseable {
     public @Nullable RemoteStatus status(TopicIdPartition partition) {
         ReplicaTier tier = rounds.tiers().get(partition);
         return tier == null ? null : tier.status(problems.of(partition));
+    }
+
+    /** What fails at the moment, also for a replica without a {@link #status}; null if nothing does. */
+    public @Nullable String problem(TopicIdPartition partition) {
+        return problems.of(partition);
     }
 
     /** The number of partitions for which that fails at the moment, deleted ones too. */

@@ -76,15 +76,18 @@ public final class TieredStorage implements RemoteLogs {
 
     /** Null if the log is not tiered, or no round has met it yet. */
     public @Nullable RemoteState stateOf(Partition partition) {
-        RemoteStatus status = tiering.status(new TopicIdPartition(partition.topicId(), partition.topicPartition()));
-        return status == null
-                ? null
-                : new RemoteState(
-                        status.localStartOffset(),
-                        status.copiedEndOffset(),
-                        status.stored().bytes(),
-                        status.stored().segments(),
-                        status.problem());
+        TopicIdPartition id = new TopicIdPartition(partition.topicId(), partition.topicPartition());
+        RemoteStatus status = tiering.status(id);
+        if (status == null) {
+            String problem = tiering.problem(id); // such as a metadata topic that cannot be created
+            return problem == null ? null : new RemoteState(partition.log().localStartOffset(), -1, 0, 0, problem);
+        }
+        return new RemoteState(
+                status.localStartOffset(),
+                status.copiedEndOffset(),
+                status.stored().bytes(),
+                status.stored().segments(),
+                status.problem());
     }
 
     @Override

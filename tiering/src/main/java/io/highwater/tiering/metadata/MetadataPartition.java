@@ -11,6 +11,7 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +36,7 @@ public final class MetadataPartition {
     private long position = -1;
 
     private long startOffset;
+    private boolean hasMetFinishedCopy;
 
     /** Reads nothing yet. */
     public MetadataPartition(MetadataTopic topic, int index) {
@@ -82,6 +84,11 @@ public final class MetadataPartition {
     /** The known partitions that have segments. */
     public synchronized List<TopicIdPartition> partitions() {
         return catalog.partitions();
+    }
+
+    /** Whether it has read of a finished copy of any partition, or may have missed one because records are deleted. */
+    synchronized boolean showsPastCopies() {
+        return hasMetFinishedCopy || startOffset > 0;
     }
 
     /** Writes a record, and reads until it has been applied. After a failure it may be written or not. */
@@ -179,6 +186,8 @@ public final class MetadataPartition {
                     e.toString());
             return;
         }
+        hasMetFinishedCopy |= parsed instanceof RemoteLogSegmentMetadataUpdate update
+                && update.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED;
         if (keepsAll || kept.contains(parsed.topicIdPartition())) {
             target.apply(parsed, record.offset());
         }

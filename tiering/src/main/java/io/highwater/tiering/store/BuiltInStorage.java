@@ -43,9 +43,15 @@ public final class BuiltInStorage implements RemoteStorageManager {
 
     public BuiltInStorage() {}
 
+    /** Needs no {@link #configure}. */
+    BuiltInStorage(ObjectStore store) {
+        this.store = store;
+    }
+
     /** Does not touch the store, so that a broker starts while it is down. */
     @Override
     public void configure(Map<String, ?> settings) {
+        ObjectStores.warnOfUnknown(settings);
         store = ObjectStores.open(settings);
     }
 

@@ -5,6 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class DirectoryRoot {
     static final String UPLOADS = ".uploads";
+
+    /** A topic's name and id. Other entries can be in a mount point without its mount. */
+    private static final Pattern TOPIC_FOLDER = Pattern.compile(".+-[\\w-]{22}");
 
     private final Path path;
     private final @Nullable Path usageFile;
@@ -35,7 +39,7 @@ final class DirectoryRoot {
         return path.resolve(UPLOADS);
     }
 
-    /** Whether the next write would create the store. */
+    /** Whether this broker has no sign of its own that the store was used. */
     boolean isNew() throws IOException {
         return !Files.isDirectory(uploads()) && !wasUsed();
     }
@@ -49,9 +53,9 @@ final class DirectoryRoot {
         return existing;
     }
 
-    /** Before a write: creates a store that was never used. */
-    void createOrCheck() throws IOException {
-        if (isNew()) {
+    /** Before a write: creates a store that neither this broker nor another has used. */
+    void createOrCheck(ClusterHistory history) throws IOException {
+        if (isNew() && !history.hasCopied()) {
             create();
         }
         check();
@@ -65,8 +69,10 @@ final class DirectoryRoot {
                         + " has vanished, is not mounted, cannot be read, or is not the one used before: " + uploads()
                         + " is missing. If the store was replaced on purpose, create that directory");
             }
-            if (!hasEntries()) {
-                throw new IOException("the store " + path + " is missing or empty: it may not be mounted");
+            if (!hasTopics()) {
+                throw new IOException("the store " + path
+                        + " is missing or has no segments: it may not be mounted. If it is new on purpose, create "
+                        + uploads());
             }
             create();
         }
@@ -90,12 +96,13 @@ final class DirectoryRoot {
         }
     }
 
-    private boolean hasEntries() throws IOException {
+    private boolean hasTopics() throws IOException {
         if (!Files.isDirectory(path)) {
             return false;
         }
         try (Stream<Path> entries = Files.list(path)) {
-            return entries.findAny().isPresent();
+            return entries.anyMatch(entry ->
+                    TOPIC_FOLDER.matcher(entry.getFileName().toString()).matches());
         }
     }
 

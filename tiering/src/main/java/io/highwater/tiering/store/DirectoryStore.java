@@ -29,9 +29,15 @@ final class DirectoryStore implements ObjectStore {
     private static final int MAX_RENAME_ATTEMPTS = 100;
 
     private final DirectoryRoot root;
+    private final ClusterHistory history;
 
     DirectoryStore(DirectoryRoot root) {
+        this(root, ClusterHistory.UNKNOWN);
+    }
+
+    DirectoryStore(DirectoryRoot root, ClusterHistory history) {
         this.root = root;
+        this.history = history;
     }
 
     @Override
@@ -123,7 +129,7 @@ final class DirectoryStore implements ObjectStore {
         Path file = fileOf(key);
         Path upload = root.uploads().resolve(file.getFileName() + "." + UUID.randomUUID());
         try {
-            root.createOrCheck();
+            root.createOrCheck(history);
             try (FileChannel channel =
                     FileChannel.open(upload, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
                 content.writeTo(channel);

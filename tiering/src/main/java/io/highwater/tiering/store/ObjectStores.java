@@ -33,12 +33,8 @@ final class ObjectStores {
 
     private ObjectStores() {}
 
-    static ObjectStore open(Map<String, ?> settings) {
-        StoreAddress address = addressOf(settings);
-        if (Boolean.parseBoolean(settingOf(settings, "encryption.enabled"))) {
-            throw new ConfigException("The built-in tiered store does not encrypt: remove rsm.config.encryption.enabled"
-                    + " and let the bucket or disk do it, or use a plug-in");
-        }
+    /** For a Kafka broker. Highwater names them with its other warnings about settings. */
+    static void warnOfUnknown(Map<String, ?> settings) {
         List<String> unknown = settings.keySet().stream()
                 .filter(name -> !KNOWN.contains(name))
                 .sorted()
@@ -46,8 +42,20 @@ final class ObjectStores {
         if (!unknown.isEmpty()) {
             LOG.warn("The built-in tiered store ignores these rsm.config settings: {}", unknown);
         }
+    }
+
+    static ObjectStore open(Map<String, ?> settings) {
+        return open(settings, ClusterHistory.UNKNOWN);
+    }
+
+    static ObjectStore open(Map<String, ?> settings, ClusterHistory history) {
+        StoreAddress address = addressOf(settings);
+        if (Boolean.parseBoolean(settingOf(settings, "encryption.enabled"))) {
+            throw new ConfigException("The built-in tiered store does not encrypt: remove rsm.config.encryption.enabled"
+                    + " and let the bucket or disk do it, or use a plug-in");
+        }
         return address instanceof Directory directory
-                ? new DirectoryStore(rootOf(directory, settings, true))
+                ? new DirectoryStore(rootOf(directory, settings, true), history)
                 : openBucket((Bucket) address, settings);
     }
 

@@ -30,14 +30,17 @@ public final class StorePlugins {
      * @throws ConfigException if the settings are wrong, or the plug-in cannot be loaded or configured
      */
     public static RemoteStorageManager open(Map<String, String> brokerSettings, int nodeId) {
+        return open(brokerSettings, nodeId, ClusterHistory.UNKNOWN);
+    }
+
+    /** The same for a broker that can ask its cluster before it creates a directory store. */
+    public static RemoteStorageManager open(Map<String, String> brokerSettings, int nodeId, ClusterHistory history) {
         Map<String, Object> settings = settingsOfStore(brokerSettings, nodeId);
         String plugin = pluginName(brokerSettings);
         if (plugin != null) {
             return load(plugin, settingOf(brokerSettings, CLASS_PATH), settings);
         }
-        BuiltInStorage storage = new BuiltInStorage();
-        storage.configure(settings);
-        return storage;
+        return new BuiltInStorage(ObjectStores.open(settings, history));
     }
 
     /** Null for the built-in store. */

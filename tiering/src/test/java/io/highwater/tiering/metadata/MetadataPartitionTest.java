@@ -99,6 +99,19 @@ class MetadataPartitionTest {
                 .containsExactly(kept.remoteLogSegmentId());
     }
 
+    @Test
+    void aFinishedCopyOfAnyPartitionShowsThatTheStoreWasUsed() throws IOException {
+        leader.follow(Set.of(), true);
+        leader.write(Segments.started(0, 10, Map.of(0, 0L)));
+        assertThat(new PastCopies(topic).exist()).isFalse();
+
+        copy(0);
+        assertThat(new PastCopies(topic).exist()).isTrue();
+
+        start = values.size();
+        assertThat(new PastCopies(topic).exist()).isTrue();
+    }
+
     private RemoteLogSegmentMetadata copy(long base) throws IOException {
         leader.follow(Set.of(), true);
         RemoteLogSegmentMetadata segment = Segments.started(base, base + 10, Map.of(0, base));

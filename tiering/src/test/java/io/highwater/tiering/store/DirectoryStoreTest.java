@@ -91,6 +91,25 @@ class DirectoryStoreTest extends StoreContract {
     }
 
     @Test
+    void aNewBrokerOfAClusterThatHasCopiedNeedsTheStoreToBeThere() throws Exception {
+        Segment segment = new Segment("orders", 10, true);
+        Path stray = Files.createDirectories(root().resolve("lost+found"));
+
+        try (RemoteStorageManager store =
+                StorePlugins.open(Map.of("highwater.tiered.store", "file:" + root()), 1, () -> true)) {
+            assertThatThrownBy(() -> store.copyLogSegmentData(segment.metadata, segment.files))
+                    .hasMessageContaining("may not be mounted");
+            try (Stream<Path> left = Files.list(root())) {
+                assertThat(left).containsExactly(stray);
+            }
+
+            Files.createDirectory(root().resolve(".uploads"));
+            store.copyLogSegmentData(segment.metadata, segment.files);
+            assertThat(all(store.fetchLogSegment(segment.metadata, 0))).isEqualTo(segment.log);
+        }
+    }
+
+    @Test
     void aDirectoryThatAnotherPluginFilledIsAdopted() throws Exception {
         Segment segment = copied(10);
         Files.delete(root().resolve(".uploads"));
