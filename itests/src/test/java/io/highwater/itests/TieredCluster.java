@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
@@ -72,14 +73,20 @@ record TieredCluster(HighwaterTestCluster cluster, Path store) implements AutoCl
                         assertThat(offset(topic, OffsetSpec.earliestLocal())).isGreaterThanOrEqualTo(offset));
     }
 
+    /** Returns when a broker has the settings. */
     void set(String topic, Map<String, String> settings) throws Exception {
         List<AlterConfigOp> changes = settings.entrySet().stream()
                 .map(each ->
                         new AlterConfigOp(new ConfigEntry(each.getKey(), each.getValue()), AlterConfigOp.OpType.SET))
                 .toList();
-        admin().incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), changes))
-                .all()
-                .get();
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        admin().incrementalAlterConfigs(Map.of(resource, changes)).all().get();
+        MixedCluster.eventually().ignoreExceptions().untilAsserted(() -> {
+            Config known =
+                    admin().describeConfigs(List.of(resource)).all().get().get(resource);
+            settings.forEach(
+                    (name, value) -> assertThat(known.get(name).value()).isEqualTo(value));
+        });
     }
 
     /** All files in the store, unfinished ones too. */

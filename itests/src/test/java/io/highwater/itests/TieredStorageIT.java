@@ -77,7 +77,10 @@ class TieredStorageIT {
     @ValueSource(ints = {2, -2})
     void aRemoteBatchWithAWrongOffsetIsNotServed(int change) throws Exception {
         String topic = "wrong" + (change > 0 ? "up" : "down");
-        create(one, topic, 1, 100);
+        // Tiered later, or the local retention could end the first segment after one batch.
+        one.cluster().createTopic(topic, 1, 1, Map.of("internal.segment.bytes", "4096"));
+        write(one, topic, 0, 100);
+        one.set(topic, TIERED);
         one.awaitRemoteBelow(topic, 100);
         Path object = of(topic, one.objects()).stream()
                 .filter(each -> each.toString().endsWith(".log"))
