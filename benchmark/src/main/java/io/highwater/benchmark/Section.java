@@ -2,6 +2,7 @@ package io.highwater.benchmark;
 
 import io.highwater.benchmark.load.MeasuredLoad;
 import io.highwater.benchmark.measure.Alternation;
+import io.highwater.benchmark.nodes.ClusterPlan;
 import io.highwater.benchmark.nodes.MeasuredCluster;
 import java.util.List;
 
@@ -23,11 +24,20 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
         return name.equals(Sections.COLD_DISK)
                 || name.equals(Sections.VERIFY)
                 || name.equals(Sections.SCRUB)
-                || tiered();
+                || store() != ClusterPlan.Store.NONE;
     }
 
-    boolean tiered() {
-        return name.equals(TieringSection.NAME);
+    boolean hasNoBaseline() {
+        return List.of(LargeSections.CAPACITY, Sections.VERIFY, TieringSection.S3)
+                .contains(name);
+    }
+
+    ClusterPlan.Store store() {
+        return switch (name) {
+            case TieringSection.NAME -> ClusterPlan.Store.DIRECTORY;
+            case TieringSection.S3 -> ClusterPlan.Store.S3;
+            default -> ClusterPlan.Store.NONE;
+        };
     }
 
     Section with(List<Scenario> chosen) {

@@ -19,7 +19,7 @@ import java.util.concurrent.Callable;
 /** Starts the two clusters of a section, and measures its scenarios on them. */
 record SectionRunner(Workspace workspace, Product baseline, Product highwater, int firstPort, ProgressLines progress) {
     List<FigureRow> run(Section section) throws Exception {
-        if (section.name().equals(LargeSections.CAPACITY) || section.name().equals(Sections.VERIFY)) {
+        if (section.hasNoBaseline()) {
             return alone(section, section.scenarios().get(0));
         }
         if (!section.freshNodes()) {
@@ -63,9 +63,13 @@ record SectionRunner(Workspace workspace, Product baseline, Product highwater, i
                 progress.print(
                         section.name() + ": " + scenario.title() + " on " + highwater.name() + " alone, for minutes");
                 MeasuredLoad load = scenario.load().open(ours);
-                Turn turn = load.turn();
+                List<Turn> turns = scenario.alternation()
+                        .alone(
+                                load::turn,
+                                (phase, percent) ->
+                                        progress.printIfDue(section.name() + ": " + phase + ", " + percent + " %"));
                 load.verify();
-                return FigureRow.alone(scenario.title(), turn);
+                return FigureRow.alone(scenario.title(), turns);
             } catch (Exception e) {
                 throw ours.crash().<Exception>map(IOException::new).orElse(e);
             }
@@ -96,7 +100,7 @@ record SectionRunner(Workspace workspace, Product baseline, Product highwater, i
 
     private MeasuredCluster cluster(Product product, Section section, int port) throws IOException {
         return new MeasuredCluster(
-                workspace, product, new ClusterPlan(section.nodes(), section.tls(), section.tiered(), port));
+                workspace, product, new ClusterPlan(section.nodes(), section.tls(), section.store(), port));
     }
 
     private static void verify(MeasuredCluster cluster, Scenario scenario, MeasuredLoad load) throws IOException {

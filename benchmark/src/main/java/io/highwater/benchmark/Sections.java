@@ -79,7 +79,8 @@ record Sections(double length, double size) {
                         List.of(new Scenario("empty", "first record", repeated(5), StartLoad::new))),
                 new Section("failover", 3, false, false, failovers()),
                 new Section("growth", 1, false, true, growths()),
-                new TieringSection(length, size).section());
+                new TieringSection(length, size).section(),
+                new TieringSection(length, size).s3());
     }
 
     private List<Scenario> oneNode() {

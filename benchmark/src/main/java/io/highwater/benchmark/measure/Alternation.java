@@ -16,13 +16,24 @@ public record Alternation(int warmUpRounds, double warmUpSeconds, int rounds, do
     }
 
     public Rounds run(Callable<Turn> baseline, Callable<Turn> highwater, RoundListener listener) throws Exception {
-        phase(true, baseline, highwater, listener);
-        return phase(false, baseline, highwater, listener);
+        List<List<Turn>> turns = run(List.of(baseline, highwater), listener);
+        return new Rounds(turns.get(0), turns.get(1));
     }
 
-    private Rounds phase(boolean warmUp, Callable<Turn> baseline, Callable<Turn> highwater, RoundListener listener)
+    /** The measured turns of one cluster, without another. */
+    public List<Turn> alone(Callable<Turn> highwater, RoundListener listener) throws Exception {
+        return run(List.of(highwater), listener).get(0);
+    }
+
+    private List<List<Turn>> run(List<Callable<Turn>> clusters, RoundListener listener) throws Exception {
+        phase(true, clusters, listener);
+        return phase(false, clusters, listener);
+    }
+
+    private List<List<Turn>> phase(boolean warmUp, List<Callable<Turn>> clusters, RoundListener listener)
             throws Exception {
-        Rounds result = new Rounds(new ArrayList<>(), new ArrayList<>());
+        List<List<Turn>> result =
+                clusters.stream().<List<Turn>>map(cluster -> new ArrayList<>()).toList();
         long startNanos = System.nanoTime();
         for (int round = 0; ; round++) {
             double elapsed = (System.nanoTime() - startNanos) / 1e9;
@@ -33,12 +44,9 @@ public record Alternation(int warmUpRounds, double warmUpSeconds, int rounds, do
             }
             listener.onRound(warmUp ? "warming up" : "measuring", (int) (done * 100));
             // The order changes, so that a machine that gets steadily faster or slower favours neither.
-            if (round % 2 == 0) {
-                result.baseline.add(baseline.call());
-                result.highwater.add(highwater.call());
-            } else {
-                result.highwater.add(highwater.call());
-                result.baseline.add(baseline.call());
+            for (int turn = 0; turn < clusters.size(); turn++) {
+                int next = (round + turn) % clusters.size();
+                result.get(next).add(clusters.get(next).call());
             }
         }
     }

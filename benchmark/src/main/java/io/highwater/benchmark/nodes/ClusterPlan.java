@@ -15,7 +15,14 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
 /** The ports and settings of a cluster whose nodes are broker and controller. Both products get the same. */
-public record ClusterPlan(int nodes, boolean tls, boolean tiered, int firstPort) {
+public record ClusterPlan(int nodes, boolean tls, Store store, int firstPort) {
+    /** Where tiered segments go. */
+    public enum Store {
+        NONE,
+        DIRECTORY,
+        S3
+    }
+
     /** The ports that a cluster of three nodes takes, rounded up. */
     public static final int PORTS = 10;
 
@@ -33,7 +40,8 @@ public record ClusterPlan(int nodes, boolean tls, boolean tiered, int firstPort)
 
     /** Otherwise the load could go to a broker that is not ours. */
     void checkPortsAreFree() throws IOException {
-        for (int port = firstPort; port < port(nodes + 1); port++) {
+        int end = port(nodes + 1) + (store == Store.S3 ? S3Server.PORTS : 0);
+        for (int port = firstPort; port < end; port++) {
             try (ServerSocket socket = new ServerSocket()) {
                 socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             } catch (IOException e) {
@@ -81,11 +89,12 @@ public record ClusterPlan(int nodes, boolean tls, boolean tiered, int firstPort)
         settings.put("log.segment.delete.delay.ms", 100);
         settings.put("log.initial.task.delay.ms", 100);
         if (tls) {
-            settings.putAll(store("keystore", keyStore));
-            settings.putAll(store("truststore", keyStore));
+            settings.putAll(keys("keystore", keyStore));
+            settings.putAll(keys("truststore", keyStore));
         }
-        if (tiered) {
-            settings.putAll(tiering(tieredStore));
+        if (store != Store.NONE) {
+            settings.putAll(tiering());
+            settings.putAll(store == Store.S3 ? s3().settings() : Map.of("rsm.config.address", "file:" + tieredStore));
         }
         Properties properties = new Properties();
         settings.forEach((name, value) -> properties.setProperty(name, value.toString()));
@@ -98,20 +107,23 @@ public record ClusterPlan(int nodes, boolean tls, boolean tiered, int firstPort)
         if (tls) {
             settings.put("security.protocol", "SSL");
             settings.put("ssl.cipher.suites", "TLS_AES_256_GCM_SHA384");
-            settings.putAll(store("truststore", keyStore));
+            settings.putAll(keys("truststore", keyStore));
         }
         return settings;
     }
 
-    /** Highwater's directory store, which Kafka loads as a plug-in. Segments move to it at once. */
-    private Map<String, Object> tiering(Path directory) {
+    /** On the ports behind those of the nodes, so there is no room for a second cluster. */
+    S3Server s3() {
+        return new S3Server(port(nodes + 1));
+    }
+
+    /** Highwater's store, which Kafka loads as a plug-in. Segments move to it at once. */
+    private Map<String, Object> tiering() {
         return Map.of(
                 "remote.log.storage.system.enable",
                 true,
                 "remote.log.storage.manager.class.name",
                 "io.highwater.tiering.store.BuiltInStorage",
-                "rsm.config.address",
-                "file:" + directory,
                 "remote.log.metadata.manager.listener.name",
                 "CLIENTS",
                 "rlmm.config.remote.log.metadata.topic.replication.factor",
@@ -122,7 +134,7 @@ public record ClusterPlan(int nodes, boolean tls, boolean tiered, int firstPort)
                 200);
     }
 
-    private static Map<String, String> store(String kind, Path file) {
+    private static Map<String, String> keys(String kind, Path file) {
         return Map.of("ssl." + kind + ".location", file.toString(), "ssl." + kind + ".password", PASSWORD);
     }
 

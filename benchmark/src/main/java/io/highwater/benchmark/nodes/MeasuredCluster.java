@@ -23,6 +23,7 @@ public final class MeasuredCluster implements AutoCloseable {
     private final Path directory;
     private final Path keyStore;
     private final OpenClients clients;
+    private final S3Server s3;
     private final List<MeasuredNode> nodes = new ArrayList<>();
     private final List<String> topics = new ArrayList<>();
     private int topicsCreated;
@@ -34,6 +35,7 @@ public final class MeasuredCluster implements AutoCloseable {
         directory = workspace.newDirectory();
         keyStore = directory.resolve("key.p12");
         clients = new OpenClients(plan.clientSettings(keyStore));
+        s3 = plan.s3();
     }
 
     /** Formats and starts the nodes. The names of their logs begin with the label. */
@@ -42,8 +44,10 @@ public final class MeasuredCluster implements AutoCloseable {
         if (plan.tls()) {
             workspace.run(plan.keyCommand(keyStore), workspace.log("keytool"));
         }
-        if (plan.tiered()) {
+        if (plan.store() == ClusterPlan.Store.DIRECTORY) {
             Files.createDirectory(store());
+        } else if (plan.store() == ClusterPlan.Store.S3) {
+            s3.start(workspace, store());
         }
         for (int id = 1; id <= plan.nodes(); id++) {
             Path log = workspace.log(label + "-" + name().replace(' ', '-') + "-node-" + id);
@@ -117,6 +121,11 @@ public final class MeasuredCluster implements AutoCloseable {
         return directory.resolve("store");
     }
 
+    /** Runs only if the plan has this store. */
+    public S3Server s3() {
+        return s3;
+    }
+
     public OpenClients clients() {
         return clients;
     }
@@ -141,6 +150,7 @@ public final class MeasuredCluster implements AutoCloseable {
     @Override
     public void close() {
         nodes.forEach(MeasuredNode::kill);
+        s3.kill();
         Thread.interrupted(); // set by a crash; clients cannot close with it
         workspace.delete(directory);
         clients.closeAll();

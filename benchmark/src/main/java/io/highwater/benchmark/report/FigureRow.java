@@ -30,9 +30,9 @@ public record FigureRow(String scenario, String figure, String baseline, String 
         return rows;
     }
 
-    /** The rows of a turn that the baseline has not had. */
-    public static List<FigureRow> alone(String scenario, Turn turn) {
-        return of(scenario, new Alternation.Rounds(List.of(turn), List.of(turn))).stream()
+    /** The rows of turns that the baseline has not had. */
+    public static List<FigureRow> alone(String scenario, List<Turn> turns) {
+        return of(scenario, new Alternation.Rounds(turns, turns)).stream()
                 .map(row -> new FigureRow(scenario, row.figure, "not run", row.highwater, "–"))
                 .toList();
     }
