@@ -104,8 +104,7 @@ public final class Tiering implements AutoCloseable {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return watched(partition, reader.read(tiered(partition, log), fetch))
-                .thenApply(read -> read.filter(
-                        records -> fetchQuota.tryUse(records.batches().remaining())));
+                .thenApply(read -> read.flatMap(this::withinQuota));
     }
 
     /**
@@ -214,6 +213,14 @@ public final class Tiering implements AutoCloseable {
         } catch (IOException | RuntimeException | LinkageError e) {
             LOG.warn("Cannot close the remote store", e);
         }
+    }
+
+    private Optional<RemoteRecords> withinQuota(RemoteRecords records) {
+        if (fetchQuota.tryUse(records.batches().remaining())) {
+            return Optional.of(records);
+        }
+        records.release().run();
+        return Optional.empty();
     }
 
     private List<ThreadPoolExecutor> pools() {

@@ -15,8 +15,12 @@ public interface RemoteLogs extends RoleListener {
     /** Of a broker without a store. It opens no tiered log, so it can only meet one on a leader that has a store. */
     RemoteLogs NONE = new RemoteLogs() {};
 
-    /** Records of the store, and the aborted transactions among them if the reader has asked for those. */
-    record Records(ByteBuffer batches, @Nullable List<AbortedTxn> aborted) {}
+    /**
+     * Records of the store, and the aborted transactions among them if the reader has asked for those.
+     *
+     * @param release to be called when the batches are needed no more
+     */
+    record Records(ByteBuffer batches, @Nullable List<AbortedTxn> aborted, Runnable release) {}
 
     /** The logs are open. */
     default void start() {}

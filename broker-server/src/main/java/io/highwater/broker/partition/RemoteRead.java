@@ -5,13 +5,17 @@ import io.highwater.storage.segment.LogSlice;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A read of one partition from tiered storage. It goes on into the cache if its reader stops waiting. Any thread. */
+/** A read of one partition from tiered storage. It must be closed, and then goes on into the cache. Any thread. */
 public final class RemoteRead {
     private final long offset;
     private final PartitionReads reads;
     private final CompletableFuture<Optional<RemoteLogs.Records>> result;
+
+    /** The reader until it closes this, and the slices that are not released. */
+    private final AtomicInteger users = new AtomicInteger(1);
 
     RemoteRead(long offset, PartitionReads reads, CompletableFuture<Optional<RemoteLogs.Records>> result) {
         this.offset = offset;
@@ -53,6 +57,23 @@ public final class RemoteRead {
         int firstBytes = batches.hasRemaining() ? BatchHeader.sizeInBytes(batches, 0) : 0;
         int maxBytes = spec.minOneBatch() ? Math.max(firstBytes, spec.maxBytes()) : spec.maxBytes();
         int sizeBytes = firstBytes > maxBytes ? 0 : Math.min(batches.remaining(), maxBytes);
-        return reads.withWatermarks(Errors.NONE, LogSlice.of(offset, batches.slice(0, sizeBytes)), records.aborted());
+        if (sizeBytes == 0) {
+            return reads.withWatermarks(Errors.NONE, LogSlice.empty(offset, -1, -1), records.aborted());
+        }
+        users.incrementAndGet();
+        return reads.withWatermarks(
+                Errors.NONE, LogSlice.of(offset, batches.slice(0, sizeBytes), this::leave), records.aborted());
+    }
+
+    /** Once, after the last {@link #outcome}. Their slices stay valid until they are released. */
+    public void close() {
+        leave();
+    }
+
+    private void leave() {
+        if (users.decrementAndGet() == 0) {
+            var unused = result.thenAccept(
+                    records -> records.ifPresent(present -> present.release().run()));
+        }
     }
 }

@@ -122,7 +122,8 @@ public final class TieredStorage implements RemoteLogs {
         RemoteFetch fetch = new RemoteFetch(
                 spec.fetchOffset(), upperBound, spec.maxBytes(), spec.isolation() == Isolation.LAST_STABLE_OFFSET);
         return tiering.read(id, log, fetch)
-                .thenApply(read -> read.map(records -> new Records(records.batches(), records.aborted())));
+                .thenApply(read ->
+                        read.map(records -> new Records(records.batches(), records.aborted(), records.release())));
     }
 
     @Override

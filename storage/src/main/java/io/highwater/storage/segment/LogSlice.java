@@ -21,7 +21,8 @@ public final class LogSlice {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
     private final @Nullable Segment segment;
-    private final ByteBuffer inHeap;
+    private final ByteBuffer remote;
+    private final @Nullable Runnable releaseRemote;
     private final long fetchOffset;
     private final long segmentBaseOffset;
     private final int position;
@@ -30,18 +31,20 @@ public final class LogSlice {
 
     /** Becomes the owner of the caller's lease and pin on {@code segment}, which is null for an empty slice. */
     LogSlice(@Nullable Segment segment, long fetchOffset, long segmentBaseOffset, int position, int sizeBytes) {
-        this(segment, NOTHING, fetchOffset, segmentBaseOffset, position, sizeBytes);
+        this(segment, NOTHING, null, fetchOffset, segmentBaseOffset, position, sizeBytes);
     }
 
     private LogSlice(
             @Nullable Segment segment,
-            ByteBuffer inHeap,
+            ByteBuffer remote,
+            @Nullable Runnable releaseRemote,
             long fetchOffset,
             long segmentBaseOffset,
             int position,
             int sizeBytes) {
         this.segment = segment;
-        this.inHeap = inHeap;
+        this.remote = remote;
+        this.releaseRemote = releaseRemote;
         this.fetchOffset = fetchOffset;
         this.segmentBaseOffset = segmentBaseOffset;
         this.position = position;
@@ -53,9 +56,9 @@ public final class LogSlice {
         return new LogSlice(null, fetchOffset, segmentBaseOffset, position, 0);
     }
 
-    /** Batches from a remote store. They have no file, and need no lease. */
-    public static LogSlice of(long fetchOffset, ByteBuffer batches) {
-        return new LogSlice(null, batches.slice(), fetchOffset, -1, -1, batches.remaining());
+    /** Batches from a remote store. They have no file; {@link #release()} calls {@code release}. */
+    public static LogSlice of(long fetchOffset, ByteBuffer batches, Runnable release) {
+        return new LogSlice(null, batches.slice(), release, fetchOffset, -1, -1, batches.remaining());
     }
 
     /** The requested offset. The first batch contains it or, if none does, is the first one behind it. */
@@ -95,7 +98,7 @@ public final class LogSlice {
      * @throws IOException if the file cannot be mapped
      */
     public ByteBuffer view() throws IOException {
-        return segment == null ? inHeap.duplicate() : mapping().view(position, sizeBytes);
+        return segment == null ? remote.duplicate() : mapping().view(position, sizeBytes);
     }
 
     /**
@@ -140,14 +143,18 @@ public final class LogSlice {
      * @throws IllegalStateException if it was returned before
      */
     public void release() {
-        if (segment == null) {
+        if (segment == null && releaseRemote == null) {
             return;
         }
         if (!released.compareAndSet(false, true)) {
             throw new IllegalStateException("released twice: " + this);
         }
-        segment.handles().unpin();
-        segment.release();
+        if (releaseRemote != null) {
+            releaseRemote.run();
+        } else {
+            leased().handles().unpin();
+            leased().release();
+        }
     }
 
     private MappedRegion mapping() throws IOException {

@@ -17,6 +17,7 @@ import org.apache.kafka.server.log.remote.storage.LogSegmentData;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata.CustomMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 
@@ -51,17 +52,15 @@ public final class RemoteStore implements Closeable {
                 () -> Objects.requireNonNull(manager.copyLogSegmentData(segment, files)));
     }
 
-    /** Exactly these bytes of a segment. */
-    public ByteBuffer read(RemoteLogSegmentMetadata segment, int position, int sizeBytes) throws IOException {
-        return call(Activity.FETCH, segment, sizeBytes, () -> {
-            try (InputStream in = manager.fetchLogSegment(segment, position, position + sizeBytes - 1)) {
-                byte[] bytes = in.readNBytes(sizeBytes);
-                if (bytes.length < sizeBytes) {
-                    throw new EOFException(
-                            "it ends at byte " + (position + bytes.length) + " of " + segment.segmentSizeInBytes());
-                }
-                return ByteBuffer.wrap(bytes);
+    /** See {@link ReadsIntoBuffers#read}. */
+    public void read(RemoteLogSegmentMetadata segment, int position, ByteBuffer into) throws IOException {
+        call(Activity.FETCH, segment, into.limit(), () -> {
+            if (manager instanceof ReadsIntoBuffers builtIn) {
+                builtIn.read(segment, position, into);
+            } else {
+                readStream(segment, position, into);
             }
+            return true;
         });
     }
 
@@ -122,6 +121,18 @@ public final class RemoteStore implements Closeable {
     public static String nameOf(RemoteLogSegmentMetadata segment) {
         return "segment " + segment.startOffset() + "-"
                 + segment.remoteLogSegmentId().id();
+    }
+
+    private void readStream(RemoteLogSegmentMetadata segment, int position, ByteBuffer into)
+            throws IOException, RemoteStorageException {
+        try (InputStream in = manager.fetchLogSegment(segment, position, position + into.limit() - 1);
+                BufferFiller filler = new BufferFiller(into)) {
+            int filled = filler.fillFrom(in);
+            if (filled < into.limit()) {
+                throw new EOFException(
+                        "it ends at byte " + (position + filled) + " of " + segment.segmentSizeInBytes());
+            }
+        }
     }
 
     private <T> T call(Activity activity, RemoteLogSegmentMetadata segment, long recordBytes, Callable<T> work)

@@ -16,39 +16,45 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
  * @param position of the first in the segment
  * @param startOffset no record is below it
  * @param endOffset exclusive
+ * @param buffers where the memory goes back to
  */
-record Range(int position, ByteBuffer batches, long startOffset, long endOffset) implements RemoteCache.Value {
+record Range(int position, ByteBuffer batches, long startOffset, long endOffset, RangeBuffers buffers)
+        implements RemoteCache.Value {
     /** A larger length is taken for damage. */
     private static final long MAX_BATCH_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
-    /** Reads the batches that end within {@code sizeBytes}, and at least one. */
-    static Range read(RemoteStore store, RemoteLogSegmentMetadata segment, int position, int sizeBytes)
+    /** Reads the batches that end within {@code sizeBytes}, and at least one. The caller must {@link #free} the result. */
+    static Range read(
+            RemoteStore store, RangeBuffers buffers, RemoteLogSegmentMetadata segment, int position, int sizeBytes)
             throws IOException {
-        ByteBuffer bytes = withNextOffset(store, segment, position, sizeBytes);
+        int left = segment.segmentSizeInBytes() - position;
+        // With the offset of the next batch.
+        ByteBuffer bytes = buffers.take((int) Math.min(left, (long) sizeBytes + Long.BYTES));
+        Range range = null;
         try {
+            store.read(segment, position, bytes);
             long firstBytes = sizeBytes < BatchHeader.LENGTH_OVERHEAD ? 0 : BatchHeader.sizeInBytes(bytes, 0);
-            if (firstBytes > sizeBytes
-                    && firstBytes <= Math.min(MAX_BATCH_BYTES, (long) segment.segmentSizeInBytes() - position)) {
-                bytes = withNextOffset(store, segment, position, (int) firstBytes);
+            if (firstBytes > sizeBytes && firstBytes <= Math.min(MAX_BATCH_BYTES, left)) {
+                return read(store, buffers, segment, position, (int) firstBytes);
             }
-            return checked(segment, position, bytes);
+            range = checked(segment, position, bytes, buffers);
+            return range;
         } catch (KafkaException e) {
             throw new IOException(
                     RemoteStore.nameOf(segment) + " is damaged behind byte " + position + ": " + e.getMessage(), e);
+        } finally {
+            if (range == null) {
+                buffers.giveBack(bytes);
+            }
         }
-    }
-
-    private static ByteBuffer withNextOffset(
-            RemoteStore store, RemoteLogSegmentMetadata segment, int position, int sizeBytes) throws IOException {
-        int left = segment.segmentSizeInBytes() - position;
-        return store.read(segment, position, (int) Math.min(left, (long) sizeBytes + Long.BYTES));
     }
 
     /**
      * The checksum does not cover the offsets, and a compaction may have left gaps. So a batch is damaged if it overlaps
      * the one before it, or the next one behind a gap. The batches before the damage can still be read.
      */
-    private static Range checked(RemoteLogSegmentMetadata segment, int position, ByteBuffer bytes) {
+    private static Range checked(
+            RemoteLogSegmentMetadata segment, int position, ByteBuffer bytes, RangeBuffers buffers) {
         long start = -1;
         long end = segment.startOffset();
         int sizeBytes = 0;
@@ -74,7 +80,7 @@ record Range(int position, ByteBuffer batches, long startOffset, long endOffset)
         if (sizeBytes == 0) {
             throw new CorruptRecordException("no whole batch begins there");
         }
-        return new Range(position, bytes.limit(sizeBytes), start, end);
+        return new Range(position, bytes.limit(sizeBytes), start, end, buffers);
     }
 
     int endPosition() {
@@ -104,5 +110,10 @@ record Range(int position, ByteBuffer batches, long startOffset, long endOffset)
     @Override
     public long sizeBytes() {
         return batches.capacity();
+    }
+
+    @Override
+    public void free() {
+        buffers.giveBack(batches);
     }
 }

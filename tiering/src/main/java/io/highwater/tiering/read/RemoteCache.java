@@ -7,13 +7,15 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What was read from the store, and what is being read. The least recently used goes first: a cache that favours the
- * frequently used would drop what was read ahead. A reader keeps what it has got, also after that. Any thread.
+ * frequently used would drop what was read ahead. A value is freed when it has gone and no {@link Lease} has it. Any thread.
  */
 final class RemoteCache {
     /** A failed read is not repeated sooner. */
@@ -37,11 +39,37 @@ final class RemoteCache {
     /** Something that the cache can hold. */
     interface Value {
         long sizeBytes();
+
+        /** Called once, when it is used no more. */
+        default void free() {}
     }
 
     /** Reads a value from the store. */
     interface Loader<V extends Value> {
         V load() throws IOException;
+    }
+
+    /** Keeps a value from being freed. */
+    final class Lease<V extends Value> {
+        private final Entry entry;
+        private final Class<V> type;
+        private final AtomicBoolean released = new AtomicBoolean();
+
+        private Lease(Entry entry, Class<V> type) {
+            this.entry = entry;
+            this.type = type;
+        }
+
+        CompletableFuture<V> value() {
+            return entry.value.thenApply(type::cast);
+        }
+
+        /** May be called more than once. */
+        void release() {
+            if (!released.getAndSet(true)) {
+                entry.leave();
+            }
+        }
     }
 
     private static final class Entry {
@@ -50,6 +78,15 @@ final class RemoteCache {
         long aheadBytes;
         long usedMs;
         long loadedMs;
+
+        /** The cache, while it has the entry, and the leases. */
+        final AtomicInteger users = new AtomicInteger(1);
+
+        void leave() {
+            if (users.decrementAndGet() == 0) {
+                var unused = value.thenAccept(Value::free);
+            }
+        }
     }
 
     /** @param readers refuses work when its queue is full */
@@ -60,15 +97,20 @@ final class RemoteCache {
     }
 
     /** Never waits. Fails with {@link RejectedExecutionException} if too many reads are waiting. */
+    synchronized <V extends Value> Lease<V> lease(Object key, Class<V> type, Loader<V> loader) {
+        Entry entry = usable(key);
+        entry = entry == null ? load(key, loader) : entry;
+        aheadBytes -= entry.aheadBytes;
+        entry.aheadBytes = 0;
+        entry.users.incrementAndGet();
+        return new Lease<>(entry, type);
+    }
+
+    /** As {@link #lease}, for a value that has nothing to free. */
     <V extends Value> CompletableFuture<V> get(Object key, Class<V> type, Loader<V> loader) {
-        Entry entry;
-        synchronized (this) {
-            entry = usable(key);
-            entry = entry == null ? load(key, loader) : entry;
-            aheadBytes -= entry.aheadBytes;
-            entry.aheadBytes = 0;
-        }
-        return entry.value.thenApply(type::cast);
+        Lease<V> lease = lease(key, type, loader);
+        lease.release();
+        return lease.value();
     }
 
     /** For a reader's own thread, which must not wait for the queue: loads the value itself unless it is there. */
@@ -179,5 +221,6 @@ final class RemoteCache {
         Entry entry = Objects.requireNonNull(entries.remove(key));
         sizeBytes -= entry.sizeBytes;
         aheadBytes -= entry.aheadBytes;
+        entry.leave();
     }
 }

@@ -33,6 +33,7 @@ public final class RemoteReader {
     private final RemoteStore store;
     private final ThreadPoolExecutor readers;
     private final RemoteCache cache;
+    private final RangeBuffers buffers;
     private final int rangeBytes;
 
     /** What is cached: of a segment, or of its range at a position. */
@@ -50,6 +51,8 @@ public final class RemoteReader {
         this.readers = readers;
         this.rangeBytes = (int) Math.max(MIN_RANGE_BYTES, Math.min(MAX_RANGE_BYTES, cacheBytes / RANGES_IN_CACHE));
         this.cache = new RemoteCache(cacheBytes, readers, monotonicMs);
+        // A quarter more, for the ranges that are being read and those that are still being sent.
+        this.buffers = new RangeBuffers(rangeBytes + Long.BYTES, cacheBytes + cacheBytes / 4);
     }
 
     /**
@@ -72,7 +75,8 @@ public final class RemoteReader {
             readers.execute(() -> {
                 try {
                     if (!found.isDone()) { // else the caller has given up
-                        found.complete(new TimestampSearch(store, log, timestampMs, rangeBytes).below(endOffset));
+                        found.complete(
+                                new TimestampSearch(store, buffers, log, timestampMs, rangeBytes).below(endOffset));
                     }
                 } catch (IOException | RuntimeException | OutOfMemoryError e) {
                     found.completeExceptionally(e);
@@ -94,34 +98,47 @@ public final class RemoteReader {
         return cache.sizeBytes();
     }
 
+    /** The direct buffers that the cache or a reader has. */
+    int buffersInUse() {
+        return buffers.taken();
+    }
+
     private CompletableFuture<RemoteRecords> read(
             TieredLog log, RemoteFetch fetch, Span span, RangeIndex index, int position) {
         RemoteLogSegmentMetadata segment = span.segment();
-        CompletableFuture<Range> wanted =
-                cache.get(new Key(segment, Range.class, position), Range.class, loader(segment, index, position));
-        return wanted.thenCompose(range -> {
+        RemoteCache.Lease<Range> lease =
+                cache.lease(new Key(segment, Range.class, position), Range.class, loader(segment, index, position));
+        CompletableFuture<RemoteRecords> read = lease.value().thenCompose(range -> {
             if (index.overlaps(range)) {
                 return CompletableFuture.failedFuture(new IOException(RemoteStore.nameOf(segment)
                         + " is damaged behind byte " + position + ": a batch begins at offset " + range.startOffset()));
             }
             if (range.endOffset() > fetch.offset()) {
                 readAhead(log, span, index, range.endPosition());
-                return records(log, fetch, span, range);
+                return records(log, fetch, span, range, lease::release);
             }
-            if (range.endPosition() < segment.segmentSizeInBytes()) {
-                return read(log, fetch, span, index, range.endPosition());
+            int next = range.endPosition();
+            lease.release();
+            if (next < segment.segmentSizeInBytes()) {
+                return read(log, fetch, span, index, next);
             }
             // A compaction has removed the last records of the segment, before the topic was tiered.
             return read(
                     log, new RemoteFetch(span.endOffset(), fetch.upperBound(), fetch.maxBytes(), fetch.withAborted()));
         });
+        return read.whenComplete((records, failure) -> {
+            if (failure != null) {
+                lease.release();
+            }
+        });
     }
 
-    private CompletableFuture<RemoteRecords> records(TieredLog log, RemoteFetch fetch, Span span, Range range) {
+    private CompletableFuture<RemoteRecords> records(
+            TieredLog log, RemoteFetch fetch, Span span, Range range, Runnable release) {
         long end = Math.min(fetch.upperBound(), Math.min(range.endOffset(), span.endOffset()));
         ByteBuffer batches = range.slice(fetch.offset(), end, fetch.maxBytes());
         if (!fetch.withAborted()) {
-            return CompletableFuture.completedFuture(new RemoteRecords(batches, null));
+            return CompletableFuture.completedFuture(new RemoteRecords(batches, null, release));
         }
         // The bounds are part of the key: they change when an earlier segment is deleted, or a transaction ends.
         long start = Math.max(range.startOffset(), span.startOffset());
@@ -131,7 +148,8 @@ public final class RemoteReader {
                         batches,
                         aborts.list().stream()
                                 .filter(txn -> txn.lastOffset() >= fetch.offset())
-                                .toList()));
+                                .toList(),
+                        release));
     }
 
     /** They are below the last stable offset, so the result does not change. */
@@ -194,7 +212,7 @@ public final class RemoteReader {
 
     private RemoteCache.Loader<Range> loader(RemoteLogSegmentMetadata segment, RangeIndex index, int position) {
         return () -> {
-            Range range = Range.read(store, segment, position, index.sizeAt(position));
+            Range range = Range.read(store, buffers, segment, position, index.sizeAt(position));
             index.onRead(range);
             return range;
         };

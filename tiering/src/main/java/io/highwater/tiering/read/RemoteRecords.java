@@ -10,5 +10,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param batches whole ones
  * @param aborted the transactions to skip; null unless they were asked for
+ * @param release to be called when the batches are needed no more; their memory is then used again
  */
-public record RemoteRecords(ByteBuffer batches, @Nullable List<AbortedTxn> aborted) {}
+public record RemoteRecords(ByteBuffer batches, @Nullable List<AbortedTxn> aborted, Runnable release) {}

@@ -17,7 +17,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType
 import org.jspecify.annotations.Nullable;
 
 /** Finds the first remote record with a timestamp, or a later one. Waits for the store. */
-record TimestampSearch(RemoteStore store, TieredLog log, long timestampMs, int rangeBytes) {
+record TimestampSearch(RemoteStore store, RangeBuffers buffers, TieredLog log, long timestampMs, int rangeBytes) {
     private static final int TIME_ENTRY_BYTES = 12;
 
     Optional<TimestampedOffset> below(long endOffset) throws IOException {
@@ -37,15 +37,19 @@ record TimestampSearch(RemoteStore store, TieredLog log, long timestampMs, int r
         RangeIndex index = new RangeIndex(segment, store.index(Activity.FETCH, segment, IndexType.OFFSET), rangeBytes);
         int position = index.positionBefore(Math.max(startOffset, lastEarlierOffset(segment)));
         while (position < segment.segmentSizeInBytes()) {
-            Range range = Range.read(store, segment, position, index.sizeAt(position));
-            ByteBuffer batches = range.slice(startOffset, span.endOffset(), Integer.MAX_VALUE);
-            for (RecordBatch batch : MemoryRecords.readableRecords(batches).batches()) {
-                TimestampedOffset found = batch.maxTimestamp() >= timestampMs ? within(batch, startOffset) : null;
-                if (found != null) {
-                    return found;
+            Range range = Range.read(store, buffers, segment, position, index.sizeAt(position));
+            try {
+                ByteBuffer batches = range.slice(startOffset, span.endOffset(), Integer.MAX_VALUE);
+                for (RecordBatch batch : MemoryRecords.readableRecords(batches).batches()) {
+                    TimestampedOffset found = batch.maxTimestamp() >= timestampMs ? within(batch, startOffset) : null;
+                    if (found != null) {
+                        return found;
+                    }
                 }
+                position = range.endPosition();
+            } finally {
+                range.free();
             }
-            position = range.endPosition();
         }
         return null;
     }

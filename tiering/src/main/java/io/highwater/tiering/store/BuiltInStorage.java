@@ -2,6 +2,7 @@ package io.highwater.tiering.store;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.highwater.tiering.access.ReadsIntoBuffers;
 import io.highwater.tiering.store.SegmentManifest.Extent;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * {@code TOPIC-TOPICID/PARTITION/BASEOFFSET-SEGMENTID}: {@code .log}, {@code .indexes} and {@code .rsm-manifest}. The
  * manifest is written last and deleted first. A Kafka broker can load this class as a plug-in.
  */
-public final class BuiltInStorage implements RemoteStorageManager {
+public final class BuiltInStorage implements RemoteStorageManager, ReadsIntoBuffers {
     private static final String LOG = ".log";
     private static final String INDEXES = ".indexes";
     private static final String MANIFEST = ".rsm-manifest";
@@ -99,6 +100,13 @@ public final class BuiltInStorage implements RemoteStorageManager {
         } catch (IOException e) {
             throw failure(e);
         }
+    }
+
+    @Override
+    public void read(RemoteLogSegmentMetadata segment, int position, ByteBuffer into) throws IOException {
+        String name = nameOf(segment);
+        var unused = manifestOf(name); // refuses a segment that is compressed or encrypted
+        store().read(name + LOG, position, into);
     }
 
     @Override

@@ -79,6 +79,21 @@ final class DirectoryStore implements ObjectStore {
     }
 
     @Override
+    public void read(String key, long position, ByteBuffer into) throws IOException {
+        FileChannel channel = open(key);
+        try (channel) {
+            ByteBuffer rest = into.duplicate().rewind();
+            while (rest.hasRemaining()) {
+                if (channel.read(rest, position + rest.position()) < 0) {
+                    throw new IOException("it ends " + rest.remaining() + " bytes too early");
+                }
+            }
+        } catch (IOException e) {
+            throw failure("read", key, e);
+        }
+    }
+
+    @Override
     public byte[] getAll(String key, int maxBytes) throws IOException {
         FileChannel channel = open(key);
         try (InputStream bytes = Channels.newInputStream(channel)) {

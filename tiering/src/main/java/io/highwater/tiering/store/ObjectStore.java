@@ -3,6 +3,7 @@ package io.highwater.tiering.store;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
@@ -22,6 +23,9 @@ interface ObjectStore extends Closeable {
      * @throws MissingObjectException if the store works and does not have the object
      */
     InputStream get(String key, long position, long length) throws IOException;
+
+    /** As {@link #get}, into a buffer from 0 to its limit. Nothing writes to it after this call. */
+    void read(String key, long position, ByteBuffer into) throws IOException;
 
     /** Reads a whole object, or its first {@code maxBytes}. Fails as {@link #get}. */
     byte[] getAll(String key, int maxBytes) throws IOException;

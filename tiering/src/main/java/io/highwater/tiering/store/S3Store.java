@@ -1,9 +1,12 @@
 package io.highwater.tiering.store;
 
+import io.highwater.tiering.access.BufferFiller;
 import io.highwater.tiering.store.StoreAddress.Bucket;
 import java.io.ByteArrayInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -95,6 +98,16 @@ final class S3Store implements ObjectStore {
     }
 
     @Override
+    public void read(String key, long position, ByteBuffer into) throws IOException {
+        try (BufferFiller filler = new BufferFiller(into)) {
+            int missing = into.limit() - download(key, position, into.limit(), filler::fillFrom, 0);
+            if (missing > 0) {
+                throw new EOFException(locationOf(key) + " ends " + missing + " bytes too early");
+            }
+        }
+    }
+
+    @Override
     public byte[] getAll(String key, int maxBytes) throws IOException {
         return download(key, 0, maxBytes);
     }
@@ -152,6 +165,12 @@ final class S3Store implements ObjectStore {
     }
 
     private byte[] download(String key, long position, int maxLength) throws IOException {
+        return download(key, position, maxLength, body -> body.readNBytes(maxLength), new byte[0]);
+    }
+
+    /** @param ifEmpty the result if the object ends before the position */
+    private <T> T download(String key, long position, int maxLength, BodyReader<T> reader, T ifEmpty)
+            throws IOException {
         GetObjectRequest request = GetObjectRequest.builder()
                 .bucket(bucket.name())
                 .key(bucket.prefix() + key)
@@ -159,17 +178,19 @@ final class S3Store implements ObjectStore {
                 .build();
         return call("read", key, () -> {
             try {
-                return client().getObject(request, (response, body) -> bytesOf(response, body, position, maxLength));
+                return client().getObject(
+                                request, (response, body) -> read(response, body, position, maxLength, reader));
             } catch (AwsServiceException e) {
                 if (e.statusCode() == RANGE_NOT_SATISFIABLE) {
-                    return new byte[0];
+                    return ifEmpty;
                 }
                 throw e;
             }
         });
     }
 
-    private static byte[] bytesOf(GetObjectResponse response, AbortableInputStream body, long position, int maxLength)
+    private static <T> T read(
+            GetObjectResponse response, AbortableInputStream body, long position, int maxLength, BodyReader<T> reader)
             throws IOException {
         String range = response.contentRange();
         if (range == null ? position > 0 : !range.startsWith("bytes " + position + "-")) {
@@ -178,10 +199,8 @@ final class S3Store implements ObjectStore {
         }
         try {
             Long length = response.contentLength();
-            if (length == null) {
-                return body.readNBytes(maxLength);
-            }
-            return new RangeStream(body, Math.min(length, maxLength), "the response").readAllBytes();
+            return reader.read(
+                    length == null ? body : new RangeStream(body, Math.min(length, maxLength), "the response"));
         } catch (IOException e) {
             throw RetryableException.create("the response broke off", e);
         }
@@ -214,5 +233,9 @@ final class S3Store implements ObjectStore {
 
     private static Throwable innermost(Throwable failure) {
         return failure.getCause() == null ? failure : innermost(failure.getCause());
+    }
+
+    private interface BodyReader<T> {
+        T read(InputStream body) throws IOException;
     }
 }

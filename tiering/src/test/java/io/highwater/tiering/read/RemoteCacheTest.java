@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +35,34 @@ class RemoteCacheTest {
         nowMs += RemoteCache.IDLE_MS;
         cache.dropIdle();
         assertThat(cache.sizeBytes()).isZero();
+    }
+
+    @Test
+    void aValueIsFreedWhenItHasLeftTheCacheAndItsLastLeaseHasEnded() {
+        List<String> freed = new ArrayList<>();
+        record Named(String name, long sizeBytes, List<String> freed) implements RemoteCache.Value {
+            @Override
+            public void free() {
+                freed.add(name);
+            }
+        }
+        var first = cache.lease(1, Named.class, () -> new Named("leased", 60_000, freed));
+        var second = cache.lease(1, Named.class, () -> new Named("not loaded", 0, freed));
+        cache.lease(2, Named.class, () -> new Named("cached", 60_000, freed)).release();
+        waiting.forEach(Runnable::run);
+        first.release();
+        first.release();
+        assertThat(freed).isEmpty();
+
+        second.release();
+        assertThat(freed).containsExactly("leased");
+
+        waiting.clear();
+        cache.readAhead(3, 1, () -> new Named("dropped while loading", 1, freed));
+        nowMs += RemoteCache.IDLE_MS;
+        cache.dropIdle();
+        waiting.remove().run();
+        assertThat(freed).containsExactly("leased", "cached", "dropped while loading");
     }
 
     @Test

@@ -97,6 +97,16 @@ abstract class StoreContract {
     }
 
     @Test
+    void aBufferIsFilledUpToItsLimit() throws Exception {
+        Segment segment = copied(3 << 20);
+        ByteBuffer buffer = ByteBuffer.allocateDirect(2 << 20).limit(1_000_001);
+
+        storage.read(segment.metadata, 7, buffer);
+
+        assertThat(buffer).isEqualTo(ByteBuffer.wrap(segment.range(7, 1_000_008)));
+    }
+
+    @Test
     void eachIndexComesBack() throws Exception {
         Segment segment = copied(10);
 
@@ -171,6 +181,8 @@ abstract class StoreContract {
 
         assertThatThrownBy(() -> all(storage.fetchLogSegment(segment.metadata, 0)))
                 .hasMessageContaining(segment.key(".log") + " ends 90 bytes too early");
+        assertThatThrownBy(() -> storage.read(segment.metadata, 0, ByteBuffer.allocate(100)))
+                .hasMessageContainingAll(segment.key(".log"), "ends 90 bytes too early");
     }
 
     @ParameterizedTest

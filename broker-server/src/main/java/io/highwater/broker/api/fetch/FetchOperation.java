@@ -258,7 +258,9 @@ final class FetchOperation {
             return local;
         }
         if (remote == null) {
-            remote = new RemoteReads();
+            RemoteReads reads = new RemoteReads();
+            promise.future().onComplete(ended -> reads.close());
+            remote = reads;
         }
         return remote.read(at, partition.remote(), spec);
     }

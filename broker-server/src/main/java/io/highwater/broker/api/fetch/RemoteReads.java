@@ -39,6 +39,11 @@ final class RemoteReads {
         return read.outcome(spec);
     }
 
+    /** The fetch has ended. */
+    void close() {
+        reads.values().forEach(RemoteRead::close);
+    }
+
     boolean isWaiting() {
         return !waiting.isEmpty();
     }

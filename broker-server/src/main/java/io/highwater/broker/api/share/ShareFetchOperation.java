@@ -69,7 +69,7 @@ final class ShareFetchOperation {
         } else {
             loop.execute(() -> turn(minBytes == 1));
         }
-        return done;
+        return done.whenComplete((nothing, failure) -> reads.forEach(SharePartitionRead::stopAwaiting));
     }
 
     /** Any thread. */

@@ -108,17 +108,29 @@ final class SharePartitionRead {
     }
 
     private FetchOutcome fetch(Partition partition, FetchSpec spec) {
-        RemoteRead earlier = awaited;
-        awaited = null;
         FetchOutcome local = partition.fetch(spec);
+        if (!local.isRemote() || (awaited != null && awaited.offset() != fetchOffset)) {
+            stopAwaiting();
+        }
         if (!local.isRemote()) {
             return local;
         }
-        RemoteRead read = earlier != null && earlier.offset() == fetchOffset
-                ? earlier
-                : partition.remote().read(spec);
-        awaited = read.hasRecords() ? null : read;
-        return read.outcome(spec);
+        RemoteRead read = awaited != null ? awaited : partition.remote().read(spec);
+        awaited = read;
+        boolean hasRecords = read.hasRecords();
+        FetchOutcome outcome = read.outcome(spec);
+        if (hasRecords) {
+            stopAwaiting();
+        }
+        return outcome;
+    }
+
+    /** Gives up the read from tiered storage, if there is one. To be called when the fetch ends. */
+    void stopAwaiting() {
+        if (awaited != null) {
+            awaited.close();
+            awaited = null;
+        }
     }
 
     /** Calls {@code wake} when the records that it waits for have come from tiered storage. */
