@@ -1,9 +1,12 @@
 package io.highwater.broker.boot;
 
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.partition.RemoteLogs;
+import io.highwater.controlplane.format.StoredTieredTopics;
 import io.highwater.tiering.store.StoreProbe;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -17,6 +20,16 @@ public final class TieredStoreCheck {
     /** Whether this node uses a store. */
     public static boolean appliesTo(BrokerConfig config) {
         return config.isBroker() && config.getBoolean("remote.log.storage.system.enable");
+    }
+
+    /** A sentence for each topic whose replicas would stay offline, because this broker has no store. */
+    public static List<String> topicsWithoutStore(BrokerConfig config) {
+        if (!config.isBroker() || appliesTo(config)) {
+            return List.of();
+        }
+        return StoredTieredTopics.of(Node.settings(config)).stream()
+                .map(RemoteLogs::storeIsMissingFor)
+                .toList();
     }
 
     /** Returns what is wrong, as one sentence. */

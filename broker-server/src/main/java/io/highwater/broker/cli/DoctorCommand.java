@@ -1,5 +1,6 @@
 package io.highwater.broker.cli;
 
+import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.SecurityWarnings;
 import io.highwater.broker.boot.StartChecks;
 import io.highwater.broker.boot.TieredStoreCheck;
@@ -35,8 +36,23 @@ final class DoctorCommand implements Command {
             out.println("It would start, but could not use its tiered store.");
             return 1;
         }
+        List<String> offline = topicsWithoutStore(config);
+        if (!offline.isEmpty()) {
+            offline.forEach(sentence -> out.println("error: " + sentence));
+            out.println("It would start, but its replicas of tiered topics would be offline.");
+            return 1;
+        }
         out.println("It would start.");
         return 0;
+    }
+
+    private List<String> topicsWithoutStore(BrokerConfig config) {
+        try {
+            return TieredStoreCheck.topicsWithoutStore(config);
+        } catch (RuntimeException e) {
+            out.println("warning: cannot look for tiered topics in the metadata log: " + Reason.of(e));
+            return List.of();
+        }
     }
 
     private boolean storeWorks(BrokerConfig config) {

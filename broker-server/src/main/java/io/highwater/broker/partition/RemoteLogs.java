@@ -22,6 +22,13 @@ public interface RemoteLogs extends RoleListener {
      */
     record Records(ByteBuffer batches, @Nullable List<AbortedTxn> aborted, Runnable release) {}
 
+    /** Why a broker without a store keeps its replicas of a tiered topic offline, and what to do. */
+    static String storeIsMissingFor(String topic) {
+        return "topic " + topic
+                + " has remote.storage.enable=true, and this broker has no remote store. Its files are left as they are;"
+                + " set highwater.tiered.store, or a plug-in, as on the other brokers";
+    }
+
     /** The logs are open. */
     default void start() {}
 

@@ -3,6 +3,7 @@ package io.highwater.broker.replicas;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.partition.LagLimits;
+import io.highwater.broker.partition.RemoteLogs;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.TopicDefinition;
 import io.highwater.storage.log.LogSettings;
@@ -47,9 +48,7 @@ final class CurrentSettings {
         }
         if (settings.tiering().enabled() && !config.current().getBoolean("remote.log.storage.system.enable")) {
             // Nothing would copy its segments or read the remote ones.
-            throw new ConfigException("topic " + topic
-                    + " has remote.storage.enable=true, and this broker has no remote store. Its files are left as they are;"
-                    + " set highwater.tiered.store, or a plug-in, as on the other brokers");
+            throw new ConfigException(RemoteLogs.storeIsMissingFor(topic));
         }
         return settings;
     }

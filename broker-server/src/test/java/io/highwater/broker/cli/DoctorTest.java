@@ -18,17 +18,22 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What stops a start is found by {@code doctor}, with the same sentence. */
 class DoctorTest {
@@ -175,6 +180,53 @@ class DoctorTest {
         try (Stream<Path> left = Files.list(stores)) {
             assertThat(left).containsExactly(file);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"20971520", "100"})
+    void tieredTopicsWithoutAStoreAreNamedAsByTheStart(String snapshotBytes, @TempDir Path store) throws Exception {
+        Broker first = Broker.start(
+                config(
+                        "highwater.tiered.store=file:" + store,
+                        "rlmm.config.remote.log.metadata.topic.num.partitions=1",
+                        "metadata.log.max.record.bytes.between.snapshots=" + snapshotBytes),
+                "a test",
+                new StopRequest());
+        Admin admin = Admin.create(
+                Map.of("bootstrap.servers", "127.0.0.1:" + first.ports().get("OUT")));
+        try {
+            Map<String, String> tiered = Map.of("remote.storage.enable", "true");
+            create(admin, "history", tiered);
+            create(admin, "replaced", tiered);
+            admin.deleteTopics(List.of("replaced")).all().get(1, TimeUnit.MINUTES);
+            create(admin, "replaced", Map.of());
+        } finally {
+            admin.close(Duration.ZERO);
+            first.stop();
+        }
+        List<String> words = new ArrayList<>(List.of("doctor"));
+        config().fromFile().forEach((name, value) -> words.addAll(List.of("--set", name + "=" + value)));
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
+
+        int result = Commands.run(words.toArray(String[]::new), out, out);
+
+        List<String> errors = printed.toString(StandardCharsets.UTF_8)
+                .lines()
+                .filter(line -> line.startsWith("error: "))
+                .toList();
+        assertThat(errors).singleElement().asString().contains("topic history has remote.storage.enable=true");
+        assertThat(result).isEqualTo(1);
+        try (LogLines log = new LogLines("io.highwater.broker.boot.PartitionEventLog")) {
+            Broker.start(config(), "a test", new StopRequest()).stop();
+            assertThat(log.lines()).anyMatch(line -> line.endsWith(errors.get(0).substring("error: ".length())));
+        }
+    }
+
+    private static void create(Admin admin, String topic, Map<String, String> settings) throws Exception {
+        admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(settings)))
+                .all()
+                .get(1, TimeUnit.MINUTES);
     }
 
     private static void assertStartSays(BrokerConfig config, String sentence) {
