@@ -47,9 +47,15 @@ public record InspectionResponse(
      *
      * @param state null if there is none
      * @param error a name of Kafka's errors; null if there is one
+     * @param diskFull whether it refuses records for that reason; false from releases that do not say
      */
     public record ReplicaAnswer(
-            @Nullable ReplicaState state, @Nullable String error) {}
+            @Nullable ReplicaState state, @Nullable String error, boolean diskFull) {
+        /** With room on its disk. */
+        public ReplicaAnswer(@Nullable ReplicaState state, @Nullable String error) {
+            this(state, error, false);
+        }
+    }
 
     /**
      * What a reader has not read of a partition, as its leader knows.

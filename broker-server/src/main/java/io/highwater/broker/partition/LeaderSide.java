@@ -119,6 +119,11 @@ public final class LeaderSide {
                 .join();
     }
 
+    /** Whether writes are refused for lack of space. */
+    public boolean isDiskFull() {
+        return tasks.directory().refusesRecords();
+    }
+
     private Future<AppendOutcome> append(
             MemoryRecords records,
             AppendOrigin origin,
@@ -126,7 +131,7 @@ public final class LeaderSide {
             int expectedEpoch,
             int timeoutMs,
             ValidationBudget budget) {
-        Errors error = tasks.directory().refusesRecords()
+        Errors error = isDiskFull()
                 ? Errors.KAFKA_STORAGE_ERROR
                 : lock.ask(
                         acks == ACKS_ALL

@@ -169,7 +169,10 @@ public final class BrokerStatus {
         Partition partition = found.partition();
         return partition == null
                 ? new ReplicaAnswer(null, found.error().name())
-                : new ReplicaAnswer(partition.state().with(remoteParts.apply(partition)), null);
+                : new ReplicaAnswer(
+                        partition.state().with(remoteParts.apply(partition)),
+                        null,
+                        partition.leaderSide().isDiskFull());
     }
 
     private static List<Unread> unread(@Nullable Hosted here, List<Position> asked) {

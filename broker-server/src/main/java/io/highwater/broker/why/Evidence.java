@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param wallMs when, in milliseconds since 1970
  * @param facts by broker
  * @param leaders the state of the leader of each partition in question, if it answered
+ * @param lost the partitions whose leader has its replica offline, and that leader
+ * @param full those whose leader has a full disk, and that leader
  * @param transactions the open ones, if a leader knows of one
  * @param gaps a sentence for each broker that could not be asked, by broker
  */
@@ -38,6 +40,8 @@ record Evidence(
         long wallMs,
         Map<Integer, GroupFacts> facts,
         Map<PartitionName, ReplicaState> leaders,
+        Map<PartitionName, Integer> lost,
+        Map<PartitionName, Integer> full,
         List<CoordinatedTransaction> transactions,
         Map<Integer, String> gaps) {
     /** A transaction holds readers back once it has been open for so long. */

@@ -30,6 +30,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +68,8 @@ public record Inquiry(
         private final GroupQuery elsewhere;
         private final Map<Integer, GroupFacts> facts = new TreeMap<>();
         private final Map<PartitionName, ReplicaState> leaders = new HashMap<>();
+        private final Map<PartitionName, Integer> lost = new TreeMap<>();
+        private final Map<PartitionName, Integer> full = new TreeMap<>();
         private final List<CoordinatedTransaction> transactions = new ArrayList<>();
         private final Map<Integer, String> gaps = new TreeMap<>();
 
@@ -83,7 +86,8 @@ public record Inquiry(
                             isTransactionOpen() ? allBrokers() : Set.of(),
                             id -> InspectionRequest.openTransactions(),
                             (id, answer) -> transactions.addAll(answer.transactions())))
-                    .thenApply(done -> new Evidence(now, wallClockMs.getAsLong(), facts, leaders, transactions, gaps));
+                    .thenApply(done ->
+                            new Evidence(now, wallClockMs.getAsLong(), facts, leaders, lost, full, transactions, gaps));
         }
 
         private Set<Integer> allBrokers() {
@@ -141,13 +145,22 @@ public record Inquiry(
             return ask(
                     byLeader.keySet(),
                     id -> InspectionRequest.replicas(byLeader.getOrDefault(id, List.of())),
-                    (id, answer) -> answer.replicas().forEach(this::onReplica));
+                    (id, answer) -> onReplicas(id, byLeader.getOrDefault(id, List.of()), answer.replicas()));
         }
 
-        private void onReplica(ReplicaAnswer answer) {
-            ReplicaState state = answer.state();
-            if (state != null && state.leads()) {
-                leaders.put(new PartitionName(state.topic(), state.partition()), state);
+        /** The answers are in the order of the request. */
+        private void onReplicas(int broker, List<PartitionName> asked, List<ReplicaAnswer> answers) {
+            for (int i = 0; i < Math.min(asked.size(), answers.size()); i++) {
+                ReplicaAnswer answer = answers.get(i);
+                ReplicaState state = answer.state();
+                if (state != null && state.leads()) {
+                    leaders.put(asked.get(i), state);
+                    if (answer.diskFull()) {
+                        full.put(asked.get(i), broker);
+                    }
+                } else if (Errors.KAFKA_STORAGE_ERROR.name().equals(answer.error())) {
+                    lost.put(asked.get(i), broker);
+                }
             }
         }
 

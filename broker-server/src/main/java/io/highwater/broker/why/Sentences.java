@@ -8,6 +8,7 @@ import io.highwater.coordination.history.Phrases;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 
 /** Words that answers about groups and about topics share. */
@@ -37,8 +38,36 @@ final class Sentences {
         return (ids.size() == 1 ? "broker " : "brokers ") + names(ids);
     }
 
-    /** Adds a finding if some of these partitions have no leader. */
+    /** Adds findings if some of these partitions have no leader, or one without a working replica. */
     static void addOffline(Evidence evidence, Collection<PartitionName> partitions, List<Finding> findings) {
+        addLeaderless(evidence, partitions, findings);
+        List<PartitionName> lost =
+                partitions.stream().filter(evidence.lost()::containsKey).toList();
+        if (!lost.isEmpty()) {
+            findings.add(new Finding(
+                    "PARTITION_OFFLINE",
+                    true,
+                    null,
+                    partitions(lost) + " cannot be read or written: the leader's replica on "
+                            + brokersOf(lost, evidence.lost()) + " is offline. The broker's log has the cause."));
+        }
+    }
+
+    /** "Partition a-0", "Partitions a-0 and a-1". */
+    static String partitions(Collection<PartitionName> names) {
+        return (names.size() == 1 ? "Partition " : "Partitions ") + names(names);
+    }
+
+    static String brokersOf(Collection<PartitionName> names, Map<PartitionName, Integer> brokers) {
+        return brokers(names.stream()
+                .map(brokers::get)
+                .filter(Objects::nonNull)
+                .distinct()
+                .sorted()
+                .toList());
+    }
+
+    private static void addLeaderless(Evidence evidence, Collection<PartitionName> partitions, List<Finding> findings) {
         List<PartitionName> offline =
                 partitions.stream().filter(evidence::isOffline).toList();
         if (offline.isEmpty()) {
@@ -56,7 +85,6 @@ final class Sentences {
                 "PARTITION_OFFLINE",
                 true,
                 null,
-                (offline.size() == 1 ? "Partition " : "Partitions ") + names(offline)
-                        + " cannot be read or written: no replica on " + brokers(replicas) + " can lead."));
+                partitions(offline) + " cannot be read or written: no replica on " + brokers(replicas) + " can lead."));
     }
 }

@@ -65,6 +65,7 @@ final class TopicDiagnosis {
 
     private WhyReport report() {
         Sentences.addOffline(evidence, partitions, findings);
+        addFullDisks();
         addReplication("UNDER_MIN_ISR", ReplicaState::isUnderMinIsr, "writes with acks=all are refused");
         addReplication(
                 "UNDER_REPLICATED", state -> state.isUnderReplicated() && !state.isUnderMinIsr(), "writes go on");
@@ -146,6 +147,19 @@ final class TopicDiagnosis {
                 null,
                 "In " + names(found) + " the replicas on " + Sentences.brokers(missing) + " are out of sync; " + effect
                         + "."));
+    }
+
+    private void addFullDisks() {
+        List<PartitionName> full =
+                partitions.stream().filter(evidence.full()::containsKey).toList();
+        if (!full.isEmpty()) {
+            findings.add(new Finding(
+                    "DISK_FULL",
+                    true,
+                    null,
+                    Sentences.partitions(full) + " cannot be written: the leader's disk on "
+                            + Sentences.brokersOf(full, evidence.full()) + " is full."));
+        }
     }
 
     private void addDamage() {

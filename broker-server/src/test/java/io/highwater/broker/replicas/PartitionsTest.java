@@ -486,6 +486,7 @@ class PartitionsTest {
 
             assertThat(node.failed).isEmpty();
             assertThat(produce(node, "orders", 0, "x").error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+            assertThat(hosted(node, "orders", 0).leaderSide().isDiskFull()).isTrue();
             node.freeRoom();
             assertThat(produce(node, "orders", 0, "x").error()).isEqualTo(Errors.NONE);
         }

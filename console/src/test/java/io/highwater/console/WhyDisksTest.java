@@ -1,0 +1,69 @@
+package io.highwater.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.highwater.broker.inspection.GroupFacts;
+import io.highwater.broker.inspection.InspectionResponse;
+import io.highwater.broker.inspection.InspectionResponse.ReplicaAnswer;
+import io.highwater.broker.inspection.LeaderState;
+import io.highwater.broker.inspection.ReplicaState;
+import io.highwater.broker.journal.IsrHistory;
+import io.highwater.broker.journal.Journal;
+import io.highwater.broker.status.BrokerStatus;
+import io.highwater.broker.why.Inquiry;
+import io.highwater.broker.why.WhyReport;
+import io.highwater.controlplane.ClusterImage;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Asked at a controller. Broker 3 has the only replica of a topic. */
+class WhyDisksTest {
+    private final ClusterImage image = ClusterImage.builder()
+            .broker(TestImages.brokerWithHttp(3))
+            .topic(TestImages.topic("orders", 1, 3))
+            .build();
+
+    @Test
+    void aLeaderWhoseReplicaIsOfflineIsTrouble() throws Exception {
+        WhyReport report = whyWith(new ReplicaAnswer(null, "KAFKA_STORAGE_ERROR"));
+
+        assertThat(report.summary()).doesNotContain("nothing keeps it");
+        assertThat(report.findings()).singleElement().satisfies(finding -> {
+            assertThat(finding.cause()).isEqualTo("PARTITION_OFFLINE");
+            assertThat(finding.text()).contains("orders-0 cannot be read or written", "broker 3");
+        });
+    }
+
+    @Test
+    void aLeaderWithAFullDiskIsTrouble() throws Exception {
+        LeaderState leader = new LeaderState(0, List.of(3), 1, List.of(), true, 0, false, null, null, List.of());
+        ReplicaState state =
+                new ReplicaState("orders", 0, 3, 0, 0, 0, 0, 0, -1, new ReplicaState.LogSize(0, 0, 1, 0), leader);
+
+        assertThat(whyWith(new ReplicaAnswer(state, null, false)).summary()).contains("nothing keeps it");
+        assertThat(whyWith(new ReplicaAnswer(state, null, true)).findings())
+                .singleElement()
+                .satisfies(finding -> {
+                    assertThat(finding.cause()).isEqualTo("DISK_FULL");
+                    assertThat(finding.text()).contains("orders-0", "broker 3");
+                });
+    }
+
+    private WhyReport whyWith(ReplicaAnswer replica) throws Exception {
+        CompletableFuture<@Nullable InspectionResponse> answer = new CompletableFuture<>();
+        answer.complete(
+                new InspectionResponse(List.of(replica), List.of(), null, List.of(), List.of(), List.of(), List.of())
+                        .with(new GroupFacts(true, false, List.of(), List.of(), List.of(), List.of())));
+        Inquiry why = new Inquiry(
+                new BrokerStatus(1, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5)),
+                (broker, request) -> answer,
+                () -> image,
+                () -> 5,
+                Runnable::run);
+        return Objects.requireNonNull(why.topic("orders").toCompletableFuture().get(30, TimeUnit.SECONDS));
+    }
+}
