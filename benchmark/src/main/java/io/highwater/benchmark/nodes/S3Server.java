@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ public final class S3Server {
     private static final Pattern KEY = Pattern.compile("<Key>([^<]+)</Key>");
 
     private final int firstPort;
+    private final String secret = UUID.randomUUID().toString();
     private final byte[] buffer = new byte[1 << 20];
     private @Nullable Process process;
 
@@ -34,6 +36,11 @@ public final class S3Server {
 
     /** Returns when it takes objects. */
     void start(Workspace workspace, Path directory) throws Exception {
+        Files.createDirectories(directory);
+        Path users = Files.writeString(directory.resolve("users.json"), """
+                {"identities": [{"name": "anonymous", "actions": ["Admin"]},
+                  {"name": "broker", "actions": ["Admin"], "credentials": [{"accessKey": "%s", "secretKey": "%<s"}]}]}
+                """.formatted(secret));
         List<String> command = new ArrayList<>(List.of(
                 "weed",
                 "server",
@@ -45,13 +52,13 @@ public final class S3Server {
                 "-master.volumeSizeLimitMB=1024",
                 "-volume.max=100",
                 "-s3",
+                "-s3.config=" + users,
                 "-s3.port.iceberg=0"));
         int port = firstPort;
         for (String part : PARTS) {
             command.add("-" + part + ".port=" + port++);
             command.add("-" + part + ".port.grpc=" + port++);
         }
-        Files.createDirectories(directory);
         try {
             process = workspace.start(command, workspace.log("seaweedfs"));
         } catch (IOException e) {
@@ -72,12 +79,12 @@ public final class S3Server {
         }
     }
 
-    /** Of a broker. The server does not look at the keys. */
+    /** Of a broker. */
     Map<String, Object> settings() {
         return Map.of(
                 "rsm.config.address", "s3://" + BUCKET + "/kafka?region=us-east-1&endpoint=" + endpoint(),
-                "rsm.config.storage.aws.access.key.id", "any",
-                "rsm.config.storage.aws.secret.access.key", "any");
+                "rsm.config.storage.aws.access.key.id", secret,
+                "rsm.config.storage.aws.secret.access.key", secret);
     }
 
     /** The first thousand, in order. */

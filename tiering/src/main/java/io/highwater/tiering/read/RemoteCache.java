@@ -50,7 +50,7 @@ final class RemoteCache {
     }
 
     /** Keeps a value from being freed. */
-    final class Lease<V extends Value> {
+    static final class Lease<V extends Value> {
         private final Entry entry;
         private final Class<V> type;
         private final AtomicBoolean released = new AtomicBoolean();
