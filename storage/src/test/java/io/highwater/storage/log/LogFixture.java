@@ -44,6 +44,9 @@ final class LogFixture implements BackgroundTasks {
     @Nullable
     IOException checkpointFailure;
 
+    /** Runs whenever the log asks for a task or for its checkpoints. */
+    Runnable beforeCall = () -> {};
+
     private final BatchValidator validator = new BatchValidator();
 
     LogFixture(Path directory) {
@@ -183,11 +186,13 @@ final class LogFixture implements BackgroundTasks {
 
     @Override
     public void soon(String what, Task task) {
+        beforeCall.run();
         soon.add(task);
     }
 
     @Override
     public void later(String what, long delayMs, Task task) {
+        beforeCall.run();
         later.add(task);
     }
 
@@ -196,6 +201,7 @@ final class LogFixture implements BackgroundTasks {
 
     @Override
     public void checkpointShorterLog() throws IOException {
+        beforeCall.run();
         checkpoints++;
         if (checkpointFailure != null) {
             throw checkpointFailure;
