@@ -91,6 +91,17 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
 
     /** As above, with settings by topic. */
     TestNode(Map<String, TopicView> topics, Map<String, Map<String, String>> settings, Path... paths) throws Exception {
+        this(topics, settings, RemoteLogs.NONE, paths);
+    }
+
+    /** With tiered storage, which the test plays. */
+    public TestNode(RemoteLogs remote, Path path) throws Exception {
+        this(Map.of(), Map.of(), remote, path);
+    }
+
+    private TestNode(
+            Map<String, TopicView> topics, Map<String, Map<String, String>> settings, RemoteLogs remote, Path... paths)
+            throws Exception {
         configs.putAll(settings);
         this.topics = new LinkedHashMap<>(topics);
         directories = LogDirectory.openAll(List.of(paths), ID, null);
@@ -102,6 +113,8 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
                 "/elsewhere",
                 "log.dirs",
                 Stream.of(paths).map(Path::toString).collect(Collectors.joining(",")),
+                "remote.log.storage.system.enable",
+                Boolean.toString(remote != RemoteLogs.NONE),
                 "process.roles",
                 "broker,controller",
                 "node.id",
@@ -126,7 +139,7 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
                         new Listener(),
                         this,
                         new Metrics(1, Dialects.usual()),
-                        RemoteLogs.NONE),
+                        remote),
                 cause -> {});
         previousEpoch = partitions.use(directories);
         apply(List.of(), Set.of());
