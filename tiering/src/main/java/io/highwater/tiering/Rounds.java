@@ -19,6 +19,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
@@ -58,13 +59,14 @@ final class Rounds {
             MetadataTopic topic,
             RemoteStore store,
             Supplier<TieringSettings> settings,
-            Problems problems) {
+            Problems problems,
+            LongSupplier nanos) {
         this.host = host;
         this.topic = topic;
         this.store = store;
         this.settings = settings;
         this.problems = problems;
-        copyQuota = new ByteQuota(() -> settings.get().copyBytesPerSecond(), System::nanoTime);
+        copyQuota = new ByteQuota(() -> settings.get().copyBytesPerSecond(), nanos);
         followers = new Workers("tiering-metadata", settings.get().metadataThreads());
         copiers = new Workers("tiering-copy", settings.get().copyThreads());
         deleters = new Workers("tiering-delete", settings.get().deleteThreads());

@@ -17,7 +17,6 @@ import io.highwater.tiering.read.RemoteReader;
 import io.highwater.tiering.read.RemoteRecords;
 import io.highwater.tiering.read.TieredLog;
 import io.highwater.tiering.store.StorePlugins;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +27,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
@@ -40,28 +40,35 @@ import org.slf4j.LoggerFactory;
 /** Tiered storage on one broker. No call but {@link #close} waits. Any thread. */
 public final class Tiering implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Tiering.class);
-    private static final long STOP_SECONDS = 5;
+    private static final long STOP_MS = 5_000;
 
     private final Supplier<TieringSettings> settings;
     private final RemoteStore store;
     private final Problems problems;
     private final Rounds rounds;
+    private final HangWatch hangs;
     private final ThreadPoolExecutor readers;
     private final RemoteReader reader;
     private final ByteQuota fetchQuota;
     private final Workers rebuilds;
 
-    Tiering(RemoteStorageManager manager, TieringHost host, MetadataTopic topic, Supplier<TieringSettings> settings) {
+    Tiering(
+            RemoteStorageManager manager,
+            TieringHost host,
+            MetadataTopic topic,
+            Supplier<TieringSettings> settings,
+            LongSupplier nanos) {
         TieringSettings atStart = settings.get();
         this.settings = settings;
         store = new RemoteStore(manager);
         problems = new Problems(host);
-        rounds = new Rounds(host, topic, store, settings, problems);
+        rounds = new Rounds(host, topic, store, settings, problems, nanos);
+        hangs = new HangWatch(problems, nanos);
         readers = Workers.pool(
                 "tiering-read", atStart.readerThreads(), new LinkedBlockingQueue<>(atStart.maxWaitingReads()));
         reader = new RemoteReader(
-                store, readers, atStart.cacheBytes(), () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-        fetchQuota = new ByteQuota(() -> settings.get().fetchBytesPerSecond(), System::nanoTime);
+                store, readers, atStart.cacheBytes(), () -> TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong()));
+        fetchQuota = new ByteQuota(() -> settings.get().fetchBytesPerSecond(), nanos);
         rebuilds = new Workers("tiering-rebuild", atStart.metadataThreads());
     }
 
@@ -73,12 +80,15 @@ public final class Tiering implements AutoCloseable {
             Supplier<TieringSettings> settings) {
         RemoteStorageManager manager =
                 StorePlugins.open(brokerSettings, settings.get().nodeId(), new PastCopies(topic)::exist);
-        return new Tiering(manager, host, topic, settings);
+        return new Tiering(manager, host, topic, settings, System::nanoTime);
     }
 
     /** Begins the rounds of copies and deletions. */
     public void start() {
-        rounds.start(reader::dropIdle);
+        rounds.start(() -> {
+            reader.dropIdle();
+            hangs.check(store.running(), rounds.tiers().keySet());
+        });
     }
 
     /** A replica is new, or has a new role. */
@@ -193,26 +203,46 @@ public final class Tiering implements AutoCloseable {
     public void stop() {
         problems.close();
         pools().forEach(ThreadPoolExecutor::shutdown);
-        store.endCalls();
+        runAside(store::endCalls);
     }
 
-    /** Waits a few seconds for the threads; a plug-in that hangs is left behind. */
+    /** Waits a few seconds for the threads, and for the store to close; what hangs is left behind. */
     @Override
     public void close() {
+        close(STOP_MS);
+    }
+
+    void close(long waitMs) {
         stop();
-        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_SECONDS);
+        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs);
         try {
             for (ThreadPoolExecutor pool : pools()) {
                 if (!pool.awaitTermination(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-                    LOG.warn("A call to the remote store has not ended within {} s", STOP_SECONDS);
+                    LOG.warn("A call to the remote store has not ended within {} ms", waitMs);
                 }
             }
-            store.close();
+            Thread closing = runAside(this::closeStore);
+            closing.join(waitMs);
+            if (closing.isAlive()) {
+                LOG.warn("The remote store has not closed within {} ms", waitMs);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (IOException | RuntimeException | LinkageError e) {
+        }
+    }
+
+    private void closeStore() {
+        try {
+            store.close();
+        } catch (Throwable e) { // a plug-in may throw anything
             LOG.warn("Cannot close the remote store", e);
         }
+    }
+
+    private static Thread runAside(Runnable mayHang) {
+        Thread thread = Workers.threads("tiering-stop").newThread(mayHang);
+        thread.start();
+        return thread;
     }
 
     private Optional<RemoteRecords> withinQuota(RemoteRecords records) {

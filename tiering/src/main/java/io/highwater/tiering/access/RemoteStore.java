@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,9 +34,12 @@ public final class RemoteStore implements Closeable {
     private final Map<String, Counters> byTopic = new ConcurrentHashMap<>();
 
     /** The threads in a call. Only they are interrupted: elsewhere that would close the files of a log. */
-    private final Set<Thread> calling = new HashSet<>();
+    private final Map<Thread, Call> calling = new ConcurrentHashMap<>();
 
     private boolean closed;
+
+    /** A call that has not returned yet. */
+    public record Call(Activity activity, RemoteLogSegmentMetadata segment, long recordBytes) {}
 
     /** Becomes the owner of the manager. */
     public RemoteStore(RemoteStorageManager manager) {
@@ -105,10 +108,15 @@ public final class RemoteStore implements Closeable {
         topics.forEach(topic -> byTopic.computeIfAbsent(topic, name -> new Counters()));
     }
 
-    /** Interrupts the calls that are under way, and refuses later ones. */
+    /** The calls that are under way; each is the same object for as long as it lasts. */
+    public List<Call> running() {
+        return List.copyOf(calling.values());
+    }
+
+    /** Interrupts the calls that are under way, and refuses later ones. Waits for a call that hangs in a file. */
     public synchronized void endCalls() {
         closed = true;
-        calling.forEach(Thread::interrupt);
+        calling.keySet().forEach(Thread::interrupt);
     }
 
     @Override
@@ -137,7 +145,7 @@ public final class RemoteStore implements Closeable {
 
     private <T> T call(Activity activity, RemoteLogSegmentMetadata segment, long recordBytes, Callable<T> work)
             throws IOException {
-        enter();
+        enter(new Call(activity, segment, recordBytes));
         boolean failed = true;
         try {
             T result = work.call();
@@ -155,11 +163,11 @@ public final class RemoteStore implements Closeable {
         }
     }
 
-    private synchronized void enter() throws IOException {
+    private synchronized void enter(Call call) throws IOException {
         if (closed) {
             throw new IOException("this broker is shutting down");
         }
-        calling.add(Thread.currentThread());
+        calling.put(Thread.currentThread(), call);
     }
 
     private synchronized void leave() {

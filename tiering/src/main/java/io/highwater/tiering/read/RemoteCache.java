@@ -24,6 +24,12 @@ final class RemoteCache {
     /** What nobody has asked for in this time is dropped. */
     static final long IDLE_MS = 60_000;
 
+    /** A read that takes longer gets no more waiters: they would pile up for as long as the store hangs. */
+    static final long LATE_MS = 30_000;
+
+    /** A read that takes longer is made again, in case only this call hangs. */
+    static final long LOST_MS = 120_000;
+
     /** Counted for each entry, besides its value. */
     private static final int ENTRY_BYTES = 256;
 
@@ -76,6 +82,7 @@ final class RemoteCache {
         final CompletableFuture<Value> value = new CompletableFuture<>();
         long sizeBytes = ENTRY_BYTES;
         long aheadBytes;
+        long addedMs;
         long usedMs;
         long loadedMs;
 
@@ -102,6 +109,11 @@ final class RemoteCache {
         entry = entry == null ? load(key, loader) : entry;
         aheadBytes -= entry.aheadBytes;
         entry.aheadBytes = 0;
+        if (isLoadingFor(entry, LATE_MS)) {
+            entry = new Entry();
+            entry.value.completeExceptionally(
+                    new IOException("the store has not answered for " + LATE_MS / 1000 + " s"));
+        }
         entry.users.incrementAndGet();
         return new Lease<>(entry, type);
     }
@@ -164,15 +176,24 @@ final class RemoteCache {
             remove(key);
             return null;
         }
+        if (entry != null && isLoadingFor(entry, LOST_MS)) {
+            remove(key);
+            return null;
+        }
         if (entry != null) {
             entry.usedMs = nowMs;
         }
         return entry;
     }
 
+    private boolean isLoadingFor(Entry entry, long ms) {
+        return !entry.value.isDone() && monotonicMs.getAsLong() - entry.addedMs >= ms;
+    }
+
     private Entry add(Object key) {
         Entry entry = new Entry();
-        entry.usedMs = monotonicMs.getAsLong();
+        entry.addedMs = monotonicMs.getAsLong();
+        entry.usedMs = entry.addedMs;
         entries.put(key, entry);
         sizeBytes += entry.sizeBytes;
         return entry;
