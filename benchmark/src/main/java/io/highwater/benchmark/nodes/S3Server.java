@@ -23,10 +23,10 @@ public final class S3Server {
     static final int PORTS = 2 * PARTS.size();
 
     private static final String BUCKET = "benchmark";
+    private static final String SECRET = UUID.randomUUID().toString();
     private static final Pattern KEY = Pattern.compile("<Key>([^<]+)</Key>");
 
     private final int firstPort;
-    private final String secret = UUID.randomUUID().toString();
     private final byte[] buffer = new byte[1 << 20];
     private @Nullable Process process;
 
@@ -40,7 +40,7 @@ public final class S3Server {
         Path users = Files.writeString(directory.resolve("users.json"), """
                 {"identities": [{"name": "anonymous", "actions": ["Admin"]},
                   {"name": "broker", "actions": ["Admin"], "credentials": [{"accessKey": "%s", "secretKey": "%<s"}]}]}
-                """.formatted(secret));
+                """.formatted(SECRET));
         List<String> command = new ArrayList<>(List.of(
                 "weed",
                 "server",
@@ -83,8 +83,8 @@ public final class S3Server {
     Map<String, Object> settings() {
         return Map.of(
                 "rsm.config.address", "s3://" + BUCKET + "/kafka?region=us-east-1&endpoint=" + endpoint(),
-                "rsm.config.storage.aws.access.key.id", secret,
-                "rsm.config.storage.aws.secret.access.key", secret);
+                "rsm.config.storage.aws.access.key.id", SECRET,
+                "rsm.config.storage.aws.secret.access.key", SECRET);
     }
 
     /** The first thousand, in order. */
