@@ -27,7 +27,9 @@ final class Problems {
 
     private record Key(TopicIdPartition partition, Activity activity) {}
 
-    private record Cause(String text, long atNanos) {}
+    /** @param place only a success there ends it; null if any does */
+    private record Cause(
+            String text, long atNanos, @Nullable Object place) {}
 
     /** Work that can fail; returns whether there is more of it. */
     interface Step {
@@ -51,9 +53,14 @@ final class Problems {
     }
 
     void onFailure(TopicIdPartition partition, Activity activity, Throwable cause) {
+        onFailure(partition, activity, cause, null);
+    }
+
+    /** @param place the part of the log that fails while others may work; null if all of it does */
+    void onFailure(TopicIdPartition partition, Activity activity, Throwable cause, @Nullable Object place) {
         boolean isExpected = cause instanceof IOException || cause instanceof KafkaException;
         String text = "Cannot " + activity.words() + ": " + (isExpected ? cause.getMessage() : cause);
-        if (!closed && causes.put(new Key(partition, activity), new Cause(text, System.nanoTime())) == null) {
+        if (!closed && causes.put(new Key(partition, activity), new Cause(text, System.nanoTime(), place)) == null) {
             host.onEvent(partition.topicPartition(), true, text);
             if (!isExpected) {
                 LOG.error("[{}] {}", partition.topicPartition(), text, cause);
@@ -62,7 +69,13 @@ final class Problems {
     }
 
     void onSuccess(TopicIdPartition partition, Activity activity) {
-        if (!causes.isEmpty() && causes.remove(new Key(partition, activity)) != null) {
+        onSuccess(partition, activity, null);
+    }
+
+    void onSuccess(TopicIdPartition partition, Activity activity, @Nullable Object place) {
+        Key key = new Key(partition, activity);
+        Cause cause = causes.get(key);
+        if (cause != null && (cause.place == null || cause.place.equals(place)) && causes.remove(key, cause)) {
             host.onEvent(partition.topicPartition(), false, "No longer fails to " + activity.words());
         }
     }

@@ -11,12 +11,14 @@ import io.highwater.tiering.metadata.MetadataTopic;
 import io.highwater.tiering.metadata.PastCopies;
 import io.highwater.tiering.metadata.StoredSegments;
 import io.highwater.tiering.plan.RemoteLog;
+import io.highwater.tiering.read.DamagedSegmentException;
 import io.highwater.tiering.read.NotReadyException;
 import io.highwater.tiering.read.RemoteFetch;
 import io.highwater.tiering.read.RemoteReader;
 import io.highwater.tiering.read.RemoteRecords;
 import io.highwater.tiering.read.TieredLog;
 import io.highwater.tiering.store.StorePlugins;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -113,7 +115,7 @@ public final class Tiering implements AutoCloseable {
         if (!fetchQuota.tryUse(0)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return watched(partition, reader.read(tiered(partition, log), fetch))
+        return watched(partition, fetch.offset(), reader.read(tiered(partition, log), fetch))
                 .thenApply(read -> read.flatMap(this::withinQuota));
     }
 
@@ -125,6 +127,7 @@ public final class Tiering implements AutoCloseable {
             TopicIdPartition partition, PartitionLog log, long timestampMs, long endOffset, long timeoutMs) {
         return watched(
                         partition,
+                        Instant.ofEpochMilli(timestampMs),
                         reader.find(tiered(partition, log), timestampMs, endOffset)
                                 .orTimeout(timeoutMs, TimeUnit.MILLISECONDS))
                 .thenApply(found -> found.orElseThrow(() -> new ReplicaNotAvailableException("ask again")));
@@ -263,16 +266,25 @@ public final class Tiering implements AutoCloseable {
         return new TieredLog(log, tier == null ? RemoteLog.EMPTY : tier.remote());
     }
 
-    /** Notes the outcome of a read. The result is empty if it is worth asking again. */
-    private <T> CompletableFuture<Optional<T>> watched(TopicIdPartition partition, CompletableFuture<T> read) {
+    /**
+     * Notes the outcome of a read. The result is empty if it is worth asking again.
+     *
+     * @param place the offset or time that is asked for; reads of others do not show that damage is gone
+     */
+    private <T> CompletableFuture<Optional<T>> watched(
+            TopicIdPartition partition, Object place, CompletableFuture<T> read) {
         return read.handle((result, thrown) -> {
             Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
             if (cause == null) {
-                problems.onSuccess(partition, Activity.FETCH);
+                problems.onSuccess(partition, Activity.FETCH, place);
                 return Optional.of(result);
             }
             if (cause instanceof NotReadyException) {
                 rounds.hurry(partition);
+            } else if (cause instanceof DamagedSegmentException) {
+                store.countDamagedRead(partition.topic());
+                problems.onFailure(partition, Activity.FETCH, cause, place);
+                throw new CompletionException(cause);
             } else if (!(cause instanceof RejectedExecutionException)) {
                 problems.onFailure(partition, Activity.FETCH, cause);
                 throw new CompletionException(cause);

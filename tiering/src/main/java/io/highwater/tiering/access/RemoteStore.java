@@ -92,6 +92,11 @@ public final class RemoteStore implements Closeable {
         });
     }
 
+    /** Counts a failed read, although the call for its bytes has succeeded. */
+    public void countDamagedRead(String topic) {
+        count(topic, Activity.FETCH, true, 0);
+    }
+
     /** The counts of all topics together, deleted ones too. */
     public Counters total() {
         return total;
@@ -155,11 +160,15 @@ public final class RemoteStore implements Closeable {
             throw new IOException(nameOf(segment) + ": " + causes(e), e);
         } finally {
             leave();
-            total.add(activity, failed, recordBytes);
-            Counters ofTopic = byTopic.get(segment.topicIdPartition().topic());
-            if (ofTopic != null) {
-                ofTopic.add(activity, failed, recordBytes);
-            }
+            count(segment.topicIdPartition().topic(), activity, failed, recordBytes);
+        }
+    }
+
+    private void count(String topic, Activity activity, boolean failed, long recordBytes) {
+        total.add(activity, failed, recordBytes);
+        Counters ofTopic = byTopic.get(topic);
+        if (ofTopic != null) {
+            ofTopic.add(activity, failed, recordBytes);
         }
     }
 
