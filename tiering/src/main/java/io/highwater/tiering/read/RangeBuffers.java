@@ -42,9 +42,4 @@ final class RangeBuffers {
             free.push(buffer);
         }
     }
-
-    /** The direct buffers that have not been given back. */
-    synchronized int taken() {
-        return allocated - free.size();
-    }
 }

@@ -98,11 +98,6 @@ public final class RemoteReader {
         return cache.sizeBytes();
     }
 
-    /** The direct buffers that the cache or a reader has. */
-    int buffersInUse() {
-        return buffers.taken();
-    }
-
     private CompletableFuture<RemoteRecords> read(
             TieredLog log, RemoteFetch fetch, Span span, RangeIndex index, int position) {
         RemoteLogSegmentMetadata segment = span.segment();

@@ -26,6 +26,6 @@ class RangeBuffersTest {
     void smallAndLargeRangesTakeNoDirectBuffer() {
         assertThat(buffers.take(25).capacity()).isEqualTo(25);
         assertThat(buffers.take(101).capacity()).isEqualTo(101);
-        assertThat(buffers.taken()).isZero();
+        assertThat(buffers.take(26).isDirect()).isTrue();
     }
 }

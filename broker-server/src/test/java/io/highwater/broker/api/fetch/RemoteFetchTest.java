@@ -1,6 +1,7 @@
 package io.highwater.broker.api.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.metrics.Dialects;
@@ -20,6 +21,7 @@ import io.highwater.wire.frame.LeasedRecords;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -57,9 +60,10 @@ class RemoteFetchTest {
     private TopicView topic;
     private FetchHandler handler;
 
-    private record Read(long upperBound, CompletableFuture<Optional<RemoteLogs.Records>> result) {
+    private record Read(
+            long upperBound, CompletableFuture<Optional<RemoteLogs.Records>> result, AtomicInteger releases) {
         void deliver() {
-            result.complete(Optional.of(new RemoteLogs.Records(OLD.buffer(), null, () -> {})));
+            result.complete(Optional.of(new RemoteLogs.Records(OLD.buffer(), null, releases::incrementAndGet)));
         }
     }
 
@@ -67,7 +71,7 @@ class RemoteFetchTest {
         @Override
         public CompletableFuture<Optional<Records>> read(
                 TopicIdPartition id, PartitionLog log, FetchSpec spec, long upperBound) {
-            Read read = new Read(upperBound, new CompletableFuture<>());
+            Read read = new Read(upperBound, new CompletableFuture<>(), new AtomicInteger());
             reads.add(read);
             if (isCached) {
                 read.deliver();
@@ -120,6 +124,24 @@ class RemoteFetchTest {
 
         assertThat(sizes(response)).containsExactly(OLD.sizeInBytes());
         assertThat(reads).hasSize(1);
+    }
+
+    @Test
+    void theMemoryOfARemoteReadGoesBackWhenItsResponseIsWrittenOrWasSentWithoutIt() throws Exception {
+        moveToStore(0, batch());
+        moveToStore(1, batch());
+        var answer = fetch(request(2));
+        reads.get(0).deliver();
+        FetchResponseData response = answer.await(1, TimeUnit.MINUTES);
+        assertThat(reads.get(0).releases()).hasValue(0);
+
+        LeasedRecords.releaseAll(response);
+        reads.get(1).deliver();
+
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(reads)
+                        .extracting(read -> read.releases().get())
+                        .containsExactly(1, 1));
     }
 
     /** A follower can be in this state: another replica has copied the segment, and the marker is not here yet. */
