@@ -222,6 +222,7 @@ public final class Tiering implements AutoCloseable {
             for (ThreadPoolExecutor pool : pools()) {
                 if (!pool.awaitTermination(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                     LOG.warn("A call to the remote store has not ended within {} ms", waitMs);
+                    break;
                 }
             }
             Thread closing = runAside(this::closeStore);

@@ -6,6 +6,7 @@ import static io.highwater.tiering.plan.Segments.PARTITION;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.storage.log.LogTiering;
 import io.highwater.tiering.access.RemoteStore;
 import io.highwater.tiering.metadata.MetadataPartition;
 import io.highwater.tiering.plan.Span;
@@ -114,6 +115,22 @@ class CopyTest {
 
         assertThat(metadata.segmentsOf(PARTITION).segments()).hasSize(1);
         assertThat(leader.retain()).isOne();
+    }
+
+    /** KAFKA-20732. */
+    @Test
+    void aNewLeaderCountsSegmentsThatAreInBothTiersOnce() throws IOException {
+        open(Map.of("retention.bytes", Integer.toString(2 * SEGMENT_BYTES), "local.retention.bytes", "-2"), 2);
+        round();
+        leader.onCopied(LogTiering.UNKNOWN, leader.log().epochs());
+        tier = new ReplicaTier(leader, metadata);
+
+        round();
+        assertThat(leader.log().logStartOffset()).isZero();
+
+        leader.write(1);
+        round();
+        assertThat(leader.log().logStartOffset()).isOne();
     }
 
     /** Of three sealed segments. The limits of bytes are given in segments; a lag of -1 means the local retention. */

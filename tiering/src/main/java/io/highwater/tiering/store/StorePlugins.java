@@ -2,7 +2,6 @@ package io.highwater.tiering.store;
 
 import static io.highwater.tiering.store.ObjectStores.settingOf;
 
-import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -118,7 +117,7 @@ public final class StorePlugins {
             }
             plugin.configure(settings);
             return plugin;
-        } catch (ReflectiveOperationException | LinkageError | RuntimeException e) {
+        } catch (Throwable e) { // a plug-in may throw anything
             ConfigException failure = new ConfigException(
                     "Cannot load the plug-in " + name + " of " + CLASS_NAME + ": " + describe(e, classPath));
             failure.initCause(e);
@@ -147,7 +146,7 @@ public final class StorePlugins {
             if (plugin != null) {
                 plugin.close();
             }
-        } catch (IOException | LinkageError | RuntimeException e) {
+        } catch (Throwable e) {
             failure.addSuppressed(e);
         }
     }
