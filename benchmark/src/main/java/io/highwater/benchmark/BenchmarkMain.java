@@ -2,7 +2,9 @@ package io.highwater.benchmark;
 
 import io.highwater.benchmark.load.ScrubLoad;
 import io.highwater.benchmark.measure.ProcFiles;
+import io.highwater.benchmark.nodes.ClusterPlan;
 import io.highwater.benchmark.nodes.Product;
+import io.highwater.benchmark.nodes.S3Server;
 import io.highwater.benchmark.nodes.Workspace;
 import io.highwater.benchmark.report.FigureRow;
 import io.highwater.benchmark.report.FigureTable;
@@ -73,6 +75,12 @@ public final class BenchmarkMain {
         progress.print("logs in " + logs);
         List<String> failed = new ArrayList<>();
         for (Section section : options.sections()) {
+            boolean runsAll =
+                    options.sections().size() == options.factors().all().size();
+            if (runsAll && section.store() == ClusterPlan.Store.S3 && !S3Server.isInstalled()) {
+                progress.print(section.name() + ": left out, because SeaweedFS's program weed is not on the PATH");
+                continue;
+            }
             Path data = section.needsDisk() && options.data() == null ? target : place;
             Workspace workspace = new Workspace(data, logs);
             Runtime.getRuntime().addShutdownHook(new Thread(workspace::close));

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** SeaweedFS on loopback, with one bucket that needs no login. */
@@ -32,6 +33,11 @@ public final class S3Server {
 
     S3Server(int firstPort) {
         this.firstPort = firstPort;
+    }
+
+    public static boolean isInstalled() {
+        return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
+                .anyMatch(directory -> Files.isExecutable(Path.of(directory, "weed")));
     }
 
     /** Returns when it takes objects. */
