@@ -76,14 +76,13 @@ class TieredUnderFaultsIT {
             }
             long localStart = tiered.offset(TOPIC, OffsetSpec.earliestLocal());
             long records = readCommitted(tiered);
-            int objects = tiered.objects().size();
 
             tiered.admin().deleteTopics(List.of(TOPIC)).all().get();
             tiered.awaitObjects(left -> assertThat(left).isEmpty());
             System.out.printf(
                     "%d MiB, %d faults: %d committed records read once and in order, no aborted one; the offsets below %d"
-                            + " were only remote; %d objects, and none after the deletion%n",
-                    MIB, FAULTS, records, localStart, objects);
+                            + " were only remote; no object after the deletion%n",
+                    MIB, FAULTS, records, localStart);
         }
     }
 
