@@ -1,5 +1,6 @@
 package io.highwater.tiering;
 
+import io.highwater.tiering.access.Activity;
 import io.highwater.tiering.access.RemoteStore;
 import io.highwater.tiering.access.RemoteStore.Call;
 import java.io.IOException;
@@ -40,10 +41,20 @@ final class HangWatch {
             if (hangs && (!seen.isReported || hosted.contains(partition))) {
                 String cause =
                         RemoteStore.nameOf(call.segment()) + ": the store has not answered for " + seconds + " s";
-                problems.onFailure(partition, call.activity(), new IOException(cause));
+                // Other reads may succeed meanwhile. Copies and deletions wait, and report their own end.
+                problems.onFailure(
+                        partition,
+                        call.activity(),
+                        new IOException(cause),
+                        call.activity() == Activity.FETCH ? call : null);
             }
             next.put(call, new Seen(seen.firstNanos, hangs));
         }
+        calls.forEach((call, seen) -> {
+            if (seen.isReported && !next.containsKey(call)) {
+                problems.onEnd(call.segment().topicIdPartition(), call.activity(), call);
+            }
+        });
         calls = next;
     }
 }

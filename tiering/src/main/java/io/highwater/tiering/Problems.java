@@ -80,6 +80,14 @@ final class Problems {
         }
     }
 
+    /** Ends the problem only if it is one of that place. */
+    void onEnd(TopicIdPartition partition, Activity activity, Object place) {
+        Cause cause = causes.get(new Key(partition, activity));
+        if (cause != null && cause.place != null) {
+            onSuccess(partition, activity, place);
+        }
+    }
+
     /** Forgets, without an event, what nobody will try again, and reads that nobody has tried for some time. */
     void forget(BiPredicate<TopicIdPartition, Activity> isOver) {
         causes.keySet().removeIf(key -> isOver.test(key.partition, key.activity));

@@ -4,7 +4,6 @@ import static io.highwater.tiering.LoneLeader.SEGMENT_BYTES;
 import static io.highwater.tiering.RunningTiering.MAX_WAITING_READS;
 import static io.highwater.tiering.RunningTiering.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.tiering.access.Activity;
 import java.io.IOException;
@@ -89,7 +88,7 @@ class HangingStoreTest {
 
     @Test
     void aDeletionThatHangsIsReportedAndStopsNoCopy() throws Exception {
-        broker.writeToStore(1);
+        broker.writeToStore(2); // so the copier has nothing left to do for the first
         hang();
         broker.leader.raiseLogStart(1, 0);
         awaitHanging();
@@ -124,15 +123,32 @@ class HangingStoreTest {
 
         assertThat(broker.events)
                 .containsExactly("Cannot read from the remote store: segment 0: the store has not answered for 30 s");
-        var late = broker.read(0);
-        assertThat(late).as("no more readers wait for that call").isDone();
-        assertThatThrownBy(late::join).hasRootCauseMessage("the store has not answered for 30 s");
+        assertThat(broker.read(0)).as("no more readers wait for that call").isCompletedWithValue(Optional.empty());
         assertThat(broker.tiering.waitingReads()).isEqualTo(MAX_WAITING_READS);
         assertThat(hanging).hasValue(1);
 
         back.complete(true);
         await(() -> first.isDone() && broker.bytesAt(0) == SEGMENT_BYTES);
         await(() -> broker.bytesAt(segments - 1) == SEGMENT_BYTES && broker.tiering.failing(Activity.FETCH) == 0);
+    }
+
+    @Test
+    void aLostReadIsOneProblemUntilItReturnsWhileOthersSucceed() throws Exception {
+        broker.writeToStore(2);
+        await(() -> broker.bytesAt(1) == SEGMENT_BYTES); // now in the cache
+        hang();
+        var lost = broker.read(0);
+        awaitHanging();
+        broker.store.beforeCall = () -> {};
+        broker.advance(TOO_LONG);
+        broker.awaitRound();
+
+        assertThat(broker.bytesAt(1)).isEqualTo(SEGMENT_BYTES);
+        broker.awaitRound();
+
+        assertThat(broker.events).hasSize(1);
+        back.complete(true);
+        await(() -> lost.isDone() && broker.tiering.failing(Activity.FETCH) == 0);
     }
 
     @Test

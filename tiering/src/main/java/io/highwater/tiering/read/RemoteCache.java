@@ -103,7 +103,7 @@ final class RemoteCache {
         this.monotonicMs = monotonicMs;
     }
 
-    /** Never waits. Fails with {@link RejectedExecutionException} if too many reads are waiting. */
+    /** Never waits. Fails with {@link RejectedExecutionException} if too many reads are waiting, or this one is late. */
     synchronized <V extends Value> Lease<V> lease(Object key, Class<V> type, Loader<V> loader) {
         Entry entry = usable(key);
         entry = entry == null ? load(key, loader) : entry;
@@ -112,7 +112,7 @@ final class RemoteCache {
         if (isLoadingFor(entry, LATE_MS)) {
             entry = new Entry();
             entry.value.completeExceptionally(
-                    new IOException("the store has not answered for " + LATE_MS / 1000 + " s"));
+                    new RejectedExecutionException("the read has taken " + LATE_MS / 1000 + " s"));
         }
         entry.users.incrementAndGet();
         return new Lease<>(entry, type);

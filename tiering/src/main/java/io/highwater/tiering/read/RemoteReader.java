@@ -189,7 +189,7 @@ public final class RemoteReader {
                     || !hasRoom
                     || !cache.readAhead(
                             new Key(segment, Range.class, position),
-                            index.sizeAt(position),
+                            buffers.capacityFor(index.sizeAt(position)),
                             loader(segment, index, position))
                     || index.endOf(position) < 0) {
                 return 0;

@@ -26,6 +26,8 @@ class RangeBuffersTest {
     void smallAndLargeRangesTakeNoDirectBuffer() {
         assertThat(buffers.take(25).capacity()).isEqualTo(25);
         assertThat(buffers.take(101).capacity()).isEqualTo(101);
-        assertThat(buffers.take(26).isDirect()).isTrue();
+        assertThat(buffers.take(26).capacity())
+                .isEqualTo(buffers.capacityFor(26))
+                .isEqualTo(100);
     }
 }

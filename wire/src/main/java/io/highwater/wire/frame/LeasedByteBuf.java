@@ -34,8 +34,8 @@ final class LeasedByteBuf extends AbstractReferenceCountedByteBuf {
         if (view.isDirect()) {
             return new LeasedByteBuf(view, lease);
         }
-        // Netty copies heap memory on its way to the socket anyway. Only tests and small responses made in memory come
-        // here.
+        // Netty copies heap memory on its way to the socket anyway. Small responses made in memory come here, and
+        // remote records that got no direct buffer.
         ByteBuf copy = Unpooled.copiedBuffer(view);
         lease.release();
         return copy;
