@@ -198,7 +198,10 @@ final class FetchOperation {
                     : read(partition, i, Math.max(0, budget - bytesRead), again);
             outcomes[i] = outcome;
             bytesRead += outcome.slice().sizeBytes();
-            if (!isUnknown(lookup.error())) {
+            if (isUnknown(lookup.error())) {
+                // A follower may learn of a partition before its leader, and nothing would wake this fetch for it.
+                urgent |= FetchRequest.isValidBrokerId(replicaId);
+            } else {
                 readable++;
                 // Java's consumer asks again without a pause, and damage or an outage of the store lasts.
                 boolean isDamaged = outcome.error() == Errors.KAFKA_STORAGE_ERROR

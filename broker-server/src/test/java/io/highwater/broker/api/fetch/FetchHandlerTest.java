@@ -300,6 +300,20 @@ class FetchHandlerTest {
     }
 
     @Test
+    void aFollowerThatKnowsATopicBeforeItsLeaderDoesNotWait() {
+        node.register(2, 22);
+        node.change(led(1, List.of(1, 2), List.of(1, 2)));
+        FetchRequestData request = ofFollower(2, 22).setMaxWaitMs(500);
+        request.topics().add(new FetchTopic().setTopicId(Uuid.randomUuid()).setPartitions(List.of(want(1, 0))));
+
+        Future<FetchResponseData> answer = fetch(request);
+
+        assertThat(answer.isComplete()).isTrue();
+        assertThat(error(answer)).isEqualTo(Errors.NONE);
+        assertThat(Errors.forCode(part(answer.result(), 1).errorCode())).isEqualTo(Errors.UNKNOWN_TOPIC_ID);
+    }
+
+    @Test
     void anUnknownTopicIdIsSaidSo() {
         FetchRequestData request = request(500, 1);
         request.topics().add(new FetchTopic().setTopicId(Uuid.randomUuid()).setPartitions(List.of(want(0, 0))));
