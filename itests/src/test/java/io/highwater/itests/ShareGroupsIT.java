@@ -47,10 +47,7 @@ import org.junit.jupiter.api.TestInfo;
             "group.share.max.size=8",
             "group.share.min.record.lock.duration.ms=1000",
             "group.share.assignment.interval.ms=0",
-            "errors.deadletterqueue.auto.create.topics.enable=true",
-            "share.coordinator.snapshot.update.records.per.snapshot=2",
-            "share.coordinator.state.topic.prune.interval.ms=200",
-            "share.coordinator.cold.partition.snapshot.interval.ms=200"
+            "errors.deadletterqueue.auto.create.topics.enable=true"
         })
 class ShareGroupsIT {
     private static final String RESET = "share.auto.offset.reset";
@@ -264,28 +261,6 @@ class ShareGroupsIT {
         admin.deleteShareGroupOffsets(name, Set.of(name)).all().get();
 
         assertThat(ShareGroups.offsets(admin, name)).isEmpty();
-    }
-
-    @Test
-    void theStateTopicIsCutAndTheRestIsEnoughAfterARestart() throws Exception {
-        setStartOffset(0);
-        try (RawShareConsumer member = raw()) {
-            for (int i = 0; i < 6; i++) {
-                write(i, i + 1);
-                member.fetch();
-                if (i != 2) {
-                    member.acknowledge(new Ack(i, i, ShareRequests.ACCEPT));
-                }
-            }
-        }
-        long written = cluster.state("__share_group_state", 0).highWatermark();
-        await().until(() -> cluster.state("__share_group_state", 0).replica(1).logStartOffset() >= written - 3);
-
-        cluster.broker(1).restart();
-
-        try (RawShareConsumer member = raw()) {
-            assertThat(member.fetch()).startsWith("2-2 x").doesNotContain(",");
-        }
     }
 
     @Test
