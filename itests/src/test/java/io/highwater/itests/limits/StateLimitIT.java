@@ -71,8 +71,10 @@ class StateLimitIT {
             assertRefused(() -> write(running, 2));
             assertRefused(() -> commit("third", 2));
             read("classic", "classic");
+            double groupBytes = bytes("groups");
             cluster.broker(1).restart();
-            await().until(() -> bytes("groups") > 0);
+            // A count that began while the coordinator was loading can have the offsets without their groups.
+            await().until(() -> bytes("groups") >= groupBytes);
             assertRefused(() -> commit("new", 0));
             write(running, 0);
             commit("third", 1);
@@ -95,6 +97,7 @@ class StateLimitIT {
             writeOnce();
         }
         transact("known");
+        limitTo(2_000_000); // shown with a count that has begun later; an earlier one may have only the last steps
         await().until(() -> bytes("transactional_ids") > 0);
         return (long) scrape().sum("highwater_state_bytes");
     }
