@@ -63,7 +63,7 @@ class StreamsIT {
 
     @Test
     void everyWordIsCountedOnce(@TempDir Path state, @TempDir Path newState) {
-        createTopics("lines", "counts");
+        createTopics(protocol + "-lines", protocol + "-counts");
         KafkaStreams first = start("word-count", wordCount(), state);
         writeLines();
         awaitCounts();
@@ -85,8 +85,8 @@ class StreamsIT {
     @Tag("long")
     void aStreamsGroupWithStandbysOutlivesItsCoordinator(@TempDir Path state, @TempDir Path otherState)
             throws Exception {
-        createTopics("lines", "counts");
         protocol = "streams";
+        createTopics(protocol + "-lines", protocol + "-counts");
         Callable<StreamsGroupDescription> group = () -> Clients.admin(cluster)
                 .describeStreamsGroups(List.of("standby"))
                 .all()
@@ -125,8 +125,8 @@ class StreamsIT {
     }
 
     private void assertEachCountedOnce() {
-        Map<String, List<String>> found =
-                committed("counts").collect(groupingBy(ConsumerRecord::key, mapping(ConsumerRecord::value, toList())));
+        Map<String, List<String>> found = committed(protocol + "-counts")
+                .collect(groupingBy(ConsumerRecord::key, mapping(ConsumerRecord::value, toList())));
         expected.forEach((word, count) -> assertThat(found.get(word))
                 .as(word)
                 .isEqualTo(IntStream.rangeClosed(1, count)
@@ -192,15 +192,15 @@ class StreamsIT {
         return streams;
     }
 
-    private static Topology wordCount() {
+    private Topology wordCount() {
         StreamsBuilder builder = new StreamsBuilder();
-        builder.<String, String>stream("lines")
+        builder.<String, String>stream(protocol + "-lines")
                 .flatMapValues(line -> Arrays.asList(line.split(" ")))
                 .groupBy((key, word) -> word)
                 .count()
                 .toStream()
                 .mapValues(count -> Long.toString(count))
-                .to("counts");
+                .to(protocol + "-counts");
         return builder.build();
     }
 
@@ -208,7 +208,7 @@ class StreamsIT {
         Clients.write(
                 cluster.bootstrapServers(),
                 IntStream.range(0, LINES_PER_PART)
-                        .mapToObj(i -> new ProducerRecord<>("lines", Integer.toString(i), line(i)))
+                        .mapToObj(i -> new ProducerRecord<>(protocol + "-lines", Integer.toString(i), line(i)))
                         .toList(),
                 Map.of());
     }
@@ -223,7 +223,8 @@ class StreamsIT {
 
     private void awaitCounts() {
         awaitCommitted(
-                "counts", expected.values().stream().mapToInt(Integer::intValue).sum());
+                protocol + "-counts",
+                expected.values().stream().mapToInt(Integer::intValue).sum());
     }
 
     private static Topology join() {
