@@ -19,6 +19,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -105,6 +106,9 @@ class StagedCausesIT {
                     stage -> partitionsAreAdded(
                             stage, () -> stage.java(protocol, "a").awaitPartitions(2)));
         }
+        // The cluster makes its clients at their first use, which is not for several threads.
+        Admin unused = Clients.admin(cluster);
+        cluster.createTopic("first", 1);
         ExecutorService threads = Executors.newCachedThreadPool();
         List<DynamicTest> tests = new ArrayList<>();
         scripts.forEach((name, script) -> {
@@ -298,6 +302,8 @@ class StagedCausesIT {
                 .deleteRecords(Map.of(new TopicPartition(stage.name, 0), RecordsToDelete.beforeOffset(4)))
                 .all());
         stage.awaitCause("RECORDS_DELETED", "from offset 1 of " + stage.name + "-0 \\(3 offsets\\) were deleted");
+        // The newest event of a cause is shown, so that of the coordinator's next look must not follow the member's.
+        stage.awaitEvent("RECORDS_DELETED");
 
         stage.kcat("a").awaitOutput("last");
         stage.awaitSummary("has no lag");
