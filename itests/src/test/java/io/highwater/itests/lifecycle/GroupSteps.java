@@ -71,13 +71,21 @@ final class GroupSteps {
         }
     }
 
-    /** A member of the share group accepts what one fetch brings, but releases one record. */
-    record ConsumeShared(String topic, int partition) implements Step {
+    /**
+     * A member of the share group accepts what one fetch brings, but releases one record.
+     *
+     * @param minDeliveries 1 or 2 to go on until a record of the log has come so often
+     */
+    record ConsumeShared(String topic, int partition, int minDeliveries) implements Step {
+        ConsumeShared(String topic, int partition) {
+            this(topic, partition, 0);
+        }
+
         @Override
         public void run(TestedCluster tested) throws Exception {
             ExpectedLog log = tested.log(topic, partition);
             if (log != null) {
-                tested.shareGroup().consume(log);
+                tested.shareGroup().consume(log, minDeliveries);
             }
         }
     }

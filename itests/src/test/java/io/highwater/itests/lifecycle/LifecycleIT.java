@@ -103,18 +103,21 @@ class LifecycleIT {
     @Test
     void aShareGroupGoesOnAfterRestartsAndBeginsAnewWithARecreatedTopic() {
         Step write = new RecordSteps.Produce("a", 0, new Batch(10, 10, Batch.Producer.IDEMPOTENT, false), true);
-        Step consume = new GroupSteps.ConsumeShared("a", 0);
+        Step consume = new GroupSteps.ConsumeShared("a", 0, 1);
+        Step consumeReleased = new GroupSteps.ConsumeShared("a", 0, 2);
         Step create = new TopicSteps.CreateTopic("a", 1, 1, Map.of());
         List<Step> steps = List.of(
                 create,
                 write,
                 consume,
                 new BrokerSteps.Kill(1),
+                consumeReleased,
                 new TopicSteps.DeleteTopic("a"),
                 create,
                 write,
                 consume,
-                new BrokerSteps.Restart(1));
+                new BrokerSteps.Restart(1),
+                consumeReleased);
 
         assertThat(new History(1, Map.of(), steps).run(coverage)).isNull();
         assertThat(coverage.seen()).contains(Coverage.Event.SHARED_RECORD_DELIVERED_AGAIN);

@@ -44,6 +44,9 @@ final class ShareGroup {
         final Set<Long> delivered = new HashSet<>();
         final Set<Long> confirmed = new HashSet<>();
 
+        /** How often a record has come: 0, 1, or 2 for more than once. */
+        int deliveries;
+
         /** The highest log start offset that the group may have met. After a kill the log can begin earlier again. */
         long skippedBelow;
     }
@@ -66,7 +69,8 @@ final class ShareGroup {
         return all;
     }
 
-    void consume(ExpectedLog log) throws InterruptedException, ExecutionException {
+    /** Fetches once, and then until a record of the log has come so often. A fetch may end before the state is loaded. */
+    void consume(ExpectedLog log, int minDeliveries) throws InterruptedException, ExecutionException {
         if (logs.isEmpty()) {
             var committed = new AlterConfigOp(
                     new ConfigEntry("share.isolation.level", "read_committed"), AlterConfigOp.OpType.SET);
@@ -83,7 +87,9 @@ final class ShareGroup {
                 return true;
             });
         }
-        ClientFutures.await("a fetch of " + log.name(), () -> fetchOnce(log, true));
+        Progress progress = Objects.requireNonNull(logs.get(log));
+        ClientFutures.await(
+                "a fetch of " + log.name(), () -> fetchOnce(log, true), any -> progress.deliveries >= minDeliveries);
     }
 
     /** Accepts all that is left. Then each record that a consumer has read must have come. */
@@ -158,7 +164,9 @@ final class ShareGroup {
                 throw new AssertionError(
                         "%s: offset %d comes again after it was accepted".formatted(log.name(), offset));
             }
+            progress.deliveries = Math.max(progress.deliveries, 1);
             if (!progress.delivered.add(offset)) {
+                progress.deliveries = 2;
                 tested.coverage().add(Coverage.Event.SHARED_RECORD_DELIVERED_AGAIN);
             }
         }
