@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.highwater.testkit.HighwaterTestCluster;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,9 +43,12 @@ class ShareGroupsOnBadDataIT {
             cluster.leaderOf(TOPIC, 0).damage(TOPIC, 0, 1);
 
             try (KafkaShareConsumer<String, String> consumer = ShareGroups.consumer(servers, GROUP, TOPIC, Map.of())) {
-                assertThat(consume(consumer, 3, record -> ACCEPT))
-                        .extracting(ConsumerRecord::value)
-                        .isEqualTo(values);
+                List<ConsumerRecord<String, String>> records = new ArrayList<>(consume(consumer, 1, record -> ACCEPT));
+                // The leader repairs and hands over at once, so it may deliver these and refuse their acknowledgement.
+                await().pollInSameThread()
+                        .until(() -> consumer.poll(Duration.ofMillis(100)), polled -> !polled.isEmpty())
+                        .forEach(records::add);
+                assertThat(records).extracting(ConsumerRecord::value).isEqualTo(values);
             }
         }
     }
