@@ -4,6 +4,7 @@ import static io.highwater.itests.TieredCluster.TIERED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.storage.segment.BatchHeader;
+import io.highwater.testkit.HighwaterTestCluster;
 import io.highwater.testkit.PartitionCondition;
 import io.highwater.testkit.TestBroker;
 import java.nio.ByteBuffer;
@@ -24,9 +25,11 @@ import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -280,6 +283,34 @@ class TieredStorageIT {
                     .satisfies(producer -> assertThat(producer.lastSequence()).isEqualTo(299));
             tiered.cluster().leaderOf("t", 0).kill();
             written.addAll(write(tiered, "t", 300, 400));
+            assertThat(values(Clients.readAll(tiered.servers(), "t", NO_RESET))).isEqualTo(written);
+        }
+    }
+
+    /** A leader that has written nothing has an epoch that the next one does not know. */
+    @Test
+    @Tag("long")
+    void aReplicaWithOnlyRemoteRecordsKeepsItsOffsetsAfterItHasLed(@TempDir Path directory) throws Exception {
+        try (TieredCluster tiered = TieredCluster.start(directory, 3, Map.of())) {
+            HighwaterTestCluster cluster = tiered.cluster();
+            cluster.createTopic("t", List.of(List.of(1, 2, 3)), TIERED);
+            List<String> written = new ArrayList<>(write(tiered, "t", 0, 100));
+            cluster.broker(1).stop();
+            cluster.await("t", 0, PartitionCondition.leader(2));
+            cluster.broker(1).start();
+            cluster.await("t", 0, PartitionCondition.inSyncReplicas(1, 2, 3));
+            tiered.awaitRemoteBelow("t", 100);
+            tiered.takeStoreAway();
+
+            tiered.admin()
+                    .electLeaders(ElectionType.PREFERRED, Set.of(new TopicPartition("t", 0)))
+                    .all()
+                    .get();
+            cluster.await("t", 0, PartitionCondition.leader(1));
+            written.addAll(write(tiered, "t", 100, 101));
+
+            cluster.await("t", 0, PartitionCondition.logEndOffset(2, 101));
+            tiered.bringStoreBack();
             assertThat(values(Clients.readAll(tiered.servers(), "t", NO_RESET))).isEqualTo(written);
         }
     }

@@ -127,7 +127,7 @@ public final class FollowerReplica {
         if (leaderLogEnd < logEndOffset) {
             return truncateOrRestart(leaderLogEnd, leaderLogStart, log);
         }
-        boolean isEmpty = log.localStartOffset() == logEndOffset;
+        boolean isEmpty = log.logStartOffset() == logEndOffset;
         // In all other cases the follower fetches again after a pause.
         return isEmpty || leaderLogStart > logEndOffset
                 ? FollowerAction.restartAt(leaderLogStart)
@@ -142,12 +142,12 @@ public final class FollowerReplica {
     }
 
     /**
-     * Truncates the log; if no record that the leader has remains, restarts it at the leader's log start offset
-     * instead. If it continued at {@code offset}, it would join the in-sync replicas without the records that the
-     * leader has below that offset.
+     * Truncates the log; if the offset is before the local log, or the leader has no record before it, restarts it at
+     * the leader's log start offset instead. A log that is merely emptied keeps its offset: this replica may be in sync,
+     * and lead next. If it is not, the leader refuses its next fetch; see {@link LeaderReplica#mayFetch}.
      */
     private static FollowerAction truncateOrRestart(long offset, long leaderLogStart, ReplicaLog log) {
-        boolean nothingRemains = offset <= Math.max(log.localStartOffset(), leaderLogStart);
+        boolean nothingRemains = offset < log.localStartOffset() || offset <= leaderLogStart;
         return nothingRemains ? FollowerAction.restartAt(leaderLogStart) : FollowerAction.truncateTo(offset);
     }
 

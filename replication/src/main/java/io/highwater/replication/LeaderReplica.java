@@ -246,7 +246,8 @@ public final class LeaderReplica {
 
     /**
      * Checks whether a follower may fetch; null if it may. An empty log must begin at this log's start offset:
-     * otherwise it would count as a log with all records below {@code fetchOffset}.
+     * otherwise it would count as a log with all records below {@code fetchOffset}. An in-sync replica had them, and
+     * has deleted them earlier than this one; it must not go back while it can be elected.
      *
      * @param brokerEpoch the follower's broker epoch from the request, -1 if it has none
      */
@@ -262,7 +263,12 @@ public final class LeaderReplica {
         if (brokerEpoch != FollowerProgress.UNKNOWN && brokerEpoch < membership.brokerEpoch(replicaId)) {
             return Refusal.STALE_BROKER_EPOCH;
         }
-        return asked.isOfEmptyLog() && asked.fetchOffset() > logStartOffset ? Refusal.OFFSET_OUT_OF_RANGE : null;
+        boolean hadRecords = inSyncReplicas.contains(replicaId)
+                && brokerEpoch == membership.brokerEpoch(replicaId) // else it may have restarted with an empty disk
+                && asked.fetchOffset() >= highWatermark;
+        return asked.isOfEmptyLog() && asked.fetchOffset() > logStartOffset && !hadRecords
+                ? Refusal.OFFSET_OUT_OF_RANGE
+                : null;
     }
 
     /** The high watermark: all below it is committed (exclusive). */

@@ -3,6 +3,8 @@ package io.highwater.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FollowerReplicaTest {
     @Test
@@ -171,6 +173,26 @@ class FollowerReplicaTest {
                 .isEqualTo(FollowerAction.truncateTo(17));
     }
 
+    @ParameterizedTest(name = "log start {0}, log end {1}")
+    @CsvSource({"0, 15", "0, 20", "15, 15", "15, 20"})
+    void aLogWhoseCommittedRecordsHaveLeftTheDiskKeepsItsOffset(long logStart, long logEnd) {
+        FollowerReplica follower = follower(new LogBounds(logStart, 15, logEnd));
+        FetchPosition asked = new FetchPosition(2, 3, logEnd, 2, logStart, 15);
+        FixedLog log = new FixedLog(logStart, 15, logEnd, 2, new EpochEnd(1, 15));
+
+        assertThat(follower.onAnswer(asked, new LeaderAnswer(null, 15, 0, new EpochEnd(1, 15)), log))
+                .isEqualTo(FollowerAction.truncateTo(15));
+    }
+
+    @Test
+    void aLogWithOnlyRemoteRecordsIsNotTakenForAnEmptyOne() {
+        FollowerReplica follower = follower(new LogBounds(0, 15, 15));
+        FetchPosition asked = new FetchPosition(2, 3, 15, 2, 0, 15);
+
+        assertThat(follower.onLeaderBounds(asked, 0, 20, new FixedLog(0, 15, 15, 2, EpochEnd.UNDEFINED)))
+                .isEqualTo(FollowerAction.BACK_OFF);
+    }
+
     @Test
     void anEmptyLogThatTheLeaderRefusesRestartsAtTheLeadersLogStart() {
         FollowerReplica follower = follower(new LogBounds(15, 15, 15));
@@ -212,8 +234,13 @@ class FollowerReplicaTest {
         return follower.onAnswer(new FetchPosition(2, 3, 20, 3, 0, 10), answer, LOG);
     }
 
-    private record FixedLog(long logStartOffset, long logEndOffset, int latestEpoch, EpochEnd end)
+    private record FixedLog(
+            long logStartOffset, long localStartOffset, long logEndOffset, int latestEpoch, EpochEnd end)
             implements ReplicaLog {
+        FixedLog(long logStartOffset, long logEndOffset, int latestEpoch, EpochEnd end) {
+            this(logStartOffset, logStartOffset, logEndOffset, latestEpoch, end);
+        }
+
         @Override
         public EpochEnd endOffsetFor(int epoch) {
             return end;

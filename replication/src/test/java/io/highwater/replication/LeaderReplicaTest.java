@@ -123,6 +123,22 @@ class LeaderReplicaTest extends LeaderFixture {
     }
 
     @Test
+    void anInSyncReplicaWhoseRetentionWasFasterContinuesWhereItIs() {
+        LeaderReplica leader = leader(1, List.of(1, 2), List.of(1, 2));
+        leader.onAppended(10, nowMs);
+
+        assertThat(leader.mayFetch(2, 22, new FetchPosition(1, 5, 10, -1, 10, 10)))
+                .isNull();
+        assertThat(leader.mayFetch(2, 23, new FetchPosition(1, 5, 10, -1, 10, 10)))
+                .as("it has restarted")
+                .isEqualTo(Refusal.OFFSET_OUT_OF_RANGE);
+        fetch(leader, 2, 10);
+        assertThat(leader.mayFetch(2, 22, new FetchPosition(1, 5, 9, -1, 9, 9)))
+                .as("it lacks a committed record")
+                .isEqualTo(Refusal.OFFSET_OUT_OF_RANGE);
+    }
+
+    @Test
     void anInSyncReplicaWithAnUnknownBrokerEpochDoesNotCountForCommits() {
         LeaderReplica leader = leader(1, List.of(1, 2), List.of(1, 2));
         leader.onAppended(10, nowMs);

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Test;
 class BranchesTest {
     private static final int SEEDS = 100;
     private static final String TIERED = "no log here is tiered; see FollowerReplicaTest and the simulation of tiering";
+    private static final String EMPTIED =
+            "retention here leaves an in-sync replica some records; see LeaderReplicaTest";
 
     /** Branches that the simulation cannot reach, and why. */
     private static final Map<String, String> UNREACHABLE = Map.ofEntries(
@@ -34,6 +36,8 @@ class BranchesTest {
             entry("!end.isDefined() is true", "only consumers ask for an epoch that the leader does not know"),
             entry("fetchOffset > log.logEndOffset() is true", "only consumers send no epoch"),
             entry("registered != UNKNOWN is false", "brokers register before they fetch"),
+            entry("!hadRecords is false", EMPTIED),
+            entry("asked.fetchOffset() >= highWatermark is false", "only a restart takes an in-sync replica's records"),
             entry("fetchOffset < log.localStartOffset() is true", TIERED),
             entry("case MOVED_TO_TIER", TIERED),
             entry("!isStale(asked, log) is true", TIERED),
