@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.highwater.tiering.access.ReadsIntoBuffers;
 import io.highwater.tiering.store.SegmentManifest.Extent;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -72,7 +73,7 @@ public final class BuiltInStorage implements RemoteStorageManager, ReadsIntoBuff
             store().put(name + INDEXES, indexes.toByteArray());
             store().put(name + LOG, files.logSegment());
             store().put(name + MANIFEST, manifest.toJson(segment));
-            return Optional.empty();
+            return Optional.of(IndexChecksums.of(manifest, indexes.toByteArray()));
         } catch (IOException e) {
             throw failure(e);
         } finally {
@@ -115,9 +116,13 @@ public final class BuiltInStorage implements RemoteStorageManager, ReadsIntoBuff
         try {
             Extent index = manifestOf(name).indexes().get(type);
             if (index == null) {
+                IndexChecksums.checked(segment, type, new byte[0], store().locationOf(name + MANIFEST));
                 throw new RemoteResourceNotFoundException(store().locationOf(name) + " has no " + type + " index");
             }
-            return read(name + INDEXES, index.position(), index.size());
+            try (InputStream bytes = read(name + INDEXES, index.position(), index.size())) {
+                return new ByteArrayInputStream(IndexChecksums.checked(
+                        segment, type, bytes.readAllBytes(), store().locationOf(name + INDEXES)));
+            }
         } catch (IOException e) {
             // Callers take "not found" as "no aborted transactions". A lost object must not say that.
             throw type == IndexType.TRANSACTION ? new RemoteStorageException(describe(e), e) : failure(e);

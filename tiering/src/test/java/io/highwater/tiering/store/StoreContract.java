@@ -25,6 +25,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.LogSegmentData;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
@@ -115,6 +117,27 @@ abstract class StoreContract {
         assertThat(index(segment, IndexType.PRODUCER_SNAPSHOT)).isEqualTo("snapshot");
         assertThat(index(segment, IndexType.LEADER_EPOCH)).isEqualTo("epochs");
         assertThat(index(segment, IndexType.TRANSACTION)).isEqualTo("aborted");
+    }
+
+    @Test
+    void aDamagedIndexIsRefusedOrLeftOutIfItOnlySavesTime() throws Exception {
+        Segment segment = new Segment("orders", 10, true);
+        RemoteLogSegmentMetadata finished = segment.metadata.createWithUpdates(new RemoteLogSegmentMetadataUpdate(
+                segment.metadata.remoteLogSegmentId(),
+                2000,
+                storage.copyLogSegmentData(segment.metadata, segment.files),
+                RemoteLogSegmentState.COPY_SEGMENT_FINISHED,
+                1));
+
+        replace(segment.key(".indexes"), "OffsetsnapshotepochsAborted");
+
+        assertThat(all(storage.fetchIndex(finished, IndexType.OFFSET))).isEmpty();
+        assertThat(all(storage.fetchIndex(finished, IndexType.LEADER_EPOCH)))
+                .asString(UTF_8)
+                .isEqualTo("epochs");
+        assertThatThrownBy(() -> storage.fetchIndex(finished, IndexType.TRANSACTION))
+                .isExactlyInstanceOf(RemoteStorageException.class)
+                .hasMessageContaining(segment.key(".indexes") + " is damaged: its TRANSACTION index");
     }
 
     @Test
