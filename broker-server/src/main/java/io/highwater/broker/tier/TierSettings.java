@@ -6,12 +6,14 @@ import io.highwater.tiering.TieringSettings;
 import io.highwater.tiering.metadata.MetadataTopic;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
 
 /** Reads the settings of tiered storage. */
 final class TierSettings {
     /** The settings of the metadata topic begin with the prefix of the metadata manager, and then with this. */
     static final String TOPIC = "remote.log.metadata.topic.";
 
+    private static final String CACHE = "highwater.tiered.cache.bytes";
     private static final int DEFAULT_PARTITIONS = 50;
     private static final int DEFAULT_MIN_IN_SYNC = 2;
     private static final long MAX_DEFAULT_CACHE_BYTES = 128 << 20;
@@ -20,7 +22,12 @@ final class TierSettings {
     private TierSettings() {}
 
     static TieringSettings of(BrokerConfig config) {
-        long cacheBytes = config.getLong("highwater.tiered.cache.bytes");
+        long cacheBytes = config.getLong(CACHE);
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        if (cacheBytes > heapBytes / 2) {
+            throw new ConfigException(
+                    CACHE, cacheBytes, "it may take at most half of the heap, which has " + heapBytes + " bytes");
+        }
         return new TieringSettings(
                 config.nodeId(),
                 config.getLong("remote.log.manager.task.interval.ms"),
@@ -29,9 +36,7 @@ final class TierSettings {
                 config.getInt("remote.log.manager.follower.thread.pool.size"),
                 config.getInt("remote.log.reader.threads"),
                 config.getInt("remote.log.reader.max.pending.tasks"),
-                cacheBytes >= 0
-                        ? cacheBytes
-                        : Math.min(MAX_DEFAULT_CACHE_BYTES, Runtime.getRuntime().maxMemory() / HEAP_PER_CACHE),
+                cacheBytes >= 0 ? cacheBytes : Math.min(MAX_DEFAULT_CACHE_BYTES, heapBytes / HEAP_PER_CACHE),
                 config.getLong("remote.log.manager.copy.max.bytes.per.second"),
                 config.getLong("remote.log.manager.fetch.max.bytes.per.second"),
                 config.getInt("remote.log.metadata.custom.metadata.max.bytes"));

@@ -51,6 +51,7 @@ class DoctorTest {
                 "not implemented | authorizer.class.name=io.highwater.broker.cli.DoctorTest$Unfinished",
                 "com.example.Near | replica.selector.class=com.example.Near",
                 "CreateTopicPolicy | create.topic.policy.class.name=java.lang.Object",
+                "half of the heap | highwater.tiered.store=file:/none highwater.tiered.cache.bytes=100000000000000",
                 "com.example.Fair | group.consumer.assignors=com.example.Fair"
             })
     void aSettingThatStopsTheStartIsFound(String cause, String settings) throws IOException {
