@@ -13,24 +13,28 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Indexes have no checksums of their own, and the objects have no place for them. So they are a segment's custom
- * metadata: the letters H1, and a CRC-32C for each index. A missing index counts as an empty one.
+ * metadata: a CRC-32C for each index, in which a missing one counts as empty. Aiven's plug-in reads custom metadata as
+ * Kafka's tagged fields, so this is one field with a tag that it does not know.
  */
 final class IndexChecksums {
     private static final Logger LOG = LoggerFactory.getLogger(IndexChecksums.class);
-    private static final short MAGIC = ('H' << 8) | '1';
     private static final List<IndexType> ORDER = List.of(
             IndexType.OFFSET,
             IndexType.TIMESTAMP,
             IndexType.PRODUCER_SNAPSHOT,
             IndexType.LEADER_EPOCH,
             IndexType.TRANSACTION);
-    private static final int SIZE_BYTES = Short.BYTES + ORDER.size() * Integer.BYTES;
+
+    /** One field, its tag, and its length. */
+    private static final byte[] HEADER = {1, 'H', (byte) (ORDER.size() * Integer.BYTES)};
+
+    private static final int SIZE_BYTES = HEADER.length + ORDER.size() * Integer.BYTES;
 
     private IndexChecksums() {}
 
     /** @param indexes the bytes of the object {@code .indexes} */
     static CustomMetadata of(SegmentManifest manifest, byte[] indexes) {
-        ByteBuffer checksums = ByteBuffer.allocate(SIZE_BYTES).putShort(MAGIC);
+        ByteBuffer checksums = ByteBuffer.allocate(SIZE_BYTES).put(HEADER);
         for (IndexType type : ORDER) {
             Extent extent = manifest.indexes().getOrDefault(type, new Extent(0, 0));
             checksums.putInt(checksum(indexes, extent.position(), extent.size()));
@@ -47,8 +51,8 @@ final class IndexChecksums {
         ByteBuffer stored = ByteBuffer.wrap(
                 segment.customMetadata().map(CustomMetadata::value).orElse(new byte[0]));
         if (stored.limit() != SIZE_BYTES
-                || stored.getShort(0) != MAGIC
-                || stored.getInt(Short.BYTES + ORDER.indexOf(type) * Integer.BYTES)
+                || !stored.slice(0, HEADER.length).equals(ByteBuffer.wrap(HEADER))
+                || stored.getInt(HEADER.length + ORDER.indexOf(type) * Integer.BYTES)
                         == checksum(index, 0, index.length)) {
             return index;
         }

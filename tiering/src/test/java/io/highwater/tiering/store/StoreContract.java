@@ -22,6 +22,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.types.Field;
+import org.apache.kafka.common.protocol.types.TaggedFields;
+import org.apache.kafka.common.protocol.types.Type;
 import org.apache.kafka.server.log.remote.storage.LogSegmentData;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -138,6 +141,21 @@ abstract class StoreContract {
         assertThatThrownBy(() -> storage.fetchIndex(finished, IndexType.TRANSACTION))
                 .isExactlyInstanceOf(RemoteStorageException.class)
                 .hasMessageContaining(segment.key(".indexes") + " is damaged: its TRANSACTION index");
+    }
+
+    /** As Aiven's plug-in reads it. */
+    @Test
+    void theCustomMetadataIsOneUnknownTaggedField() throws Exception {
+        Segment segment = new Segment("orders", 10, true);
+        ByteBuffer custom = ByteBuffer.wrap(storage.copyLogSegmentData(segment.metadata, segment.files)
+                .orElseThrow()
+                .value());
+
+        Map<Integer, Object> fields =
+                TaggedFields.of(0, new Field("remote_size", Type.VARLONG)).read(custom);
+
+        assertThat(fields).containsOnlyKeys(72);
+        assertThat(custom.remaining()).isZero();
     }
 
     @Test
