@@ -127,7 +127,9 @@ public final class FollowerReplica {
         if (leaderLogEnd < logEndOffset) {
             return truncateOrRestart(leaderLogEnd, leaderLogStart, log);
         }
-        boolean isEmpty = log.logStartOffset() == logEndOffset;
+        // An epoch from the future is damage, which only local batches could have repaired.
+        boolean isEmpty =
+                (log.latestEpoch() > leaderEpoch ? log.localStartOffset() : log.logStartOffset()) == logEndOffset;
         // In all other cases the follower fetches again after a pause.
         return isEmpty || leaderLogStart > logEndOffset
                 ? FollowerAction.restartAt(leaderLogStart)

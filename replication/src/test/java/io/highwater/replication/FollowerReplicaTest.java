@@ -191,6 +191,10 @@ class FollowerReplicaTest {
 
         assertThat(follower.onLeaderBounds(asked, 0, 20, new FixedLog(0, 15, 15, 2, EpochEnd.UNDEFINED)))
                 .isEqualTo(FollowerAction.BACK_OFF);
+        assertThat(follower.onLeaderBounds(
+                        new FetchPosition(2, 3, 15, 9, 0, 15), 0, 20, new FixedLog(0, 15, 15, 9, EpochEnd.UNDEFINED)))
+                .as("unless its epochs are damaged")
+                .isEqualTo(FollowerAction.restartAt(0));
     }
 
     @Test

@@ -39,6 +39,7 @@ class BranchesTest {
             entry("!hadRecords is false", EMPTIED),
             entry("asked.fetchOffset() >= highWatermark is false", "only a restart takes an in-sync replica's records"),
             entry("fetchOffset < log.localStartOffset() is true", TIERED),
+            entry("log.latestEpoch() > leaderEpoch is true", TIERED),
             entry("case MOVED_TO_TIER", TIERED),
             entry("!isStale(asked, log) is true", TIERED),
             entry("!isStale(asked, log) is false", TIERED),
