@@ -394,6 +394,9 @@ public final class FollowerSide {
             } else if (remoteEnd != null) {
                 log.tiering().restartAt(remoteEnd, wallMs);
             } else {
+                if (step.offset() < from) {
+                    mayLackRecords = true; // the controller may still count it as eligible
+                }
                 log.truncateFullyAndStartAt(step.offset(), wallMs);
             }
         } finally {

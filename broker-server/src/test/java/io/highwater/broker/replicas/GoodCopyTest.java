@@ -136,6 +136,18 @@ class GoodCopyTest {
     }
 
     @Test
+    void anExpiredLogThatBeginsAgainAtTheLeadersStartIsInDoubt() {
+        FollowerSide follower = hosted().followerSide();
+        follower.onLeaderBounds(Objects.requireNonNull(follower.next()), 10, 20).await();
+        assertThat(follower.mayLackRecords()).isFalse();
+
+        follower.onLeaderBounds(Objects.requireNonNull(follower.next()), 5, 20).await();
+
+        assertThat(hosted().logEndOffset()).isEqualTo(5);
+        assertThat(follower.mayLackRecords()).isTrue();
+    }
+
+    @Test
     void nothingIsTruncatedIfItCannotBeKept() throws IOException {
         Partition partition = hosted();
         Files.createFile(data.resolve(AsideFiles.DIRECTORY_NAME));
