@@ -45,7 +45,6 @@ final class KafkaCleaner implements AutoCloseable {
     /** @param dataDirectory for its copies and its checkpoint; empty */
     KafkaCleaner(Path dataDirectory) {
         this.dataDirectory = dataDirectory;
-        scheduler.startup();
     }
 
     Path directory() {
@@ -57,6 +56,7 @@ final class KafkaCleaner implements AutoCloseable {
     Pass clean(Path log, Map<String, String> config, CleanerSettings settings, long nowMs)
             throws IOException, DigestException, NoSuchAlgorithmException {
         copy(log);
+        scheduler.startup();
         StoppedTime time = new StoppedTime(nowMs);
         UnifiedLog opened = open(config, time);
         var logs = new ConcurrentHashMap<>(Map.of(TestLog.PARTITION, opened));
@@ -82,6 +82,7 @@ final class KafkaCleaner implements AutoCloseable {
         } finally {
             manager.removeMetrics();
             opened.close();
+            close(); // its scheduler may still be writing the leader epochs
         }
     }
 
