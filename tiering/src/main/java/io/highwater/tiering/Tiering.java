@@ -11,8 +11,8 @@ import io.highwater.tiering.metadata.MetadataTopic;
 import io.highwater.tiering.metadata.PastCopies;
 import io.highwater.tiering.metadata.StoredSegments;
 import io.highwater.tiering.plan.RemoteLog;
-import io.highwater.tiering.read.DamagedSegmentException;
 import io.highwater.tiering.read.NotReadyException;
+import io.highwater.tiering.read.RemoteDamageException;
 import io.highwater.tiering.read.RemoteFetch;
 import io.highwater.tiering.read.RemoteReader;
 import io.highwater.tiering.read.RemoteRecords;
@@ -282,7 +282,7 @@ public final class Tiering implements AutoCloseable {
             }
             if (cause instanceof NotReadyException) {
                 rounds.hurry(partition);
-            } else if (cause instanceof DamagedSegmentException) {
+            } else if (cause instanceof RemoteDamageException) {
                 store.countDamagedRead(partition.topic());
                 problems.onFailure(partition, Activity.FETCH, cause, place);
                 throw new CompletionException(cause);

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A read of one partition from tiered storage. It must be closed, and then goes on into the cache. Any thread. */
+/** A read of one partition from tiered storage. Must be closed; if unfinished, it still fills the cache. Any thread. */
 public final class RemoteRead {
     private final long offset;
     private final PartitionReads reads;

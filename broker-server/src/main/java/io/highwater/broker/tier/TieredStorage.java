@@ -74,7 +74,7 @@ public final class TieredStorage implements RemoteLogs {
         return tiering;
     }
 
-    /** Null if the log is not tiered, or no round has met it yet. */
+    /** Null if the log is not tiered, or has neither a status nor a problem yet. */
     public @Nullable RemoteState stateOf(Partition partition) {
         TopicIdPartition id = new TopicIdPartition(partition.topicId(), partition.topicPartition());
         RemoteStatus status = tiering.status(id);

@@ -33,7 +33,7 @@ record Aborts(List<AbortedTxn> list) implements RemoteCache.Value {
         List<AbortedTxn> all = new ArrayList<>();
         while (index.hasRemaining()) {
             if (index.remaining() < ENTRY_BYTES || index.getShort() != 0) {
-                throw new DamagedSegmentException(
+                throw new RemoteDamageException(
                         "the transaction index of " + RemoteStore.nameOf(segment) + " is damaged");
             }
             all.add(new AbortedTxn(index.getLong(), index.getLong(), index.getLong(), index.getLong()));

@@ -40,7 +40,7 @@ record Range(int position, ByteBuffer batches, long startOffset, long endOffset,
             range = checked(segment, position, bytes, buffers);
             return range;
         } catch (KafkaException e) {
-            throw new DamagedSegmentException(
+            throw new RemoteDamageException(
                     RemoteStore.nameOf(segment) + " is damaged behind byte " + position + ": " + e.getMessage(), e);
         } finally {
             if (range == null) {

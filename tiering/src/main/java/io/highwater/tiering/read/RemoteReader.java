@@ -105,7 +105,7 @@ public final class RemoteReader {
                 cache.lease(new Key(segment, Range.class, position), Range.class, loader(segment, index, position));
         CompletableFuture<RemoteRecords> read = lease.value().thenCompose(range -> {
             if (index.overlaps(range)) {
-                return CompletableFuture.failedFuture(new DamagedSegmentException(RemoteStore.nameOf(segment)
+                return CompletableFuture.failedFuture(new RemoteDamageException(RemoteStore.nameOf(segment)
                         + " is damaged behind byte " + position + ": a batch begins at offset " + range.startOffset()));
             }
             if (range.endOffset() > fetch.offset()) {

@@ -4,14 +4,14 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** The store has answered, but with bad bytes. Other parts of the log may be readable. */
-public final class DamagedSegmentException extends IOException {
+public final class RemoteDamageException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    DamagedSegmentException(String message) {
+    RemoteDamageException(String message) {
         this(message, null);
     }
 
-    DamagedSegmentException(String message, @Nullable Throwable cause) {
+    RemoteDamageException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 }
