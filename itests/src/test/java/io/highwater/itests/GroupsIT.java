@@ -264,6 +264,7 @@ class GroupsIT {
                                 new ConfigEntry("consumer.session.timeout.ms", "50000"), AlterConfigOp.OpType.SET))))
                 .all()
                 .get();
+        cluster.awaitSameMetadata();
 
         assertThat(Clients.admin(cluster)
                         .describeConfigs(List.of(resource))
