@@ -52,10 +52,13 @@ final class LoneLeader implements TieredReplica, BackgroundTasks, AutoCloseable 
                         0,
                         0,
                         0,
+                        0,
+                        Integer.MAX_VALUE,
                         true,
                         Long.MAX_VALUE,
                         new OpenSegments(8),
-                        LogOpenOptions.RecoveryProgress.NONE),
+                        LogOpenOptions.RecoveryProgress.NONE,
+                        LogOpenOptions.Aside.NONE),
                 this,
                 WRITTEN_MS);
     }

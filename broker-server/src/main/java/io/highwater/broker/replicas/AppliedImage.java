@@ -34,4 +34,10 @@ final class AppliedImage {
         PartitionView view = wanted(replica.topicPartition());
         return view != null && view.topicId().equals(replica.topicId());
     }
+
+    /** The partition's current leader epoch; {@link Integer#MAX_VALUE} if this broker should not have the replica. */
+    int leaderEpochOf(TopicIdPartition replica) {
+        PartitionView view = wanted(replica.topicPartition());
+        return view != null && view.topicId().equals(replica.topicId()) ? view.leaderEpoch() : Integer.MAX_VALUE;
+    }
 }

@@ -191,7 +191,7 @@ final class LogLoading {
             }
             Partition partition;
             try {
-                partition = store.open(directory, replica, known, this::logRecovering);
+                partition = store.open(directory, replica, known, view.leaderEpoch(), this::logRecovering);
             } catch (RuntimeException e) {
                 LOG.debug("{} was not opened", found.path(), e);
                 return null;

@@ -106,7 +106,8 @@ final class ReplicaReopening {
     /** If that fails, the replica is offline.  */
     private Runnable open(TopicIdPartition replica, DataDirectory directory, ClosedLog known) {
         try {
-            Partition opened = store.open(directory, replica, known, RecoveryProgress.NONE);
+            Partition opened =
+                    store.open(directory, replica, known, image.leaderEpochOf(replica), RecoveryProgress.NONE);
             LOG.info("{} is open in {}, log end {}", replica.topicPartition(), directory, opened.logEndOffset());
             return () -> host(opened, directory);
         } catch (IOException e) {

@@ -75,11 +75,17 @@ final class ReplicaStore {
      * Opens the log in a partition's directory. May take long. Any thread. The replica can be used after {@link #host}.
      *
      * @param known the offsets of the closed log; kept for the next attempt if this one fails
+     * @param leaderEpoch see {@link LogOpenOptions#leaderEpoch}
      */
-    Partition open(DataDirectory directory, TopicIdPartition replica, ClosedLog known, RecoveryProgress progress)
+    Partition open(
+            DataDirectory directory,
+            TopicIdPartition replica,
+            ClosedLog known,
+            int leaderEpoch,
+            RecoveryProgress progress)
             throws IOException {
         try {
-            Partition opened = openLog(directory, replica, known, progress);
+            Partition opened = openLog(directory, replica, known, leaderEpoch, progress);
             directory.caughtUpTimes().restore(opened, isStarting && directory.isClean());
             boolean hasCrashed = !directory.isClean() || directory.inDoubt().contains(replica.topicPartition());
             opened.followerSide().setMayLackRecords(isStarting && hasCrashed);
@@ -96,7 +102,11 @@ final class ReplicaStore {
     }
 
     private Partition openLog(
-            DataDirectory directory, TopicIdPartition replica, ClosedLog known, RecoveryProgress progress)
+            DataDirectory directory,
+            TopicIdPartition replica,
+            ClosedLog known,
+            int leaderEpoch,
+            RecoveryProgress progress)
             throws IOException {
         TopicPartition partition = replica.topicPartition();
         LogOpenOptions options = new LogOpenOptions(
@@ -106,10 +116,13 @@ final class ReplicaStore {
                 known.logStart(),
                 known.recoveryPoint(),
                 known.firstDirtyOffset(),
+                known.highWatermark(),
+                leaderEpoch,
                 known.clean(),
                 settings.producerExpirationMs(),
                 openSegments,
-                progress);
+                progress,
+                (cause, content) -> directory.aside().keep(partition, cause, content));
         if (known.lost() != null && !known.lost().endsWith(PartitionMetadata.FILE_NAME)) { // that one is checked below
             throw new NoSuchFileException(
                     known.lost().toString(),
@@ -209,7 +222,7 @@ final class ReplicaStore {
                 IncompleteCopy.mark(directory.files().pathOf(name));
             }
             directory.files().createPartitionDirectory(name, view.topicId());
-            Partition created = open(directory, replica, ClosedLog.NOTHING, RecoveryProgress.NONE);
+            Partition created = open(directory, replica, ClosedLog.NOTHING, view.leaderEpoch(), RecoveryProgress.NONE);
             host(created);
             return created;
         } catch (IOException e) {

@@ -104,10 +104,13 @@ public final class PartitionRoom implements AutoCloseable, ControllerRequests, P
                             0,
                             0,
                             0,
+                            0,
+                            Integer.MAX_VALUE,
                             true,
                             86_400_000,
                             new OpenSegments(8),
-                            LogOpenOptions.RecoveryProgress.NONE),
+                            LogOpenOptions.RecoveryProgress.NONE,
+                            LogOpenOptions.Aside.NONE),
                     tasks,
                     clock.wallMs());
             Partition partition =

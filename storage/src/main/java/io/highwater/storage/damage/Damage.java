@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param cause one line for an operator
  */
 public record Damage(Kind kind, long segmentBaseOffset, long firstOffset, long endOffset, String cause) {
+    /** How the cause of damage that {@link #isLeftByCrash} begins. */
+    private static final String CRASH = "not flushed before a crash: ";
+
     /** What can be damaged. */
     public enum Kind {
         /** Batches are bad or missing. */
@@ -23,6 +26,16 @@ public record Damage(Kind kind, long segmentBaseOffset, long firstOffset, long e
     /** Whether the offset is one of the damaged ones. */
     public boolean contains(long offset) {
         return firstOffset <= offset && offset < endOffset;
+    }
+
+    /** Whether a crash explains it: the records may never have reached the disk of any replica. */
+    public boolean isLeftByCrash() {
+        return cause.startsWith(CRASH);
+    }
+
+    /** The same, as damage that {@link #isLeftByCrash}. */
+    public Damage leftByCrash() {
+        return isLeftByCrash() ? this : new Damage(kind, segmentBaseOffset, firstOffset, endOffset, CRASH + cause);
     }
 
     /** Whether no offset is damaged. */

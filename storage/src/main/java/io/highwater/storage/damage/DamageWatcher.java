@@ -14,6 +14,9 @@ public interface DamageWatcher {
     /** A check has added to the known damage. */
     default void onFound(Damage damage) {}
 
+    /** A check has found the history of leader epochs wrong; the log's owner should call {@code correctEpochs}. */
+    default void onWrongEpochs() {}
+
     /** Whether the caller's thread may check what it reads now. If so, {@link #onReadChecked} follows. */
     default boolean mayCheckRead() {
         return false;

@@ -10,6 +10,12 @@ import io.highwater.storage.damage.KnownDamage;
  * @param logEndOffset next offset to be written
  * @param recoveryPoint all below it is flushed
  * @param damage as stored, and as found while it was opened
+ * @param endsEarly see {@link PartitionLog#endsEarly}
  */
 record LoadedLog(
-        SegmentList segments, long logStartOffset, long logEndOffset, long recoveryPoint, KnownDamage damage) {}
+        SegmentList segments,
+        long logStartOffset,
+        long logEndOffset,
+        long recoveryPoint,
+        KnownDamage damage,
+        boolean endsEarly) {}

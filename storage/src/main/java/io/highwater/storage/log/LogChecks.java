@@ -62,6 +62,11 @@ public final class LogChecks {
         return gaps.doubt(fetched, leaderHighWatermark, nowMs);
     }
 
+    /** Owner. Corrects the history of leader epochs as checks have found necessary; returns what has changed, or null. */
+    public @Nullable String correctEpochs() {
+        return null;
+    }
+
     /** A walk over a segment of this log. */
     public SegmentWalk walk(SegmentLease segment) {
         return SegmentWalk.of(segment, state.epochs.entries());

@@ -108,7 +108,13 @@ final class LogLoader {
         segments.all().forEach(Segment::closeFiles);
         long recoveryPoint = options.cleanShutdown() ? logEndOffset : Math.min(options.recoveryPoint(), logEndOffset);
         return new LoadedLog(
-                segments, logStartOffset, logEndOffset, Math.max(recoveryPoint, localStart), damage.known());
+                segments,
+                logStartOffset,
+                logEndOffset,
+                Math.max(recoveryPoint, localStart),
+                damage.known(),
+                logEndOffset
+                        < Math.max(options.highWatermark(), options.cleanShutdown() ? options.recoveryPoint() : 0));
     }
 
     /** Closes what a failed {@link #load} had opened. */

@@ -1,8 +1,11 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.dir.AsideFiles;
 import io.highwater.storage.segment.OpenSegments;
+import java.io.IOException;
 import java.nio.file.Path;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What {@link PartitionLog#open} needs to know.
@@ -13,10 +16,13 @@ import org.apache.kafka.common.TopicPartition;
  * @param logStartOffset from the log directory's checkpoint, 0 if it has none
  * @param recoveryPoint from the log directory's checkpoint, 0 if it has none: all below it was flushed
  * @param firstDirtyOffset from the log directory's checkpoint, 0 if it has none: all below it has been compacted
+ * @param highWatermark from the log directory's checkpoint, 0 if it has none: all below it was committed
+ * @param leaderEpoch the partition's current one; {@link Integer#MAX_VALUE} if it is not known
  * @param cleanShutdown whether the log directory was shut down cleanly, so that the log needs no recovery
  * @param producerExpirationMs {@code producer.id.expiration.ms}
  * @param openSegments of all logs of the broker
  * @param progress notified during a recovery
+ * @param aside gets what the opening or a truncation cuts off, if that may still be of use
  */
 public record LogOpenOptions(
         Path directory,
@@ -25,14 +31,28 @@ public record LogOpenOptions(
         long logStartOffset,
         long recoveryPoint,
         long firstDirtyOffset,
+        long highWatermark,
+        int leaderEpoch,
         boolean cleanShutdown,
         long producerExpirationMs,
         OpenSegments openSegments,
-        RecoveryProgress progress) {
+        RecoveryProgress progress,
+        Aside aside) {
 
     /** Whether the log is compacted, or is known to have been. */
     boolean isCompacted() {
         return settings.compaction().compact() || firstDirtyOffset > 0;
+    }
+
+    /** Keeps bytes that leave this log, as {@link AsideFiles#keep} does. Waits for the disk. */
+    @FunctionalInterface
+    public interface Aside {
+        /** Keeps nothing. */
+        Aside NONE = (cause, content) -> null;
+
+        /** Returns the new folder; null if nothing was written. */
+        @Nullable
+        Path keep(String cause, AsideFiles.Content content) throws IOException;
     }
 
     /** Is notified during a recovery, which may take minutes; called on the thread that opens the log. */

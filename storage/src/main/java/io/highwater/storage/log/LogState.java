@@ -25,6 +25,9 @@ final class LogState {
     final LogChecks checks = new LogChecks(this);
     final RecentBatchSearch recentBatches;
 
+    /** See {@link PartitionLog#endsEarly}. */
+    final boolean endsEarly;
+
     volatile LogSettings settings;
 
     /** First offset of the log (inclusive). */
@@ -77,6 +80,7 @@ final class LogState {
         this.epochs = epochs;
         this.producers = producers;
         this.damage = loaded.damage();
+        this.endsEarly = loaded.endsEarly();
         this.segments = loaded.segments();
         this.logStartOffset = loaded.logStartOffset();
         this.localStartOffset = Math.max(logStartOffset, segments.first().baseOffset());

@@ -103,6 +103,14 @@ public final class PartitionLog implements AutoCloseable {
         return state.logEndOffset;
     }
 
+    /**
+     * Whether the log may lack its newest records: when it was opened, its end was cut, or lay below the stored high
+     * watermark or the recovery point of a clean stop.
+     */
+    public boolean endsEarly() {
+        return state.endsEarly;
+    }
+
     /** All below it is flushed. */
     public long recoveryPoint() {
         return state.recoveryPoint();

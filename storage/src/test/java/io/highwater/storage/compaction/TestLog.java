@@ -81,10 +81,13 @@ final class TestLog implements CleanableLog, BackgroundTasks {
                         0,
                         recoveryPoint,
                         firstDirtyOffset,
+                        0,
+                        Integer.MAX_VALUE,
                         clean,
                         24 * DAY_MS,
                         new OpenSegments(1),
-                        LogOpenOptions.RecoveryProgress.NONE),
+                        LogOpenOptions.RecoveryProgress.NONE,
+                        LogOpenOptions.Aside.NONE),
                 this,
                 NOW);
         opened.onHighWatermark(opened.logEndOffset());

@@ -78,10 +78,13 @@ final class LogFixture implements BackgroundTasks {
                         logStartOffset,
                         recoveryPoint,
                         firstDirtyOffset,
+                        0,
+                        Integer.MAX_VALUE,
                         clean,
                         86_400_000,
                         openSegments,
-                        LogOpenOptions.RecoveryProgress.NONE),
+                        LogOpenOptions.RecoveryProgress.NONE,
+                        LogOpenOptions.Aside.NONE),
                 this,
                 NOW);
     }

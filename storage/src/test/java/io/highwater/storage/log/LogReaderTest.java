@@ -32,14 +32,17 @@ class LogReaderTest {
                         0,
                         0,
                         0,
+                        0,
+                        Integer.MAX_VALUE,
                         true,
                         1_000,
                         new OpenSegments(1),
-                        LogOpenOptions.RecoveryProgress.NONE),
+                        LogOpenOptions.RecoveryProgress.NONE,
+                        LogOpenOptions.Aside.NONE),
                 files,
                 LeaderEpochHistory.open(directory),
                 ProducerStates.open(directory, 1_000),
-                new LoadedLog(segments, startWhenTheReadBegan, 9, 9, KnownDamage.open(directory, List.of())));
+                new LoadedLog(segments, startWhenTheReadBegan, 9, 9, KnownDamage.open(directory, List.of()), false));
 
         assertThat(new LogReader(state).read(3, 1_000, 9, true, false)).isNull();
 
