@@ -13,7 +13,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -92,7 +93,7 @@ class MostCompleteLogIT {
             Path kafkas = directory.resolve("node-3/data");
             Path kept = new AsideFiles(kafkas, () -> new AsideFiles.Limits(100, 100), () -> 0)
                     .keep(
-                            new TopicPartition("orders", 0),
+                            new TopicIdPartition(Uuid.randomUuid(), 0, "orders"),
                             "a test",
                             Files.writeString(directory.resolve("0".repeat(20) + ".log"), "damaged"));
             cluster.process(2).kill();

@@ -416,7 +416,9 @@ public final class FollowerSide {
         if (from >= 0) {
             String what = "Removes offsets %s to %s, of which those below %s were committed, to follow broker %s: %s"
                     .formatted(from, log.logEndOffset() - 1, asked.highWatermark(), asked.leaderId(), cause);
-            Path folder = tasks.directory().aside().keep(log.topicPartition(), what, new LogTail(log, from));
+            Path folder = tasks.directory()
+                    .aside()
+                    .keep(new TopicIdPartition(topicId, log.topicPartition()), what, new LogTail(log, from));
             services.events().onCommittedCut(log.topicPartition(), what, folder);
         }
     }

@@ -21,6 +21,7 @@ import java.io.InterruptedIOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * threads.
  */
 public final class LogCleaning implements CleanableLog {
+    private final Uuid topicId;
     private final PartitionLog log;
     private final PartitionLock lock;
     private final PublishedState state;
@@ -37,7 +39,14 @@ public final class LogCleaning implements CleanableLog {
     private final DirectoryTasks tasks;
     private volatile boolean uncleanable;
 
-    LogCleaning(PartitionLog log, PartitionLock lock, PublishedState state, Clock clock, DirectoryTasks tasks) {
+    LogCleaning(
+            Uuid topicId,
+            PartitionLog log,
+            PartitionLock lock,
+            PublishedState state,
+            Clock clock,
+            DirectoryTasks tasks) {
+        this.topicId = topicId;
         this.log = log;
         this.lock = lock;
         this.state = state;
@@ -110,7 +119,7 @@ public final class LogCleaning implements CleanableLog {
 
     /** The repair of the log, which takes turns with its compaction. */
     public LogRepairing repairing() {
-        return new LogRepairing(log, lock, this, clock, tasks);
+        return new LogRepairing(topicId, log, lock, this, clock, tasks);
     }
 
     /** Whether the log is about to be closed, so that a pass has to end. */

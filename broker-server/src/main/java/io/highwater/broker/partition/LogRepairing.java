@@ -13,16 +13,26 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 
 /** The repair of a replica's segments. Like a compaction, it runs beside appends and reads. For the thread of repairs. */
 public final class LogRepairing implements RepairableLog {
+    private final Uuid topicId;
     private final PartitionLog log;
     private final PartitionLock lock;
     private final LogCleaning cleaning;
     private final Clock clock;
     private final DirectoryTasks tasks;
 
-    LogRepairing(PartitionLog log, PartitionLock lock, LogCleaning cleaning, Clock clock, DirectoryTasks tasks) {
+    LogRepairing(
+            Uuid topicId,
+            PartitionLog log,
+            PartitionLock lock,
+            LogCleaning cleaning,
+            Clock clock,
+            DirectoryTasks tasks) {
+        this.topicId = topicId;
         this.log = log;
         this.lock = lock;
         this.cleaning = cleaning;
@@ -73,7 +83,12 @@ public final class LogRepairing implements RepairableLog {
 
     @Override
     public void keepAside(Path file) throws IOException {
-        tasks.directory().aside().keep(log.topicPartition(), "the loss of damaged records was accepted", file);
+        tasks.directory()
+                .aside()
+                .keep(
+                        new TopicIdPartition(topicId, log.topicPartition()),
+                        "the loss of damaged records was accepted",
+                        file);
     }
 
     @Override

@@ -120,6 +120,20 @@ public final class SegmentBytes {
                 : null;
     }
 
+    /** Whether the file ends inside one of the batches from this position on, as far as their lengths show that. */
+    public boolean isCutBehind(int firstPosition) throws IOException {
+        int position = firstPosition;
+        while (sizeAt(position) > 0) {
+            position += sizeAt(position);
+        }
+        if (sizeBytes - position < LEGACY_MIN_BYTES) {
+            return position < sizeBytes;
+        }
+        // If the checksum fits the rest of the file, only the length is wrong.
+        return BatchHeader.sizeInBytes(buffer, load(position)) > sizeBytes - position
+                && !matches(crc, position + CRC, sizeBytes);
+    }
+
     /** Whether only zeros follow, as preallocation leaves them. */
     boolean isZeroFrom(int position) throws IOException {
         for (int next = position; next < sizeBytes; next++) {

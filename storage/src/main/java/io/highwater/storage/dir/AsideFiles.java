@@ -9,19 +9,20 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps bytes that were removed from the logs of one log directory, for an administrator. Each removal has a folder,
- * named after its time and partition, with a {@code cause.txt}. Waits for the disk. Any thread.
+ * Keeps bytes that were removed from the logs of one log directory, for an administrator and for repairs. Each removal has a folder, named after its time and partition, with a {@code cause.txt} and the topic id. Waits for the disk. Any thread.
  */
 public final class AsideFiles {
     /** Kafka refuses unknown directories. It takes this one for a stray replica, and ignores the folders in it. */
@@ -31,7 +32,7 @@ public final class AsideFiles {
     static final long MIN_AGE_MS = 3_600_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(AsideFiles.class);
-    private static final Pattern FOLDER = Pattern.compile("(\\d{1,18})-.+");
+    private static final Pattern FOLDER = Pattern.compile("(\\d{1,18})-(.+)");
     private static final String CAUSE = "cause.txt";
     private static final int MAX_TOPIC_CHARS = 200;
 
@@ -75,7 +76,7 @@ public final class AsideFiles {
      *
      * @return the new folder; null if the limits leave no room
      */
-    public @Nullable Path keep(TopicPartition partition, String cause, Path file) throws IOException {
+    public @Nullable Path keep(TopicIdPartition partition, String cause, Path file) throws IOException {
         return keep(partition, cause, (folder, maxBytes) -> {
             if (Files.size(file) > maxBytes) {
                 return false;
@@ -93,7 +94,7 @@ public final class AsideFiles {
      *
      * @return the new folder; null if nothing was written
      */
-    public synchronized @Nullable Path keep(TopicPartition partition, String cause, Content content)
+    public synchronized @Nullable Path keep(TopicIdPartition partition, String cause, Content content)
             throws IOException {
         List<Folder> all = folders == null ? read() : folders;
         long nowMs = wallMs.getAsLong();
@@ -111,7 +112,7 @@ public final class AsideFiles {
             if (!content.writeTo(folder, maxBytes)) {
                 LOG.warn(
                         "{}: not all removed bytes are kept aside; highwater.aside.max.bytes and the disk had room for {}",
-                        partition,
+                        partition.topicPartition(),
                         maxBytes);
             }
             long written = sizeOf(folder);
@@ -119,7 +120,8 @@ public final class AsideFiles {
                 FileTree.delete(folder);
                 return null;
             }
-            DurableFiles.replace(folder.resolve(CAUSE), partition + ": " + cause + "\n");
+            PartitionMetadata.writeNew(folder, partition.topicId());
+            DurableFiles.replace(folder.resolve(CAUSE), partition.topicPartition() + ": " + cause + "\n");
             DurableFiles.syncDirectory(root);
             DurableFiles.syncDirectory(logDirectory);
             all.add(new Folder(folder, nowMs, written));
@@ -141,10 +143,29 @@ public final class AsideFiles {
         return sizeBytes;
     }
 
-    private Path createFolder(TopicPartition partition, long nowMs) throws IOException {
-        String topic = partition.topic().substring(0, Math.min(partition.topic().length(), MAX_TOPIC_CHARS));
+    /** The folders of a partition, the newest first. Any of them may be deleted at any time. */
+    public List<Path> foldersOf(TopicIdPartition partition) throws IOException {
+        NavigableMap<Long, Path> byTime = new TreeMap<>();
+        for (Path path : list(root)) {
+            Matcher name = FOLDER.matcher(path.getFileName().toString());
+            if (name.matches()
+                    && name.group(2).equals(nameOf(partition))
+                    && Files.isDirectory(path)
+                    && PartitionMetadata.match(path, partition.topicId()) == PartitionMetadata.Match.SAME) {
+                byTime.put(Long.parseLong(name.group(1)), path);
+            }
+        }
+        return List.copyOf(byTime.descendingMap().values());
+    }
+
+    private static String nameOf(TopicIdPartition partition) {
+        String topic = partition.topic();
+        return topic.substring(0, Math.min(topic.length(), MAX_TOPIC_CHARS)) + "-" + partition.partition();
+    }
+
+    private Path createFolder(TopicIdPartition partition, long nowMs) throws IOException {
         for (long timeMs = nowMs; ; timeMs++) {
-            Path folder = root.resolve(timeMs + "-" + topic + "-" + partition.partition());
+            Path folder = root.resolve(timeMs + "-" + nameOf(partition));
             if (!Files.exists(folder)) {
                 return Files.createDirectories(folder);
             }
@@ -182,13 +203,13 @@ public final class AsideFiles {
 
     private static long sizeOf(Path folder) throws IOException {
         return list(folder).stream()
-                .filter(file -> !file.endsWith(CAUSE))
+                .filter(file -> !file.endsWith(CAUSE) && !file.endsWith(PartitionMetadata.FILE_NAME))
                 .mapToLong(file -> file.toFile().length())
                 .sum();
     }
 
     /** Empty if the directory is missing. */
-    static List<Path> list(Path directory) throws IOException {
+    public static List<Path> list(Path directory) throws IOException {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.toList();
         } catch (NoSuchFileException e) {

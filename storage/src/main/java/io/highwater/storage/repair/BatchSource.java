@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 
 /** Has the batches that a segment lacks. */
 public interface BatchSource {
-    /** Gives all of a hole to the target, in order. */
+    /** Gives all of a hole to the target, in order. The batches may end early if compaction has removed the rest. */
     void fill(Hole hole, Target target) throws IOException;
 
     /** Where they go. */

@@ -73,6 +73,7 @@ public final class SegmentRepair {
             SegmentBytes bytes = SegmentBytes.of(damaged, damaged.sizeBytes());
             Filling filling = new Filling(target);
             forEachPart(
+                    bytes,
                     batch -> filling.append(bytes.copy(batch.position(), batch.sizeBytes())),
                     hole -> source.fill(hole, filling));
             if (!filling.missing.isEmpty()) {
@@ -119,10 +120,11 @@ public final class SegmentRepair {
     }
 
     /** Goes through the good batches and the holes between them. Other gaps are the work of compaction. */
-    private void forEachPart(Step<StoredBatch> onGood, Step<Hole> onHole) throws IOException {
+    private void forEachPart(SegmentBytes bytes, Step<StoredBatch> onGood, Step<Hole> onHole) throws IOException {
         List<Damage> found = new ArrayList<>(known);
         var parts = new SegmentWalk.Visitor() {
             long next = segments.get(index).baseOffset();
+            int nextPosition;
 
             @Override
             public void onDamage(Damage damage) {
@@ -132,22 +134,25 @@ public final class SegmentRepair {
             @Override
             public void onBatch(StoredBatch batch) throws IOException {
                 owner.checkNotEnding();
-                skipTo(batch.firstOffset());
+                skipTo(batch.firstOffset(), batch.position() - nextPosition);
                 onGood.accept(batch);
                 next = batch.endOffset();
+                nextPosition = batch.endPosition();
             }
 
-            void skipTo(long offset) throws IOException {
+            void skipTo(long offset, int sizeBytes) throws IOException {
                 if (Math.max(next, log.localStartOffset()) < offset
                         && found.stream()
                                 .anyMatch(damage ->
                                         damage.kind() == Damage.Kind.RECORDS && damage.within(next, offset) != null)) {
-                    onHole.accept(new Hole(next, offset));
+                    onHole.accept(new Hole(next, offset, sizeBytes > 0 ? sizeBytes : Hole.UNKNOWN_SIZE));
                 }
             }
         };
         walk(segments.get(index), index, parts);
-        parts.skipTo(segments.get(index + 1).baseOffset());
+        parts.skipTo(
+                segments.get(index + 1).baseOffset(),
+                bytes.isCutBehind(parts.nextPosition) ? 0 : segments.get(index).sizeBytes() - parts.nextPosition);
     }
 
     /** Reads the new segment. Its transactions may have begun earlier, back to the last snapshot of producers. */

@@ -6,7 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
-import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,7 +59,7 @@ class AsideFilesTest {
 
     private @Nullable Path keep(AsideFiles aside, int bytes) throws IOException {
         return aside.keep(
-                new TopicPartition("x".repeat(249), 0),
+                new TopicIdPartition(Uuid.randomUuid(), 0, "x".repeat(249)),
                 "damage",
                 Files.write(directory.resolve("file"), new byte[bytes]));
     }

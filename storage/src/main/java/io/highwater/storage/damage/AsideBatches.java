@@ -1,0 +1,150 @@
+package io.highwater.storage.damage;
+
+import io.highwater.storage.dir.AsideFiles;
+import io.highwater.storage.segment.SegmentFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicIdPartition;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the good batches among what was kept aside for one partition. Waits for the disk. For one thread. */
+public final class AsideBatches {
+    private final AsideFiles aside;
+    private final TopicIdPartition partition;
+
+    /** By file: the last batch that was read there. Without it, a long range would take a whole walk for each read. */
+    private final Map<Path, StoredBatch> lastRead = new HashMap<>();
+
+    /** The newest folder's first; null until the first read. */
+    private @Nullable List<Path> files;
+
+    private AsideBatches(AsideFiles aside, TopicIdPartition partition) {
+        this.aside = aside;
+        this.partition = partition;
+    }
+
+    /** Touches no file yet. It sees what has been kept by its first read. */
+    public static AsideBatches of(AsideFiles aside, TopicIdPartition partition) {
+        return new AsideBatches(aside, partition);
+    }
+
+    /**
+     * Whole batches with right checksums, from the one that contains {@code offset} on, out of the newest folder that has
+     * it. They end before any damage. They may be of a history that the log has left: check their leader epochs.
+     *
+     * @param maxBytes the first batch may be larger
+     * @return empty if no folder has that batch
+     */
+    public ByteBuffer read(long offset, int maxBytes) throws IOException {
+        for (Path file : files()) {
+            ByteBuffer batches = baseOffsetOf(file) <= offset ? read(file, offset, maxBytes) : null;
+            if (batches != null) {
+                return batches;
+            }
+        }
+        return ByteBuffer.allocate(0);
+    }
+
+    private @Nullable ByteBuffer read(Path file, long offset, int maxBytes) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            SegmentBytes bytes = SegmentReader.throughCache(SegmentReader.Pace.FREE)
+                    .bytesOf(channel, (int) Math.min(channel.size(), Integer.MAX_VALUE));
+            StoredBatch start = lastRead.get(file);
+            if (start == null || start.firstOffset() > offset) {
+                start = firstBatch(bytes, baseOffsetOf(file));
+            }
+            long startOffset = start == null ? baseOffsetOf(file) : start.firstOffset();
+            Run run = new Run(startOffset, offset, maxBytes);
+            new SegmentWalk(bytes, startOffset, SegmentWalk.UNKNOWN_END, List.of())
+                    .runFrom(start == null ? 0 : start.position(), run);
+            if (run.last != null) {
+                lastRead.put(file, run.last);
+            }
+            return run.sizeBytes == 0 ? null : bytes.copy(run.position, run.sizeBytes);
+        } catch (NoSuchFileException e) {
+            return null; // its folder has expired
+        }
+    }
+
+    /** A file's name may be an offset inside its first batch. */
+    private static @Nullable StoredBatch firstBatch(SegmentBytes bytes, long namedOffset) throws IOException {
+        StoredBatch batch = bytes.batchAt(0);
+        return batch != null && batch.firstOffset() <= namedOffset && namedOffset < batch.endOffset() ? batch : null;
+    }
+
+    private List<Path> files() throws IOException {
+        if (files == null) {
+            List<Path> found = new ArrayList<>();
+            for (Path folder : aside.foldersOf(partition)) {
+                AsideFiles.list(folder).stream()
+                        .filter(file -> file.toString().endsWith(SegmentFiles.LOG) && baseOffsetOf(file) >= 0)
+                        .sorted(Comparator.reverseOrder())
+                        .forEach(found::add);
+            }
+            files = found;
+        }
+        return files;
+    }
+
+    private static long baseOffsetOf(Path file) {
+        return SegmentFiles.baseOffset(file.getFileName().toString());
+    }
+
+    /** Collects adjacent batches. No checksum covers an offset, so a batch behind a gap counts once another follows it. */
+    private static final class Run implements SegmentWalk.Visitor {
+        private final long offset;
+        private final int maxBytes;
+        private long nextOffset;
+        private @Nullable StoredBatch unconfirmed;
+        private @Nullable StoredBatch last;
+        private int position;
+        private int sizeBytes;
+        private boolean isDone;
+
+        Run(long startOffset, long offset, int maxBytes) {
+            this.nextOffset = startOffset;
+            this.offset = offset;
+            this.maxBytes = maxBytes;
+        }
+
+        @Override
+        public void onBatch(StoredBatch batch) {
+            if (unconfirmed != null && unconfirmed.endPosition() == batch.position()) {
+                take(unconfirmed);
+            }
+            unconfirmed = batch.firstOffset() == nextOffset ? null : batch;
+            nextOffset = batch.endOffset();
+            if (unconfirmed == null) {
+                take(batch);
+            }
+        }
+
+        private void take(StoredBatch batch) {
+            isDone |= sizeBytes == 0
+                    ? batch.firstOffset() > offset
+                    : batch.position() != position + sizeBytes || batch.sizeBytes() > maxBytes - sizeBytes;
+            if (isDone) {
+                return;
+            }
+            last = batch;
+            if (batch.endOffset() > offset) {
+                position = sizeBytes == 0 ? batch.position() : position;
+                sizeBytes += batch.sizeBytes();
+            }
+        }
+
+        @Override
+        public boolean isDone() {
+            return isDone;
+        }
+    }
+}
