@@ -122,7 +122,7 @@ final class ReplicaStore {
                 settings.producerExpirationMs(),
                 openSegments,
                 progress,
-                (cause, content) -> directory.aside().keep(partition, cause, content));
+                (cause, content) -> directory.aside().keep(replica, cause, content));
         if (known.lost() != null && !known.lost().endsWith(PartitionMetadata.FILE_NAME)) { // that one is checked below
             throw new NoSuchFileException(
                     known.lost().toString(),
