@@ -1,9 +1,7 @@
 package io.highwater.replication;
 
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 
 /** Decides how a replica with damaged records gets them back. None of the rules gives up a good record. */
 public final class RepairRules {
@@ -17,8 +15,12 @@ public final class RepairRules {
          */
         COMPLETE,
 
-        /** This replica may have removed the tombstones and markers that belong to the other's records. */
-        NONE,
+        /**
+         * This replica has compacted the range, and may have removed the tombstones and markers that belong to the other's records.
+         * So only all batches of one replica fit, and only if they have exactly the size of the damaged bytes: of two replicas, one
+         * has removed all records that the other has, so equal sizes mean equal records.
+         */
+        SAME_SIZE,
 
         /** The loss was accepted, and any record is better than none. */
         ANY
@@ -36,41 +38,16 @@ public final class RepairRules {
         UNFIT
     }
 
-    /** What follows if records are still missing after all other replicas were asked. */
-    public enum Step {
-        /** A good copy may come back. */
-        WAIT,
-
-        /** The whole log has to be replaced by that of another replica. */
-        COPY_ANEW,
-
-        /** No replica has them. Only an operator may give them up. */
-        REPORT_LOSS
-    }
-
-    /** What a read of another replica's whole log has shown. */
-    public enum Verdict {
-        /** No damage. */
-        WHOLE,
-
-        /** It refuses some offsets, so it knows of its damage. */
-        KNOWN_DAMAGE,
-
-        /** It sends bad batches, or skips some. */
-        UNKNOWN_DAMAGE,
-
-        /** It has not answered to the end, and may be whole. */
-        SILENT
-    }
-
-    /**
-     * Whether a damaged leader lets another in-sync replica lead. It does so once for each damage, because all may be
-     * damaged; but nothing is committed behind damage that followers have yet to fetch.
-     *
-     * @param isNew whether it has not handed over for this damage before
-     */
-    public static boolean handsOver(boolean isNew, long damageEndOffset, long highWatermark) {
-        return isNew || damageEndOffset > highWatermark;
+    /** What a repair in place has left. */
+    public enum Outcome {
+        /** Nothing that the other replicas lack: it has succeeded, or was hindered here, for example by a full disk. */
+        NOTHING_MISSING,
+        /** A replica that has not answered may have the records. */
+        WAITS,
+        /** Another replica has the records, but only a copy of the whole log is safe. */
+        UNFIT,
+        /** No replica has them. */
+        LOST
     }
 
     /**
@@ -83,7 +60,7 @@ public final class RepairRules {
         if (isLossAccepted && (isCompacted || hasCompactedRange)) {
             return Fit.ANY;
         }
-        return hasCompactedRange ? Fit.NONE : Fit.COMPLETE;
+        return hasCompactedRange ? Fit.SAME_SIZE : Fit.COMPLETE;
     }
 
     /**
@@ -110,43 +87,15 @@ public final class RepairRules {
     private static boolean fits(OfferedBatch batch, long next, Fit fit) {
         return switch (fit) {
             case COMPLETE -> batch.firstOffset() == next && batch.hasAllRecords();
-            case NONE -> false;
-            case ANY -> batch.firstOffset() >= next;
+            case SAME_SIZE, ANY -> batch.firstOffset() >= next;
         };
     }
 
-    /**
-     * Whether a new copy of the log would be whole. It comes from the leader, which must be undamaged, or know of its
-     * damage and so hand over to a whole replica. If this replica leads, any other in-sync one may be next.
-     *
-     * @param verdicts of the other in-sync replicas, by id
-     */
-    public static boolean mayCopy(int localId, int leaderId, Map<Integer, Verdict> verdicts) {
-        Collection<Verdict> ofLeaders =
-                leaderId == localId ? verdicts.values() : List.of(verdicts.getOrDefault(leaderId, Verdict.SILENT));
-        return verdicts.containsValue(Verdict.WHOLE)
-                && List.of(Verdict.WHOLE, Verdict.KNOWN_DAMAGE).containsAll(ofLeaders);
-    }
-
-    /**
-     * Decides the step.
-     *
-     * @param shortfalls of all other replicas
-     * @param mayCopy see {@link #mayCopy}
-     */
-    public static Step next(Collection<Shortfall> shortfalls, boolean mayCopy) {
-        if (mayCopy) {
-            return Step.COPY_ANEW;
+    /** @param shortfalls of all other replicas, for the records that are still missing */
+    public static Outcome outcome(Collection<Shortfall> shortfalls) {
+        if (shortfalls.contains(Shortfall.UNFIT)) {
+            return Outcome.UNFIT;
         }
-        return shortfalls.contains(Shortfall.SILENT) ? Step.WAIT : Step.REPORT_LOSS;
-    }
-
-    /**
-     * Whether a replica may leave the in-sync replicas now, to be copied anew. They go one at a time, the lowest id first.
-     *
-     * @param damaged the other in-sync replicas that know of damage in their logs
-     */
-    public static boolean isNextToCopy(int localId, Collection<Integer> damaged) {
-        return damaged.isEmpty() || localId < Collections.min(damaged);
+        return shortfalls.contains(Shortfall.SILENT) ? Outcome.WAITS : Outcome.LOST;
     }
 }

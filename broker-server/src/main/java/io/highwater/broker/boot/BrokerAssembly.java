@@ -29,7 +29,6 @@ import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.coordinator.Coordinators;
 import io.highwater.broker.coordinator.LocalStateTopic;
 import io.highwater.broker.disk.DiskWorkers;
-import io.highwater.broker.election.Elections;
 import io.highwater.broker.metrics.BrokerStateMetrics;
 import io.highwater.broker.metrics.CleanerMetrics;
 import io.highwater.broker.metrics.FetchSessionMetrics;
@@ -46,15 +45,15 @@ import io.highwater.broker.peer.PeerConnector;
 import io.highwater.broker.peer.PeerRequests;
 import io.highwater.broker.peer.ReplicaFetchers;
 import io.highwater.broker.quota.ReplicationThrottle;
-import io.highwater.broker.repair.RepairEvents;
-import io.highwater.broker.repair.RepairServices;
-import io.highwater.broker.repair.Repairs;
+import io.highwater.broker.recovery.DamageEventLog;
+import io.highwater.broker.recovery.NetworkPeerLogs;
+import io.highwater.broker.recovery.RecoveryServices;
+import io.highwater.broker.recovery.RepairEvents;
+import io.highwater.broker.recovery.Scrubber;
 import io.highwater.broker.replicas.ArrivingReplica;
 import io.highwater.broker.replicas.DirectoryView;
 import io.highwater.broker.replicas.ImageMembership;
 import io.highwater.broker.replicas.Partitions;
-import io.highwater.broker.scrub.DamageEventLog;
-import io.highwater.broker.scrub.Scrubber;
 import io.highwater.broker.status.StateCensus;
 import io.highwater.broker.telemetry.TelemetryService;
 import io.highwater.broker.time.Clock;
@@ -74,6 +73,7 @@ import io.highwater.wire.api.ListenerRole;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -148,6 +148,7 @@ final class BrokerAssembly {
                 status.journal(), status.isrHistory(), node.metrics().replicas());
         PartitionEvents events = node.testHooks().events().apply(eventLog);
         RemoteLogs remote = TieringAssembly.create(node, this::partitions, this::peerRequests, status, steps);
+        RecoveryServices recovery = recoveryServices(events, coordinators, steps);
         partitions = new Partitions(
                 config,
                 controlPlane::image,
@@ -163,6 +164,7 @@ final class BrokerAssembly {
                         events,
                         node.metrics(),
                         remote),
+                recovery,
                 cause -> stopRequest.byFault("no log directory can be used any more: " + cause, null));
         node.metrics().replicas().watch(partitions::states, partitions::offlineCount);
         node.metrics()
@@ -179,21 +181,14 @@ final class BrokerAssembly {
         steps.done("partitions", () -> partitions.close(controlPlane.lifecycle().brokerEpoch()), partitions::abandon);
         partitions.loaded().onSuccess(loaded -> remote.start());
         steps.done("calls to the remote store", remote::stop);
-        PeerRequests logEnds = peerRequests("election");
-        steps.done("comparisons of logs", logEnds::close);
-        partitions.checkLeadersBy(new Elections(
-                atStart.nodeId(),
-                () -> config.current().getInt("highwater.election.max.wait.ms"),
-                controlPlane,
-                logEnds,
-                disk));
+
         LogCleaner cleaner = new LogCleaner(config, partitions);
         partitions.loaded().onSuccess(loaded -> cleaner.start());
         steps.done("the log cleaner", cleaner::close);
         node.metrics().add(new CleanerMetrics(cleaner::sample));
-        partitions.loaded().onSuccess(loaded -> scrubber.start(partitions::directories));
-        Repairs repairs = repairs(events, coordinators, steps);
-        scrubber.addListener((partition, damage) -> repairs.onDamage(partition));
+        partitions.loaded().onSuccess(loaded -> scrubber.start(partitions::byDirectory));
+
+        scrubber.addListener((partition, damage) -> partitions.recoveries().onDamage(partition));
         steps.done("the scrubber", scrubber::close);
         node.metrics().add(new ScrubMetrics(() -> scrubber.sample(partitions.hosted())));
 
@@ -309,17 +304,22 @@ final class BrokerAssembly {
         return partitions.applied();
     }
 
-    private Repairs repairs(PartitionEvents events, Coordinators coordinators, StartSteps steps) {
+    private RecoveryServices recoveryServices(PartitionEvents events, Coordinators coordinators, StartSteps steps) {
+        PeerRequests logEnds = peerRequests("election");
+        steps.done("comparisons of logs", logEnds::close);
         PeerRequests reads = peerRequests("repair");
         steps.done("reads for repairs", reads::close);
+        ExecutorService repairs = RecoveryServices.repairThread();
+        steps.done("repairs", repairs::shutdown);
         RepairEvents counted = new RepairEvents(events);
         node.metrics().add(counted.metrics());
-        Repairs repairs = new Repairs(
-                new RepairServices(config, node.controlPlane()::image, counted, coordinators::onRepaired, Clock.SYSTEM),
-                partitions,
-                reads);
-        steps.done("repairs", repairs::close);
-        return repairs;
+        ControlPlane controlPlane = node.controlPlane();
+        return new RecoveryServices(
+                new NetworkPeerLogs(logEnds, reads, new ImageMembership(controlPlane::image)),
+                repairs,
+                counted,
+                coordinators::onRepaired,
+                () -> controlPlane.lifecycle().brokerEpoch());
     }
 
     private PeerRequests peerRequests(String purpose) {

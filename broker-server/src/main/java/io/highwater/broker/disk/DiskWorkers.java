@@ -17,9 +17,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Threads for work that may block. Appends have threads and a queue of their own, so that they do not wait behind
  * flushes. If more than {@link #MAX_WAITING} tasks wait, new ones
- * fail. Any thread may submit.
+ * fail. Any thread may submit. Not final, so that a simulation can do the work in its own thread.
  */
-public final class DiskWorkers implements AutoCloseable {
+public class DiskWorkers implements AutoCloseable {
     /** With so many waiting tasks, the disk no longer responds. */
     static final int MAX_WAITING = 100_000;
 

@@ -44,7 +44,10 @@ public final class FollowerSide {
     private final LogMaintenance maintenance;
     private final ReplicaLog facts;
     private volatile long fetcherLag = -1;
-    private volatile boolean mayLackRecords;
+    private volatile FollowerListener listener = FollowerListener.NONE;
+
+    /** The leader epoch in which the listener was told that the log has caught up. */
+    private volatile int caughtUpInEpoch = -1;
 
     /** Only fed while the topic is compacted. */
     private final Absence absence = new Absence();
@@ -120,12 +123,13 @@ public final class FollowerSide {
             return IGNORED;
         }
         if (taken.wasAwayTooLong) {
-            tasks.directory()
-                    .copyAnew(
-                            log,
-                            "the leader has compacted records from offset " + asked.fetchOffset()
-                                    + " on, and this replica may have been behind for longer than delete.retention.ms");
+            caughtUpInEpoch = -1;
+            listener.onAwayTooLong(asked.fetchOffset());
             return BACK_OFF;
+        }
+        if (taken.hasCaughtUp && caughtUpInEpoch != asked.leaderEpoch()) {
+            caughtUpInEpoch = asked.leaderEpoch();
+            listener.onCaughtUp();
         }
         if (result != null && result.isRefused()) {
             return refused(asked, result);
@@ -169,14 +173,9 @@ public final class FollowerSide {
         return fetcherLag;
     }
 
-    /** Whether the log may lack records that the controller counts on. Ends when it reaches a leader's high watermark. */
-    public boolean mayLackRecords() {
-        return mayLackRecords;
-    }
-
-    /** See {@link #mayLackRecords()}. */
-    public void setMayLackRecords(boolean may) {
-        mayLackRecords = may;
+    /** To be called before the first role. */
+    public void setListener(FollowerListener newListener) {
+        listener = newListener;
     }
 
     /** How far the log reaches; null unless this replica follows in that epoch, and while its log is truncated. */
@@ -217,6 +216,7 @@ public final class FollowerSide {
         private @Nullable RuntimeException bug;
         private boolean needsWholeLog;
         private boolean wasAwayTooLong;
+        private boolean hasCaughtUp;
 
         Answer(FetchPosition asked, LeaderAnswer answer, FetchedRecords fetched, int fetchedBytes) {
             this.asked = asked;
@@ -233,7 +233,10 @@ public final class FollowerSide {
         @Override
         public @Nullable Completions apply(ReplicaRole role, long nowMs) {
             if (!isToAppend(role)) {
-                return Completions.NOTHING;
+                // What it has is the start of the leader's log, and may be needed to repair that.
+                return wasAwayTooLong
+                        ? role.onFetched(answer.highWatermark(), log.logStartOffset())
+                        : Completions.NOTHING;
             }
             AppendResult doubted = log.checks().doubt(fetched, answer.highWatermark(), nowMs);
             if (fetched.isEmpty()) {
@@ -305,9 +308,7 @@ public final class FollowerSide {
                         log.logEndOffset(),
                         services.clock().wallMs());
             }
-            if (mayLackRecords && fetcherLag == 0) {
-                mayLackRecords = false;
-            }
+            hasCaughtUp = fetcherLag == 0;
             return role.onFetched(answer.highWatermark(), answer.logStartOffset());
         }
 
@@ -395,7 +396,8 @@ public final class FollowerSide {
                 log.tiering().restartAt(remoteEnd, wallMs);
             } else {
                 if (step.offset() < from) {
-                    mayLackRecords = true; // the controller may still count it as eligible
+                    caughtUpInEpoch = -1;
+                    listener.onLogRestarted();
                 }
                 log.truncateFullyAndStartAt(step.offset(), wallMs);
             }

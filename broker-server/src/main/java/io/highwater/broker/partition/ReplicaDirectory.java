@@ -24,9 +24,6 @@ public interface ReplicaDirectory {
     /** Where bytes are kept that are removed from its logs. */
     AsideFiles aside();
 
-    /** Asks for a new copy in place of a log. Does not wait, and may do nothing: the caller asks again. */
-    void copyAnew(PartitionLog log, String cause);
-
     /** Writes the checkpoints if they have higher offsets than one of the logs. Waits for the disk. */
     void checkpointShorterLogs() throws IOException;
 

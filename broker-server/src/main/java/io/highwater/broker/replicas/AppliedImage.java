@@ -18,6 +18,10 @@ final class AppliedImage {
         this.nodeId = nodeId;
     }
 
+    ClusterImage get() {
+        return image;
+    }
+
     void set(ClusterImage newest) {
         image = newest;
     }

@@ -2,6 +2,7 @@ package io.highwater.broker.replicas;
 
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.partition.Partition;
+import io.highwater.broker.recovery.Recoveries;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,10 +21,12 @@ final class CleanClose {
     private final DataDirectories directories;
     private final ReplicaWork work;
     private final DiskWorkers disk;
+    private final Recoveries recoveries;
 
     CleanClose(ReplicaServices shared) {
         this.directories = shared.directories();
         this.work = shared.work();
+        this.recoveries = shared.recoveries();
         this.disk = shared.partitions().disk();
     }
 
@@ -63,7 +66,11 @@ final class CleanClose {
             throw new IOException("it holds logs that were not closed in order before and could not be opened since");
         }
         directory.caughtUpTimes().write(directory.partitions());
-        directory.inDoubt().write(directory.partitions());
+        directory
+                .inDoubt()
+                .write(directory.partitions().stream()
+                        .filter(recoveries::mayLackRecords)
+                        .toList());
         directory.files().markCleanShutdown(brokerEpoch);
     }
 }

@@ -1,6 +1,7 @@
 package io.highwater.broker.replicas;
 
 import io.highwater.broker.partition.Partition;
+import io.highwater.replication.OpeningRules;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -39,5 +40,9 @@ record ClosedLog(
     /** The same, with something that is lost, or with nothing. */
     ClosedLog withLost(@Nullable Path path) {
         return new ClosedLog(recoveryPoint, logStart, highWatermark, firstDirtyOffset, clean, path);
+    }
+
+    OpeningRules.Found found() {
+        return lost == null ? OpeningRules.Found.A_LOG : OpeningRules.Found.A_LOG_THAT_LOST_FILES;
     }
 }

@@ -63,11 +63,6 @@ final class CurrentSettings {
         }
     }
 
-    boolean allowsUncleanElection(String topic) {
-        LogSettings settings = ifUsable(topic);
-        return settings != null && settings.replication().uncleanLeaderElection();
-    }
-
     long fileDeleteDelayMs(String topic) {
         LogSettings settings = ifUsable(topic);
         return settings == null

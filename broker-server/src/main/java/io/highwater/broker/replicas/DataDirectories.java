@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /** The log directories of this broker. Any thread. */
@@ -60,16 +59,6 @@ final class DataDirectories {
             }
         }
         return null;
-    }
-
-    /** The working directory that has the old log of a replica that is copied anew, or null. Waits for the disk. */
-    @Nullable
-    DataDirectory ofReplacedLog(TopicPartition name) {
-        return all.stream()
-                .filter(directory ->
-                        directory.isOnline() && directory.replaced().has(name))
-                .findAny()
-                .orElse(null);
     }
 
     /** One of them has gone offline. */

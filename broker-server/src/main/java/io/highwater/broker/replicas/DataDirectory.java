@@ -6,8 +6,8 @@ import io.highwater.broker.disk.DiskFull;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionServices;
 import io.highwater.broker.partition.ReplicaDirectory;
-import io.highwater.broker.recopy.CaughtUpTimes;
-import io.highwater.broker.recopy.LogsInDoubt;
+import io.highwater.broker.recovery.CaughtUpTimes;
+import io.highwater.broker.recovery.LogsInDoubt;
 import io.highwater.storage.dir.AsideFiles;
 import io.highwater.storage.dir.DirectoryIdentity;
 import io.highwater.storage.dir.LogDirectory;
@@ -22,7 +22,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -54,7 +53,6 @@ final class DataDirectory implements ReplicaDirectory {
     private final OpenSegments openSegments;
     private final Consumer<Throwable> onOffline;
     private final Consumer<Partition> onLogFailed;
-    private final BiConsumer<Partition, String> onCopyWanted;
     private final AsideFiles aside;
     private final ReplacedLogs replaced;
     private final CaughtUpTimes caughtUpTimes;
@@ -75,15 +73,13 @@ final class DataDirectory implements ReplicaDirectory {
     /**
      * @param onOffline called once, when the directory has failed
      * @param onLogFailed called when one replica has been stopped, because its log has failed
-     * @param onCopyWanted see {@link #copyAnew}
      */
     DataDirectory(
             LogDirectory files,
             boolean clean,
             ReplicaServices shared,
             Consumer<Throwable> onOffline,
-            Consumer<Partition> onLogFailed,
-            BiConsumer<Partition, String> onCopyWanted) {
+            Consumer<Partition> onLogFailed) {
         DirectoryIdentity identity = files.identity();
         Uuid directoryId = identity == null ? null : identity.directoryId();
         if (directoryId == null) {
@@ -96,7 +92,7 @@ final class DataDirectory implements ReplicaDirectory {
         this.openSegments = shared.openSegments();
         this.onOffline = onOffline;
         this.onLogFailed = onLogFailed;
-        this.onCopyWanted = onCopyWanted;
+
         LiveConfig config = shared.settings().config();
         this.aside = new AsideFiles(
                 files.path(),
@@ -154,14 +150,6 @@ final class DataDirectory implements ReplicaDirectory {
     @Override
     public AsideFiles aside() {
         return aside;
-    }
-
-    @Override
-    public void copyAnew(PartitionLog log, String cause) {
-        Partition partition = partitionOf(log);
-        if (partition != null) {
-            onCopyWanted.accept(partition, cause);
-        }
     }
 
     /** The replicas with an open log in this directory. */

@@ -2,10 +2,12 @@ package io.highwater.broker.replicas;
 
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionServices;
+import io.highwater.broker.recovery.Recoveries;
 import io.highwater.controlplane.ImageChange;
 import io.highwater.controlplane.PartitionChange;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
+import io.highwater.replication.OpeningRules;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.util.List;
@@ -31,7 +33,9 @@ final class ImageApplier {
     private final ReplicaStore store;
     private final ReplicaRoles roles;
     private final ReplicaReopening reopening;
-    private final ReplicaRecopying recopying;
+    private final LogExchange exchange;
+    private final ReplicaDescriptions descriptions;
+    private final Recoveries recoveries;
     private final ReplicaWork work;
     private final PartitionServices services;
 
@@ -45,11 +49,13 @@ final class ImageApplier {
         this.store = store;
         this.roles = roles;
         this.reopening = reopening;
-        this.recopying = new ReplicaRecopying(shared, store, reopening, this::applyNewest);
+        this.descriptions = shared.descriptions();
+        this.recoveries = shared.recoveries();
+        this.exchange = new LogExchange(shared, store, reopening, this::applyNewest);
     }
 
-    ReplicaRecopying recopying() {
-        return recopying;
+    LogExchange exchange() {
+        return exchange;
     }
 
     void apply(ImageChange change) {
@@ -64,7 +70,7 @@ final class ImageApplier {
             PartitionView view = changed.after();
             try {
                 apply(view);
-                placement.askForElection(changed.before(), view);
+
             } catch (RuntimeException e) {
                 LOG.error("{}: the new metadata could not be applied: {}", view.topicPartition(), view, e);
             }
@@ -82,7 +88,7 @@ final class ImageApplier {
         reopening.recoverBroken();
         store.retryRemovals(image);
         store.unplaced().retry(this::retry);
-        recopying.look();
+        exchange.look();
         offerAsLeaders();
     }
 
@@ -92,7 +98,7 @@ final class ImageApplier {
             boolean isLeaderless = !partition.isGone() && partition.role().leaderId() == PartitionView.NO_LEADER;
             PartitionView view = isLeaderless ? image.wanted(partition.topicPartition()) : null;
             if (view != null && placement.isInMissingDirectory(view)) {
-                report(view, partition);
+                applyNewest(view.topicPartition());
             }
         }
     }
@@ -117,6 +123,7 @@ final class ImageApplier {
             }
         }
         store.removeClosed(topic.id());
+        topic.partitions().forEach(view -> recoveries.forget(new TopicIdPartition(topic.id(), view.topicPartition())));
         map.removeTopic(topic.id());
     }
 
@@ -127,37 +134,38 @@ final class ImageApplier {
         }
         TopicIdPartition replica = new TopicIdPartition(view.topicId(), name);
         Partition partition = map.find(name);
-        if (view.assignedTo(services.nodeId()) && recopying.advance(view, partition)) {
-            return;
-        }
+
         if (!view.assignedTo(services.nodeId())) {
             if (partition != null && partition.topicId().equals(view.topicId())) {
                 store.remove(partition, Errors.NOT_LEADER_OR_FOLLOWER);
             }
             store.removeClosed(replica);
             map.remove(name, view.topicId());
-        } else if (partition == null) {
-            open(view, replica);
-        } else if (partition.isGone()) {
-            reopening.handOverIfFailed(partition);
-        } else {
-            if (placement.isInMissingDirectory(view)) {
-                report(view, partition);
-            }
+            recoveries.forget(replica);
+        } else if (partition != null && !partition.isGone()) {
             roles.give(partition, view);
+        } else if (!recoveries.advance(view)) {
+            if (partition == null) {
+                open(view, replica);
+            } else {
+                reopening.handOverIfFailed(partition);
+            }
         }
     }
 
     private void open(PartitionView view, TopicIdPartition replica) {
         DataDirectory directory = directories.ofClosedLog(replica);
         ClosedLog known = directory == null ? null : directory.closedLog(replica);
-        if (placement.isElsewhere(view, known != null)) {
+        OpeningRules.Opening opening =
+                OpeningRules.opening(descriptions.of(view), known == null ? OpeningRules.Found.NOTHING : known.found());
+        if (opening == OpeningRules.Opening.AWAIT_DIRECTORY) {
+            placement.onDirectoryMissing(view);
             store.unplaced().add(view.topicPartition());
             map.putOffline(view.topicPartition(), view.topicId(), "its log directory is missing");
             return;
         }
         if (directory != null && known != null) {
-            if (known.lost() == null || !placement.mayBeginAnew(view)) {
+            if (opening == OpeningRules.Opening.OPEN) {
                 reopening.openClosed(replica, directory, known);
                 return;
             }
@@ -171,19 +179,12 @@ final class ImageApplier {
         }
         Partition created = store.create(view);
         if (created != null) {
-            recopying.onCreated(created);
+
             roles.give(created, view);
         }
     }
 
-    private void report(PartitionView view, Partition partition) {
-        DataDirectory directory = directories.of(partition);
-        if (directory != null && !recopying.isBehind(partition)) {
-            placement.report(view, directory);
-        }
-    }
-
-    private void applyNewest(TopicPartition replica) {
+    void applyNewest(TopicPartition replica) {
         PartitionView view = image.wanted(replica);
         if (view != null) {
             apply(view);

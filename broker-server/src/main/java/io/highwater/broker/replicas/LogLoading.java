@@ -1,10 +1,10 @@
 package io.highwater.broker.replicas;
 
 import io.highwater.broker.partition.Partition;
-import io.highwater.broker.recopy.RecopyRules;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
+import io.highwater.replication.OpeningRules;
 import io.highwater.storage.dir.DirectoryRefusedException;
 import io.highwater.storage.dir.PartitionDirectory;
 import io.highwater.storage.dir.PartitionDirectory.Kind;
@@ -43,7 +43,7 @@ final class LogLoading {
     private static final long AT_ONCE_MS = 0;
 
     private final ReplicaStore store;
-    private final ReplicaPlacement placement;
+    private final ReplicaDescriptions descriptions;
     private final int nodeId;
     private final ClusterImage image;
     private final Clock clock;
@@ -54,7 +54,7 @@ final class LogLoading {
     LogLoading(ReplicaServices shared, ReplicaStore store, ClusterImage image, LoadProgress progress) {
         this.progress = progress;
         this.store = store;
-        this.placement = shared.placement();
+        this.descriptions = shared.descriptions();
         this.nodeId = shared.partitions().nodeId();
         this.image = image;
         this.clock = shared.partitions().clock();
@@ -185,7 +185,7 @@ final class LogLoading {
                 directory.addClosedLog(replica, known.withLost(found.path().resolve(PartitionMetadata.FILE_NAME)));
                 return null;
             }
-            if (placement.isElsewhere(view, true)) {
+            if (OpeningRules.opening(descriptions.of(view), OpeningRules.Found.A_LOG) != OpeningRules.Opening.OPEN) {
                 directory.addClosedLog(replica, known);
                 return null;
             }
@@ -197,8 +197,6 @@ final class LogLoading {
                 return null;
             }
             store.host(partition);
-            // The previous process may have ended after a move, before it could tell the controller.
-            placement.report(view, directory);
 
             return partition;
         } catch (IOException e) {
@@ -251,9 +249,13 @@ final class LogLoading {
     private boolean isKept(Match match, PartitionView view, ClosedLog known) {
         return switch (match) {
             case SAME, SIMILAR -> true;
-            case UNREADABLE -> placement.isEligible(view) || !RecopyRules.hasSource(view, nodeId);
+            case UNREADABLE ->
+                descriptions.of(view).isEligible() || !descriptions.of(view).hasSource();
             case MISSING -> known.highWatermark() > 0;
-            case OTHER -> known.highWatermark() > 0 && known.clean() && placement.isEligible(view);
+            case OTHER ->
+                known.highWatermark() > 0
+                        && known.clean()
+                        && descriptions.of(view).isEligible();
         };
     }
 

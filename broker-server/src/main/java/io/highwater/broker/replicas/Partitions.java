@@ -5,8 +5,9 @@ import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionServices;
-import io.highwater.broker.recopy.RecopyOutcome;
-import io.highwater.broker.recopy.RecopyRules;
+import io.highwater.broker.recovery.Recoveries;
+import io.highwater.broker.recovery.RecoveryServices;
+import io.highwater.broker.recovery.ReplicaHost;
 import io.highwater.broker.time.Deadlines;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageChange;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -29,6 +31,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -57,11 +60,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
     private final PeriodicTasks periodicTasks;
     private final LoadProgress loadProgress = new LoadProgress();
     private final Promise<Void> loaded = Promise.promise();
-    private final ExecutorService applier = Executors.newSingleThreadExecutor(task -> {
-        Thread thread = new Thread(task, "highwater-partitions");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService applier;
 
     /** Whether the logs have been opened. The applier's. */
     private boolean opened;
@@ -76,20 +75,42 @@ public final class Partitions implements ImageListener, AutoCloseable {
             LiveConfig config,
             Supplier<ClusterImage> image,
             PartitionServices services,
+            RecoveryServices recovery,
             Consumer<Throwable> onAllDirectoriesFailed) {
+        this(config, image, services, recovery, onAllDirectoriesFailed, Executors.newSingleThreadExecutor(task -> {
+            Thread thread = new Thread(task, "highwater-partitions");
+            thread.setDaemon(true);
+            return thread;
+        }));
+    }
+
+    /** @param applier applies images, one task at a time; shut down by {@link #close} */
+    public Partitions(
+            LiveConfig config,
+            Supplier<ClusterImage> image,
+            PartitionServices services,
+            RecoveryServices recovery,
+            Consumer<Throwable> onAllDirectoriesFailed,
+            ExecutorService applier) {
+        this.applier = applier;
         this.config = config;
         this.map = new PartitionMap(image);
         this.directories = new DataDirectories(onAllDirectoriesFailed);
         CurrentSettings settings = new CurrentSettings(config, image);
+        AppliedImage applied = new AppliedImage(services.nodeId());
+        ReplicaPlacement placement = new ReplicaPlacement(directories, services);
+        ReplicaHost host = new RecoveryHost(this::shared, this::images, this::reopening);
         this.shared = new ReplicaServices(
-                new AppliedImage(services.nodeId()),
+                applied,
                 map,
                 directories,
-                new ReplicaPlacement(directories, settings, services),
+                placement,
+                new ReplicaDescriptions(services.nodeId(), applied, placement, settings, recovery.brokerEpoch()),
                 settings,
                 new ReplicaWork(services.disk(), applier),
                 new OpenSegments(OpenSegmentLimit.of(config.current())),
-                services);
+                services,
+                new Recoveries(host, services, recovery, config, applier));
         services.metrics().disk().watchSegments(shared.openSegments()::count, shared.openSegments()::evictions);
         services.metrics()
                 .disk()
@@ -120,8 +141,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
             CleanShutdown marker = directory.takeCleanShutdown();
             allClean &= marker != null && (epoch == -1 || epoch == marker.brokerEpoch());
             epoch = marker == null ? epoch : marker.brokerEpoch();
-            all.add(new DataDirectory(
-                    directory, marker != null, shared, directories::onOffline, this::onLogFailed, this::copyAnew));
+            all.add(new DataDirectory(directory, marker != null, shared, directories::onOffline, this::onLogFailed));
         }
         directories.use(all);
         cordon(config.current());
@@ -130,11 +150,6 @@ public final class Partitions implements ImageListener, AutoCloseable {
             applier.execute(() -> map.all().forEach(store::refresh));
         });
         return allClean ? epoch : -1;
-    }
-
-    /** To be called before this listens to images. */
-    public void checkLeadersBy(LeaderCheck check) {
-        roles.checkLeadersBy(check);
     }
 
     private void onLogFailed(Partition partition) {
@@ -226,6 +241,8 @@ public final class Partitions implements ImageListener, AutoCloseable {
     }
 
     private void openLogs(ClusterImage image) {
+        shared.image().set(image);
+        images.exchange().load();
         new LogLoading(shared, store, image, loadProgress)
                 .load(directories.all(), config.current().getInt("num.recovery.threads.per.data.dir"));
         periodicTasks.start(config.current(), this::retryFailed);
@@ -304,44 +321,6 @@ public final class Partitions implements ImageListener, AutoCloseable {
         return moves.start(partition, destination);
     }
 
-    /**
-     * Replaces the log of a replica by a new copy of the leader's. The replica first gives up its leadership and its place
-     * in the ISR, and keeps the old log until the new one is in sync. Fails if the broker stops or the disk does not work.
-     */
-    public Future<RecopyOutcome> copyAnew(Partition partition, String cause) {
-        return Future.future(outcome -> applier.execute(() -> {
-            try {
-                outcome.complete(images.recopying().begin(partition, cause));
-            } catch (IOException | RuntimeException e) {
-                LOG.error("{} cannot be copied anew: {}", partition.topicPartition(), e.toString());
-                outcome.tryFail(e);
-            }
-        }));
-    }
-
-    /** Whether {@link #copyAnew} would find room on the disk. */
-    public Future<Boolean> hasRoomToCopy(Partition partition) {
-        return Future.future(hasRoom -> applier.execute(() -> {
-            try {
-                hasRoom.complete(images.recopying().hasRoom(partition));
-            } catch (IOException | RuntimeException e) {
-                hasRoom.tryFail(e);
-            }
-        }));
-    }
-
-    /**
-     * If this replica leads and another one is in sync, that one leads instead. This one then joins the ISR again.
-     *
-     * @return whether the controller was asked
-     */
-    public boolean handOverLeadership(Partition partition) {
-        PartitionView view = map.view(partition);
-        return view != null
-                && RecopyRules.hasSource(view, shared.partitions().nodeId())
-                && shared.placement().handOverLeadership(view);
-    }
-
     /** The log directories. */
     public List<DirectoryView> directories() {
         return directories.all().stream()
@@ -355,8 +334,29 @@ public final class Partitions implements ImageListener, AutoCloseable {
                 .toList();
     }
 
+    /** The replicas of each working log directory. */
+    public Map<Path, List<Partition>> byDirectory() {
+        return directories.all().stream()
+                .filter(DataDirectory::isOnline)
+                .collect(Collectors.toMap(
+                        directory -> directory.files().path(), directory -> List.copyOf(directory.partitions())));
+    }
+
+    /** The recovery of the replicas. */
+    public Recoveries recoveries() {
+        return shared.recoveries();
+    }
+
     ReplicaServices shared() {
         return shared;
+    }
+
+    private ImageApplier images() {
+        return images;
+    }
+
+    private ReplicaReopening reopening() {
+        return reopening;
     }
 
     /**

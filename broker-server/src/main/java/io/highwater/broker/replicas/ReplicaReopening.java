@@ -2,7 +2,9 @@ package io.highwater.broker.replicas;
 
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionServices;
+import io.highwater.broker.recovery.Recoveries;
 import io.highwater.controlplane.PartitionView;
+import io.highwater.replication.ReplicaRecovery;
 import io.highwater.storage.log.LogOpenOptions.RecoveryProgress;
 import java.io.IOException;
 import java.util.function.Function;
@@ -22,7 +24,7 @@ final class ReplicaReopening {
     private final AppliedImage image;
     private final PartitionMap map;
     private final DataDirectories directories;
-    private final ReplicaPlacement placement;
+    private final Recoveries recoveries;
     private final ReplicaStore store;
     private final ReplicaRoles roles;
     private final ReplicaWork work;
@@ -32,7 +34,7 @@ final class ReplicaReopening {
         this.image = shared.image();
         this.map = shared.map();
         this.directories = shared.directories();
-        this.placement = shared.placement();
+        this.recoveries = shared.recoveries();
         this.work = shared.work();
         this.services = shared.partitions();
         this.store = store;
@@ -74,14 +76,14 @@ final class ReplicaReopening {
         }
     }
 
-    /** {@link ReplicaPlacement#handOver} for a replica that was stopped because its log has failed. */
+    /** {@link Recoveries#onFailed} for a replica that was stopped because its log has failed. */
     boolean handOverIfFailed(Partition partition) {
         PartitionView view = map.view(partition);
         return partition.isGone()
                 && partition.log().isBroken()
                 && map.find(partition.topicPartition()) == partition
                 && view != null
-                && placement.handOver(view);
+                && recoveries.onFailed(view, ReplicaRecovery.Failure.FILES);
     }
 
     /** The checkpoints use the offsets of the open log until the offsets of the closed one are stored. */
@@ -109,7 +111,7 @@ final class ReplicaReopening {
             Partition opened =
                     store.open(directory, replica, known, image.leaderEpochOf(replica), RecoveryProgress.NONE);
             LOG.info("{} is open in {}, log end {}", replica.topicPartition(), directory, opened.logEndOffset());
-            return () -> host(opened, directory);
+            return () -> host(opened);
         } catch (IOException e) {
             directory.checkDevice(e);
             return () -> notOpened(replica, e);
@@ -118,7 +120,7 @@ final class ReplicaReopening {
         }
     }
 
-    private void host(Partition opened, DataDirectory directory) {
+    private void host(Partition opened) {
         PartitionView view = image.wanted(opened.topicPartition());
         if (view == null || !image.isWanted(idOf(opened))) {
             store.remove(opened, Errors.UNKNOWN_TOPIC_OR_PARTITION);
@@ -126,7 +128,6 @@ final class ReplicaReopening {
         }
         store.host(opened);
         roles.giveNewest(opened.topicPartition());
-        placement.report(view, directory);
     }
 
     private void notOpened(TopicIdPartition replica, Exception cause) {

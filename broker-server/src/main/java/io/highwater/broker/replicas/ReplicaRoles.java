@@ -3,6 +3,7 @@ package io.highwater.broker.replicas;
 import io.highwater.broker.partition.Assignment;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionServices;
+import io.highwater.broker.recovery.Recoveries;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.Leadership;
 import java.util.concurrent.Executor;
@@ -19,7 +20,7 @@ final class ReplicaRoles {
     private final PartitionMap map;
     private final PartitionServices services;
     private final Executor applier;
-    private volatile LeaderCheck check = LeaderCheck.NONE;
+    private final Recoveries recoveries;
 
     /** @param applier the thread that applies images */
     ReplicaRoles(ReplicaServices shared, Executor applier) {
@@ -27,10 +28,7 @@ final class ReplicaRoles {
         this.map = shared.map();
         this.services = shared.partitions();
         this.applier = applier;
-    }
-
-    void checkLeadersBy(LeaderCheck newCheck) {
-        check = newCheck;
+        this.recoveries = shared.recoveries();
     }
 
     /**
@@ -38,8 +36,10 @@ final class ReplicaRoles {
      */
     void give(Partition partition, PartitionView view) {
         partition.assign(Assignment.of(view));
-        Runnable again = () -> giveNewestLater(view.topicPartition());
-        int leader = check.holdsBack(partition, view, again) ? PartitionView.NO_LEADER : view.leader();
+        if (recoveries.advance(view)) {
+            return;
+        }
+        int leader = recoveries.holdsBack(view) ? PartitionView.NO_LEADER : view.leader();
         boolean given = leader == services.nodeId()
                 ? partition.lead(new Leadership(
                         view.leaderEpoch(),
@@ -50,7 +50,7 @@ final class ReplicaRoles {
                         view.removingReplicas()))
                 : partition.follow(leader, view.leaderEpoch(), view.partitionEpoch());
         if (!given) {
-            partition.afterTruncation(again);
+            partition.afterTruncation(() -> giveNewestLater(view.topicPartition()));
         }
     }
 
@@ -58,7 +58,7 @@ final class ReplicaRoles {
     void giveNewest(TopicPartition replica) {
         PartitionView view = image.wanted(replica);
         Partition partition = map.find(replica);
-        if (view != null && partition != null) {
+        if (view != null && partition != null && !partition.isGone()) {
             give(partition, view);
             services.roles().onRolesGiven();
         }

@@ -5,7 +5,9 @@ import io.highwater.broker.disk.DiskFull;
 import io.highwater.broker.partition.DirectoryTasks;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionServices;
+import io.highwater.broker.recovery.Recoveries;
 import io.highwater.controlplane.PartitionView;
+import io.highwater.replication.ReplicaRecovery;
 import io.highwater.storage.dir.FileTree;
 import io.highwater.storage.dir.PartitionDirectory.Kind;
 import io.highwater.storage.dir.PartitionMetadata;
@@ -43,6 +45,7 @@ final class ReplicaStore {
     private final CurrentSettings settings;
     private final PartitionServices services;
     private final ReplicaWork work;
+    private final Recoveries recoveries;
     private final OpenSegments openSegments;
     private final UnplacedReplicas unplaced = new UnplacedReplicas();
 
@@ -58,6 +61,7 @@ final class ReplicaStore {
         this.settings = shared.settings();
         this.services = shared.partitions();
         this.work = shared.work();
+        this.recoveries = shared.recoveries();
         this.openSegments = shared.openSegments();
     }
 
@@ -88,7 +92,10 @@ final class ReplicaStore {
             Partition opened = openLog(directory, replica, known, leaderEpoch, progress);
             directory.caughtUpTimes().restore(opened, isStarting && directory.isClean());
             boolean hasCrashed = !directory.isClean() || directory.inDoubt().contains(replica.topicPartition());
-            opened.followerSide().setMayLackRecords(isStarting && hasCrashed);
+            recoveries.onOpened(
+                    opened,
+                    (isStarting && hasCrashed) || opened.log().endsEarly(),
+                    IncompleteCopy.isMarked(opened.log().directory()));
             directory.partitions().add(opened);
             directory.removeClosedLog(replica);
             if (!directory.isOnline()) {
@@ -168,11 +175,9 @@ final class ReplicaStore {
         } else {
             unplaced.remove(view.topicPartition());
         }
-        if (cause instanceof ConfigException) {
-            placement.handOverLeadership(view);
-        } else if (!DiskFull.causes(cause)) { // see FullDiskHandover
-            placement.handOver(view);
-        }
+        ReplicaRecovery.Failure ofFiles =
+                DiskFull.causes(cause) ? ReplicaRecovery.Failure.FULL_DISK : ReplicaRecovery.Failure.FILES;
+        recoveries.onFailed(view, cause instanceof ConfigException ? ReplicaRecovery.Failure.SETTINGS : ofFiles);
     }
 
     /** Keeps what is left of a closed log under another name, so that the replica can be created anew. */
@@ -190,9 +195,7 @@ final class ReplicaStore {
         Exception failure = null;
         for (DataDirectory directory : placement.candidates(view)) {
             try {
-                Partition created = create(view, directory);
-                placement.report(view, directory);
-                return created;
+                return create(view, directory);
             } catch (IOException e) {
                 directory.checkDevice(e);
                 failure = failure == null || directory.isOnline() ? e : failure;

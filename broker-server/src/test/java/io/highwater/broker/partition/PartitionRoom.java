@@ -219,9 +219,6 @@ public final class PartitionRoom implements AutoCloseable, ControllerRequests, P
     }
 
     @Override
-    public void copyAnew(PartitionLog log, String cause) {}
-
-    @Override
     public void checkpointHighWatermarks() {}
 
     @Override

@@ -90,7 +90,7 @@ class FailedLogTest {
         node.retryWithRoom();
         assertThat(files).doesNotExist();
         assertThat(node.partitions.offlineCount()).isOne();
-        assertThat(node.assigned).doesNotContain(ReplicaPlacement.LOST);
+        assertThat(node.assigned).doesNotContain(PartitionView.LOST_DIRECTORY);
 
         restart(Map.of(), () -> Files.move(base.resolve("away"), files));
 
@@ -153,9 +153,9 @@ class FailedLogTest {
         node.change(TestNode.view("orders", topicId, 0, 1, 1, 1, List.of(1, 2), directoryId));
         node.fail(hosted(), new ClosedChannelException());
         node.retryWithRoom();
-        assertThat(node.assigned).endsWith(ReplicaPlacement.LOST);
+        assertThat(node.assigned).endsWith(PartitionView.LOST_DIRECTORY);
         assertThat(node.partitions.offlineCount()).isOne();
-        node.change(TestNode.view("orders", topicId, 0, 2, 2, 2, List.of(1, 2), ReplicaPlacement.LOST));
+        node.change(TestNode.view("orders", topicId, 0, 2, 2, 2, List.of(1, 2), PartitionView.LOST_DIRECTORY));
 
         restart(Map.of(), () -> {});
 
@@ -167,11 +167,11 @@ class FailedLogTest {
     void ifAllReplicasHaveHandedOverOneThatIsBackAsksToBeElected() {
         Uuid directoryId = node.directories().get(0).id();
         node.assigned.clear();
-        node.change(withoutLeader(1, ReplicaPlacement.LOST, Uuid.randomUuid()));
+        node.change(withoutLeader(1, PartitionView.LOST_DIRECTORY, Uuid.randomUuid()));
         assertThat(node.assigned).as("while the other one may come back").isEmpty();
 
-        node.change(withoutLeader(2, ReplicaPlacement.LOST, ReplicaPlacement.LOST));
-        node.change(withoutLeader(3, directoryId, ReplicaPlacement.LOST));
+        node.change(withoutLeader(2, PartitionView.LOST_DIRECTORY, PartitionView.LOST_DIRECTORY));
+        node.change(withoutLeader(3, directoryId, PartitionView.LOST_DIRECTORY));
 
         assertThat(node.assigned).containsExactly(directoryId, directoryId);
     }
@@ -230,7 +230,7 @@ class FailedLogTest {
 
     @Test
     void aHalfMadeCopyDoesNotAskToBeElected() throws Exception {
-        PartitionView following = view(2, 1, ReplicaPlacement.LOST, Uuid.randomUuid());
+        PartitionView following = view(2, 1, PartitionView.LOST_DIRECTORY, Uuid.randomUuid());
         loseFiles();
         node.change(following);
         node.retryWithRoom();
@@ -238,7 +238,7 @@ class FailedLogTest {
         restart(Map.of(), () -> {});
         node.assigned.clear();
 
-        node.change(withoutLeader(2, ReplicaPlacement.LOST, ReplicaPlacement.LOST));
+        node.change(withoutLeader(2, PartitionView.LOST_DIRECTORY, PartitionView.LOST_DIRECTORY));
 
         assertThat(hosted().logEndOffset()).isZero();
         assertThat(node.assigned).isEmpty();

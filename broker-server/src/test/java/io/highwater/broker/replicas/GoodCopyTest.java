@@ -1,14 +1,16 @@
 package io.highwater.broker.replicas;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.partition.Batches;
 import io.highwater.broker.partition.FollowerSide;
 import io.highwater.broker.partition.Partition;
-import io.highwater.broker.recopy.RecopyOutcome;
+import io.highwater.broker.recovery.PeerLog;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.EpochEnd;
 import io.highwater.replication.LeaderAnswer;
+import io.highwater.replication.ReplicaRecovery;
 import io.highwater.storage.dir.AsideFiles;
 import io.highwater.storage.dir.FileTree;
 import io.highwater.storage.dir.PartitionMetadata;
@@ -28,6 +30,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
@@ -36,12 +39,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A follower of broker 2 with three committed records gives none of them up without keeping it. */
 class GoodCopyTest {
     private static final TopicPartition NAME = new TopicPartition("orders", 0);
-    private static final Uuid LOST = ReplicaPlacement.LOST;
+    private static final Uuid LOST = PartitionView.LOST_DIRECTORY;
     private static final long RETENTION_MS = 60_000;
     private static final Map<String, String> SETTINGS = Map.of(
             "cleanup.policy",
@@ -139,12 +143,12 @@ class GoodCopyTest {
     void anExpiredLogThatBeginsAgainAtTheLeadersStartIsInDoubt() {
         FollowerSide follower = hosted().followerSide();
         follower.onLeaderBounds(Objects.requireNonNull(follower.next()), 10, 20).await();
-        assertThat(follower.mayLackRecords()).isFalse();
+        assertThat(isInDoubt()).isFalse();
 
         follower.onLeaderBounds(Objects.requireNonNull(follower.next()), 5, 20).await();
 
         assertThat(hosted().logEndOffset()).isEqualTo(5);
-        assertThat(follower.mayLackRecords()).isTrue();
+        assertThat(isInDoubt()).isTrue();
     }
 
     @Test
@@ -158,9 +162,8 @@ class GoodCopyTest {
     }
 
     @Test
-    void aLeaderHandsOverFirstAndKeepsItsOldLogUntilItIsInSync() throws IOException {
-        decide(1, List.of(1, 2), here);
-        assertThat(copyAnew()).isEqualTo(RecopyOutcome.STARTED);
+    void aReplicaHandsOverFirstAndKeepsItsOldLogUntilItIsInSync() throws IOException {
+        copyAnew();
         assertThat(node.assigned).containsOnly(LOST);
         assertThat(old).doesNotExist();
 
@@ -180,14 +183,6 @@ class GoodCopyTest {
     }
 
     @Test
-    void theOnlyInSyncReplicaRefuses() {
-        decide(1, List.of(1), here);
-
-        assertThat(copyAnew()).isEqualTo(RecopyOutcome.NO_OTHER_IN_SYNC);
-        assertThat(node.isServing("orders", 0)).isTrue();
-    }
-
-    @Test
     void theLogStaysIfTheOtherReplicaFailsDuringTheHandOver() {
         copyAnew();
 
@@ -197,12 +192,38 @@ class GoodCopyTest {
         assertThat(node.assigned).containsOnly(here);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"KAFKA_STORAGE_ERROR", "CORRUPT_MESSAGE", "NETWORK_EXCEPTION"})
+    void theLogStaysUntilTheLeadersIsVerified(Errors answer) {
+        node.peerRead = PeerLog.Read.refused(answer);
+
+        copyAnew();
+
+        assertThat(hosted().isGone()).isFalse();
+        assertThat(node.assigned).isEmpty();
+    }
+
+    @Test
+    void theOldLogReturnsIfTheCopyStopsAtDamageOfTheLeader() throws IOException {
+        copyAnew();
+        decide(2, List.of(2), LOST);
+        fetch(0, 3);
+        node.retryWithRoom();
+        node.peerRead = PeerLog.Read.refused(Errors.KAFKA_STORAGE_ERROR);
+
+        node.clock.advance(ReplicaRecovery.COPY_STALL_MS);
+        node.retryWithRoom();
+
+        assertThat(hosted().logEndOffset()).isEqualTo(3);
+        assertThat(old).doesNotExist();
+    }
+
     @Test
     void theLogStaysIfTheControllerIsSilent() throws IOException {
         copyAnew();
-
-        node.clock.advance(ReplicaRecopying.HAND_OVER_MAX_MS);
-        node.retryWithRoom();
+        node.clock.advance(ReplicaRecovery.HAND_OVER_MAX_MS);
+        await().until(() -> node.partitions.lookup("orders", 0).partition() != null);
+        node.awaitWork();
 
         assertThat(hosted().isGone()).isFalse();
         assertThat(hosted().logEndOffset()).isEqualTo(3);
@@ -235,7 +256,6 @@ class GoodCopyTest {
         copyAnew();
         decide(2, List.of(2), LOST);
         fetch(0, 3);
-
         copyAnew();
 
         assertThat(hosted().logEndOffset()).isZero();
@@ -314,7 +334,7 @@ class GoodCopyTest {
 
         start();
 
-        assertThat(hosted().followerSide().mayLackRecords()).isTrue();
+        assertThat(isInDoubt()).isTrue();
     }
 
     @ParameterizedTest
@@ -329,7 +349,7 @@ class GoodCopyTest {
         node.close();
         start();
 
-        assertThat(hosted().followerSide().mayLackRecords()).isEqualTo(!catchesUp);
+        assertThat(isInDoubt()).isEqualTo(!catchesUp);
     }
 
     @ParameterizedTest
@@ -358,10 +378,14 @@ class GoodCopyTest {
         node.awaitWork();
     }
 
-    private RecopyOutcome copyAnew() {
-        RecopyOutcome outcome = node.partitions.copyAnew(hosted(), "a test").await();
-        node.awaitWork();
-        return outcome;
+    /** After a long absence, the leader sends records behind a gap. */
+    private void copyAnew() {
+        node.clock.advance(300_000);
+        fetch(7, 9);
+    }
+
+    private boolean isInDoubt() {
+        return node.partitions.recoveries().mayLackRecords(hosted());
     }
 
     private void decide(int leader, List<Integer> inSync, Uuid directory) {

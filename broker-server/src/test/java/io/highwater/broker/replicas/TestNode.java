@@ -11,6 +11,10 @@ import io.highwater.broker.partition.PartitionEvents;
 import io.highwater.broker.partition.PartitionServices;
 import io.highwater.broker.partition.RemoteLogs;
 import io.highwater.broker.partition.RoleListener;
+import io.highwater.broker.recovery.PeerLog;
+import io.highwater.broker.recovery.PeerLogs;
+import io.highwater.broker.recovery.RecoveryServices;
+import io.highwater.broker.recovery.RepairEvents;
 import io.highwater.broker.time.ManualClock;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
@@ -21,12 +25,15 @@ import io.highwater.controlplane.PartitionChange;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import io.highwater.replication.InSyncReplicasProposal;
+import io.highwater.replication.LogExtent;
 import io.highwater.storage.dir.LogDirectory;
 import io.highwater.storage.producer.OpenTransaction;
 import io.highwater.storage.validation.BatchValidator;
+import io.vertx.core.Future;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,14 +42,17 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
  * {@link Partitions} over real directories, with a controller played by the test: what it decides is applied when a
@@ -78,10 +88,17 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
     /** Learns of every change of a role. */
     public volatile RoleListener listener = RoleListener.NONE;
 
+    /** What the logs of other brokers answer. At first they are whole, because they have no committed record. */
+    public volatile PeerLog.Read peerRead = PeerLog.Read.of(0, 0, MemoryRecords.EMPTY);
+
+    /** Whether the repairs that this node asks for never begin, because the test makes its own. */
+    public volatile boolean ignoresRepairs;
+
+    private final ExecutorService repairs = RecoveryServices.repairThread();
     private final List<LogDirectory> directories;
     private final Map<String, TopicView> topics;
     private final Map<String, Map<String, String>> configs = new HashMap<>();
-    private final Map<Integer, BrokerView> brokers = new HashMap<>();
+    private final Map<Integer, BrokerView> brokers = new ConcurrentHashMap<>();
     private ClusterImage image = ClusterImage.empty();
 
     /** Opens the directories and applies a first image with {@code topics}. */
@@ -140,6 +157,12 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
                         this,
                         new Metrics(1, Dialects.usual()),
                         remote),
+                new RecoveryServices(
+                        new PlayedPeers(),
+                        task -> repairs.execute(ignoresRepairs ? () -> {} : task),
+                        new RepairEvents(this),
+                        whole -> {},
+                        () -> brokers.containsKey(ID) ? brokers.get(ID).brokerEpoch() : -1),
                 cause -> {});
         previousEpoch = partitions.use(directories);
         apply(List.of(), Set.of());
@@ -227,6 +250,8 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
         ReplicaWork work = partitions.shared().work();
         partitions.applied().await();
         do { // one may end with the beginning of another
+            CompletableFuture.runAsync(() -> {}, repairs).join();
+            partitions.applied().await();
             work.ended().await();
             partitions.applied().await();
         } while (!work.ended().isComplete());
@@ -349,6 +374,29 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
     @Override
     public void onLateTransaction(TopicPartition partition, int leaderEpoch, OpenTransaction transaction) {
         lateTransactions.add(transaction);
+    }
+
+    private final class PlayedPeers implements PeerLogs {
+        @Override
+        public Future<Map<PartitionView, LogExtent>> logEnds(int brokerId, Collection<PartitionView> asked) {
+            return Future.succeededFuture(
+                    asked.stream().collect(Collectors.toMap(view -> view, view -> LogExtent.UNKNOWN)));
+        }
+
+        @Override
+        public PeerLog log(int brokerId, Partition local) {
+            return new PeerLog() {
+                @Override
+                public int brokerId() {
+                    return brokerId;
+                }
+
+                @Override
+                public Read read(long offset, int maxBytes) {
+                    return peerRead;
+                }
+            };
+        }
     }
 
     private final class Listener implements RoleListener {

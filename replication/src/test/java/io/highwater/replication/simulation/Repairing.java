@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One attempt of a broker to repair its first damaged batch, as {@code broker.repair} makes it. A loss is accepted as soon
+ * One attempt of a broker to repair its first damaged batch, as {@code broker.recovery} makes it. A loss is accepted as soon
  * as it is reported: the batch is then readable again, and stands for an empty one.
  */
 final class Repairing {
@@ -58,8 +58,7 @@ final class Repairing {
     }
 
     private void handOverIfDue(boolean isFirst) {
-        if (broker.leading() != null
-                && RepairRules.handsOver(isFirst, offset + original.size(), broker.highWatermark())) {
+        if (broker.leading() != null && (isFirst || offset + original.size() > broker.highWatermark())) {
             cluster.network.tell(
                     broker, cluster.controller, Channel.PROPOSALS, () -> cluster.controller.handOver(broker.id));
         }
@@ -109,7 +108,8 @@ final class Repairing {
                 .toList();
         if (RepairRules.usable(offered, offset, broker.log().endOfDamage(offset), RepairRules.fit(false, false, false))
                 == 0) {
-            shortfalls.add(copies.isEmpty() ? Shortfall.LACKS : Shortfall.UNFIT);
+            shortfalls.add(Shortfall.LACKS); // no whole log is copied here
+
             askNext();
             return;
         }
@@ -122,7 +122,7 @@ final class Repairing {
     }
 
     private void conclude() {
-        if (isStillDamaged() && RepairRules.next(shortfalls, false) == RepairRules.Step.REPORT_LOSS) {
+        if (isStillDamaged() && RepairRules.outcome(shortfalls) == RepairRules.Outcome.LOST) {
             cluster.say("%d gives up offset %d", broker.id, offset);
             if (!holders.isEmpty()) {
                 cluster.wrongRepair =

@@ -1,0 +1,304 @@
+package io.highwater.broker.recovery;
+
+import io.highwater.replication.OfferedBatch;
+import io.highwater.replication.RepairRules;
+import io.highwater.storage.damage.AsideBatches;
+import io.highwater.storage.log.PartitionLog;
+import io.highwater.storage.repair.BatchSource;
+import io.highwater.storage.repair.Hole;
+import io.highwater.storage.repair.RepairAbortedException;
+import java.io.IOException;
+import java.lang.annotation.Target;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the batches of a hole from the other replicas, each of which may have only a part. For one attempt. */
+final class PeerCopies implements BatchSource {
+
+    private final PartitionLog log;
+    private final List<PeerLog> peers;
+    private final @Nullable AsideBatches aside;
+    private final Predicate<Hole> isAccepted;
+    private final Predicate<Hole> mayBeSkipped;
+
+    private final List<Hole> filled = new ArrayList<>();
+    private final Set<Integer> sources = new TreeSet<>();
+    private boolean usedAside;
+    private final List<Hole> givenUp = new ArrayList<>();
+    private final Set<RepairRules.Shortfall> shortfalls = EnumSet.noneOf(RepairRules.Shortfall.class);
+    private final Set<String> reasons = new TreeSet<>();
+
+    /**
+     * Asks nobody yet.
+     *
+     * @param aside what was cut off this log earlier; used where no other replica helps
+     * @param isAccepted whether an operator has accepted that loss
+     * @param mayBeSkipped whether that loss needs no operator
+     */
+    PeerCopies(
+            PartitionLog log,
+            List<PeerLog> peers,
+            @Nullable AsideBatches aside,
+            Predicate<Hole> isAccepted,
+            Predicate<Hole> mayBeSkipped) {
+        this.aside = aside;
+        this.mayBeSkipped = mayBeSkipped;
+        this.log = log;
+        this.peers = peers;
+        this.isAccepted = isAccepted;
+    }
+
+    /** The parts of these holes that no replica gives, and whose loss was not accepted. */
+    List<Hole> missingOf(List<Hole> holes) throws IOException {
+        Discarding parts = new Discarding();
+        for (Hole hole : holes) {
+            fill(hole, parts);
+        }
+        return parts.missing;
+    }
+
+    @Override
+    public void fill(Hole hole, Target target) throws IOException {
+        filled.add(hole);
+        if (fit(hole) == RepairRules.Fit.SAME_SIZE) {
+            fillCompacted(hole, target);
+            return;
+        }
+        Hole rest = hole;
+        while (startOf(rest) < rest.endOffset()) {
+            long next = copyStart(rest, target);
+            if (next < 0) {
+                Hole part = new Hole(startOf(rest), nextAvailable(rest));
+                if (isAccepted.test(part)
+                        || (mayBeSkipped.test(part) && RepairRules.outcome(shortfalls) == RepairRules.Outcome.LOST)) {
+                    target.onLoss(part);
+                    givenUp.add(part);
+                } else {
+                    target.onMissing(part);
+                }
+                next = part.endOffset();
+            }
+            rest = new Hole(next, hole.endOffset());
+        }
+    }
+
+    /** A compacted range is taken from one replica, whole or not at all. It is read twice: first only its size counts. */
+    private void fillCompacted(Hole hole, Target target) throws IOException {
+        Map<Integer, PeerLog.Read> useless = new HashMap<>();
+        for (PeerLog peer : peers) {
+            PeerLog.Read unfit = copySameSize(peer, hole, new Discarding());
+            if (unfit == null) {
+                if (copySameSize(peer, hole, target) != null) {
+                    throw new RepairAbortedException("the log of broker " + peer.brokerId() + " has changed meanwhile");
+                }
+                sources.add(peer.brokerId());
+                return;
+            }
+            useless.put(peer.brokerId(), unfit);
+        }
+        note(useless);
+        target.onMissing(hole);
+    }
+
+    /** Returns null if the replica's batches in the hole have the size of the damaged ones; else the read that shows otherwise. */
+    private PeerLog.@Nullable Read copySameSize(PeerLog peer, Hole hole, Target target) throws IOException {
+        long next = hole.firstOffset();
+        long leftBytes = hole.sizeBytes();
+        while (true) {
+            PeerLog.Read read = peer.read(next, PeerLog.READ_BYTES);
+            int count = usable(read, next, hole, RepairRules.Fit.SAME_SIZE);
+            if (count == 0) {
+                boolean isBehind =
+                        !read.batches().isEmpty() && read.batches().get(0).baseOffset() >= hole.endOffset();
+                return isBehind && leftBytes == 0 ? null : read;
+            }
+            leftBytes -= give(read, count, target);
+            next = read.batches().get(count - 1).nextOffset();
+            if (leftBytes < 0 || next == hole.endOffset()) {
+                return leftBytes == 0 ? null : read;
+            }
+        }
+    }
+
+    /** Copies the first batches of a hole from any source. Returns their end, or -1 if none has them. */
+    private long copyStart(Hole hole, Target target) throws IOException {
+        Map<Integer, PeerLog.Read> useless = new HashMap<>();
+        for (PeerLog peer : peers) {
+            PeerLog.Read read = peer.read(startOf(hole), PeerLog.READ_BYTES);
+            long end = copyStart(read, hole, target);
+            if (end >= 0) {
+                sources.add(peer.brokerId());
+                return end;
+            }
+            useless.put(peer.brokerId(), read);
+        }
+        long end = aside == null
+                ? -1
+                : copyStart(
+                        PeerLog.Read.of(
+                                -1, -1, MemoryRecords.readableRecords(aside.read(startOf(hole), PeerLog.READ_BYTES))),
+                        hole,
+                        target);
+        usedAside |= end >= 0;
+        if (end < 0) {
+            note(useless);
+        }
+        return end;
+    }
+
+    private long copyStart(PeerLog.Read read, Hole hole, Target target) throws IOException {
+        if (read.batches().isEmpty()) {
+            return -1;
+        }
+        // The log may start inside a batch.
+        long first = Math.max(
+                hole.firstOffset(),
+                Math.min(startOf(hole), read.batches().get(0).baseOffset()));
+        int count = usable(read, first, hole, fit(hole));
+        if (count == 0) {
+            return -1;
+        }
+        give(read, count, target);
+        return read.batches().get(count - 1).nextOffset();
+    }
+
+    private int usable(PeerLog.Read read, long firstOffset, Hole hole, RepairRules.Fit fit) {
+        return RepairRules.usable(
+                read.batches().stream().map(this::offer).toList(), firstOffset, hole.endOffset(), fit);
+    }
+
+    /** Returns the size of these first batches. */
+    private static int give(PeerLog.Read read, int count, Target target) throws IOException {
+        int sizeBytes = read.batches().stream()
+                .limit(count)
+                .mapToInt(RecordBatch::sizeInBytes)
+                .sum();
+        target.onBatches(read.bytes().slice(0, sizeBytes));
+        return sizeBytes;
+    }
+
+    private void note(Map<Integer, PeerLog.Read> useless) {
+        useless.forEach((brokerId, read) -> {
+            shortfalls.add(read.shortfall());
+            reasons.add("broker " + brokerId + " " + read.reason());
+        });
+    }
+
+    /** The first offset behind the start of a hole for which a replica has a batch; the hole's end if there is none. */
+    private long nextAvailable(Hole hole) throws IOException {
+        long next = hole.endOffset();
+        RepairRules.Fit fit = fit(hole);
+        if (fit == RepairRules.Fit.ANY || (fit == RepairRules.Fit.COMPLETE && !isCompacted())) {
+            for (PeerLog peer : peers) {
+                next = nextAvailable(peer, startOf(hole), next);
+            }
+        }
+        return next;
+    }
+
+    /** No request tells where the damage of another replica ends. So the steps double, and then halve. */
+    private static long nextAvailable(PeerLog peer, long start, long end) throws IOException {
+        long bad = start;
+        long good = end;
+        while (good - bad > 1) {
+            long offset = bad + Math.min(bad - start + 1, (good - bad) / 2);
+            List<RecordBatch> found = peer.read(offset, 1).batches();
+            if (!found.isEmpty()
+                    && found.get(0).baseOffset() > bad
+                    && found.get(0).baseOffset() <= offset) {
+                good = found.get(0).baseOffset();
+            } else {
+                bad = offset;
+            }
+        }
+        return good;
+    }
+
+    private OfferedBatch offer(RecordBatch batch) {
+        Integer count = batch.countOrNull();
+        int epoch = batch.partitionLeaderEpoch();
+        int ownEpoch = log.epochAt(batch.lastOffset());
+        // Old formats have no epochs, and the history may begin after the log.
+        return new OfferedBatch(
+                batch.baseOffset(),
+                batch.nextOffset(),
+                epoch,
+                epoch == -1 || ownEpoch == -1 ? epoch : ownEpoch,
+                count == null ? !isCompacted() : count == batch.nextOffset() - batch.baseOffset());
+    }
+
+    private RepairRules.Fit fit(Hole hole) {
+        long start = startOf(hole);
+        return RepairRules.fit(
+                isCompacted(), start < compactedBelow(log), isAccepted.test(new Hole(start, hole.endOffset())));
+    }
+
+    private boolean isCompacted() {
+        return log.settings().compaction().compact();
+    }
+
+    /** Compaction may have removed offsets below it. */
+    static long compactedBelow(PartitionLog log) {
+        return Math.max(log.firstDirtyOffset(), log.damage().gapsBelow());
+    }
+
+    private long startOf(Hole hole) {
+        return Math.max(hole.firstOffset(), log.localStartOffset());
+    }
+
+    /** The holes that were asked for. */
+    List<Hole> filled() {
+        return filled;
+    }
+
+    /** The brokers that have given batches. */
+    Set<Integer> sources() {
+        return sources;
+    }
+
+    /** What {@link #fill} has given up. */
+    List<Hole> givenUp() {
+        return givenUp;
+    }
+
+    /** Why the replicas have not given what is missing. */
+    Set<RepairRules.Shortfall> shortfalls() {
+        return shortfalls;
+    }
+
+    /** The same in words. */
+    Set<String> reasons() {
+        return reasons;
+    }
+
+    /** Whether batches came from what was kept aside. */
+    boolean usedAside() {
+        return usedAside;
+    }
+
+    /** Keeps only what is missing. */
+    private static final class Discarding implements Target {
+        final List<Hole> missing = new ArrayList<>();
+
+        @Override
+        public void onBatches(ByteBuffer batches) {}
+
+        @Override
+        public void onLoss(Hole lost) {}
+
+        @Override
+        public void onMissing(Hole part) {
+            missing.add(part);
+        }
+    }
+}

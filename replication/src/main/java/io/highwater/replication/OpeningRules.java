@@ -1,0 +1,45 @@
+package io.highwater.replication;
+
+/** What becomes of a replica that is assigned here and has no open log. No empty log may lead in place of a lost one. */
+public final class OpeningRules {
+
+    private OpeningRules() {}
+
+    /** What the broker has of the replica. */
+    public enum Found {
+        NOTHING,
+        A_LOG,
+        A_LOG_THAT_LOST_FILES
+    }
+
+    /** What is done. */
+    public enum Opening {
+        /** Open the log. If it has lost files, that fails, and the replica hands over. */
+        OPEN,
+        /** Create an empty log; what is left of the old one is kept under another name. */
+        CREATE,
+        /** Stay offline: the records are in a log directory that is missing, and the controller may elect this replica. */
+        AWAIT_DIRECTORY
+    }
+
+    /** Decides. */
+    public static Opening opening(ReplicaMetadata metadata, Found found) {
+        boolean isHere = found != Found.NOTHING && metadata.isHandedOver();
+        if (!isHere && metadata.isInMissingDirectory() && metadata.isCountedOn() && !metadata.allowsLoss()) {
+            return Opening.AWAIT_DIRECTORY;
+        }
+        return switch (found) {
+            case NOTHING -> Opening.CREATE;
+            case A_LOG -> Opening.OPEN;
+            case A_LOG_THAT_LOST_FILES -> mayBeginEmpty(metadata) ? Opening.CREATE : Opening.OPEN;
+        };
+    }
+
+    /** If another replica leads and this one cannot before it is in sync, or if there is no other and the topic accepts the loss. */
+    private static boolean mayBeginEmpty(ReplicaMetadata metadata) {
+        return metadata.hasLeader() && !metadata.isInSync()
+                ? metadata.isHandedOver() || !metadata.isEligible()
+                : metadata.allowsLoss()
+                        && metadata.electableOthers(metadata.replicas()).isEmpty();
+    }
+}

@@ -1,0 +1,85 @@
+package io.highwater.replication;
+
+import org.jspecify.annotations.Nullable;
+
+/** When a replica that is damaged, or cannot follow, tries again; and what its attempts have shown. */
+final class RepairAttempts {
+
+    /** Other replicas may be starting, or repairing themselves. So a failure is reported only after this time. */
+    static final long REPORT_AFTER_MS = 3_000;
+
+    /** For so long all other replicas must lack what a crash has left unwritten: their high watermarks may be behind. */
+    static final long SKIP_AFTER_MS = 10_000;
+
+    private static final long MIN_PAUSE_MS = 100;
+    private static final long MAX_PAUSE_MS = 10_000;
+
+    /** An attempt may read whole logs; the pause after it is at least so many times as long. */
+    private static final int PAUSE_FACTOR = 4;
+
+    private final long sinceMs;
+    private long dueMs;
+    private long startedMs;
+    private long pauseMs = MIN_PAUSE_MS;
+    private boolean isRunning;
+
+    /** Of the last repair that left damage; null before. */
+    private RepairRules.@Nullable Outcome outcome;
+
+    private long outcomeSinceMs;
+
+    RepairAttempts(long nowMs) {
+        this.sinceMs = nowMs;
+        this.dueMs = nowMs;
+    }
+
+    /** Begins an attempt if one is due. */
+    boolean begins(long nowMs) {
+        if (isRunning || nowMs < dueMs) {
+            return false;
+        }
+        isRunning = true;
+        startedMs = nowMs;
+        return true;
+    }
+
+    void onOutcome(RepairRules.Outcome latest, long nowMs) {
+        if (latest != outcome) {
+            outcome = latest;
+            outcomeSinceMs = nowMs;
+        }
+    }
+
+    /** What held for the old damage need not hold for the new one. */
+    void onNewDamage(long nowMs) {
+        outcome = null;
+        dueMs = nowMs;
+    }
+
+    void end(long nowMs) {
+        isRunning = false;
+        dueMs = nowMs + Math.max(pauseMs, PAUSE_FACTOR * (nowMs - startedMs));
+        pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS);
+    }
+
+    boolean isRunning() {
+        return isRunning;
+    }
+
+    boolean hasFailed() {
+        return outcome != null;
+    }
+
+    /** Whether no other replica could read the damaged offsets either. */
+    boolean isLost() {
+        return outcome == RepairRules.Outcome.LOST;
+    }
+
+    boolean maySkip(long nowMs) {
+        return isLost() && nowMs - outcomeSinceMs >= SKIP_AFTER_MS;
+    }
+
+    boolean isOverdue(long nowMs) {
+        return nowMs - sinceMs >= REPORT_AFTER_MS;
+    }
+}

@@ -1,0 +1,477 @@
+package io.highwater.replication;
+
+import io.highwater.replication.CopyRules.Obstacle;
+import io.highwater.replication.CopyRules.Verdict;
+import io.highwater.replication.RecoveryAction.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether one replica may lead, and how it gets back records that it lacks. Events ({@code on...}) only note
+ * facts; {@link #next} makes the transitions and returns what to do. It is called after each event, with all new metadata,
+ * and regularly while the replica {@link #isBusy}. Outlives roles, and logs that are closed and opened again. Not thread-safe.
+ */
+public final class ReplicaRecovery {
+
+    /** If the controller has not confirmed a hand-over after this time, the replica continues with its log. */
+    public static final long HAND_OVER_MAX_MS = 30_000;
+
+    /** If a new copy does not grow for so long, its source is verified again. */
+    public static final long COPY_STALL_MS = 30_000;
+
+    /** Where a replica stands. */
+    public enum State {
+        /** It has no open log. */
+        OFFLINE,
+        /** It has all records that the controller counts on. */
+        TRUSTED,
+        /** It may lack some, until it has caught up with a leader. */
+        IN_DOUBT,
+        /** It is elected while in doubt. It neither leads nor fetches until the logs are compared. */
+        COMPARING,
+        /** Another log is more complete. It waits until the controller has elected that one. */
+        HANDING_OVER,
+        /** It has known damage, or was away for too long to follow. */
+        REPAIRING,
+        /** It reads the leader's whole log, before it gives up its own. */
+        VERIFYING,
+        /** It is stopped, and waits until it is out of the ISR and cannot be elected. */
+        LEAVING,
+        /** It has begun empty in place of another log, and is not in sync yet. */
+        COPYING
+    }
+
+    /** Why a log cannot be used. */
+    public enum Failure {
+        /** Its files cannot be read or written. */
+        FILES,
+        /** The topic's settings are refused; other brokers may refuse them too. */
+        SETTINGS,
+        /** The disk is full. The broker then gives up all its leaderships at once. */
+        FULL_DISK
+    }
+
+    private final Membership brokers;
+
+    private State state = State.OFFLINE;
+    private boolean mayLackRecords;
+    private boolean isIncomplete;
+    private boolean hasOldLog;
+    private boolean wasAwayTooLong;
+    private boolean isLeading;
+
+    // The directory.
+    private boolean isDirectoryNew;
+    private boolean wasHandedOver;
+    private int handedOverInEpoch = -1;
+
+    // While COMPARING and HANDING_OVER.
+    private @Nullable LogElection election;
+    private int electionEpoch;
+    private boolean awaitsProposal;
+
+    // While REPAIRING and VERIFYING. An answer waits here for the next transition.
+    private @Nullable RepairAttempts attempts;
+    private RepairRules.@Nullable Outcome repaired;
+    private @Nullable Map<Integer, Verdict> verdicts;
+    private boolean isVerifying;
+    private boolean hasRoom;
+    private int verifiedLeaderId;
+    private Obstacle obstacle = Obstacle.NONE;
+
+    // While LEAVING: since when. While COPYING: when the log last grew, and to which offset.
+    private long sinceMs;
+    private long copiedTo = -1;
+
+    /** A replica that is offline. */
+    public ReplicaRecovery(Membership brokers) {
+        this.brokers = brokers;
+    }
+
+    // ---- events ----
+
+    /**
+     * The log is open.
+     *
+     * @param mayHaveLost whether there was a crash, or the log ends earlier than its checkpoints say
+     * @param isReplacement whether it has begun empty in place of another log, and has not been in sync since
+     */
+    public void onOpened(boolean mayHaveLost, boolean isReplacement) {
+        onClosed();
+        // A late fetch of the old log may put its new copy into the ISR too early.
+        mayLackRecords |= mayHaveLost || (isReplacement && hasOldLog);
+        isIncomplete = isReplacement;
+        isDirectoryNew = true;
+        copiedTo = -1;
+        rest();
+    }
+
+    /** The log is stopped or closed, for another reason than {@link Kind#STOP}. The doubt stays. */
+    public void onClosed() {
+        state = State.OFFLINE;
+        isLeading = false;
+        wasAwayTooLong = false;
+        election = null;
+        attempts = null;
+        repaired = null;
+        verdicts = null;
+        isVerifying = false;
+    }
+
+    /** The log has failed, or could not be opened. Another replica leads if one can. */
+    public List<RecoveryAction> onFailed(Failure failure, ReplicaMetadata metadata) {
+        onClosed();
+        boolean mustGo = switch (failure) {
+            case FILES -> metadata.isEligible();
+            case SETTINGS -> metadata.isElected(); // one after the other, so that the last one stays leader
+            case FULL_DISK -> false;
+        };
+        return mustGo && !metadata.isHandedOver() && metadata.hasSuccessor(brokers)
+                ? List.of(RecoveryAction.of(Kind.HAND_OVER))
+                : List.of();
+    }
+
+    /** Whether there is an old log that a new copy is to replace. */
+    public void onOldLog(boolean exists) {
+        hasOldLog = exists;
+    }
+
+    /** The log has reached the high watermark of a leader. */
+    public void onCaughtUp() {
+        mayLackRecords = false;
+        wasAwayTooLong = false;
+    }
+
+    /** The log begins again below its end, while the controller may still count on it. */
+    public void onLogRestarted() {
+        mayLackRecords = true;
+    }
+
+    /** The leader has compacted what this replica lacks, and may have removed tombstones; see {@link Absence}. */
+    public void onAwayTooLong() {
+        wasAwayTooLong = true;
+    }
+
+    /** More damage is known. */
+    public void onDamage(long nowMs) {
+        if (attempts != null) {
+            attempts.onNewDamage(nowMs);
+        }
+    }
+
+    /** The answer to {@link Kind#ASK_LOG_ENDS}. */
+    public void onLogEnd(int brokerId, int leaderEpoch, LogExtent log) {
+        if (election != null && leaderEpoch == electionEpoch) {
+            election.onAnswer(brokerId, log);
+        }
+    }
+
+    /** The controller has answered {@link Kind#TAKE_INTO_ISR}; its metadata tell how. */
+    public void onProposalEnded() {
+        awaitsProposal = false;
+    }
+
+    /** The answer to {@link Kind#REPAIR}. */
+    public void onRepairEnded(RepairRules.Outcome outcome) {
+        repaired = outcome;
+    }
+
+    /**
+     * The answer to {@link Kind#VERIFY}.
+     *
+     * @param copyFits whether the disk can hold a second log
+     */
+    public void onVerified(Map<Integer, Verdict> byBroker, boolean copyFits) {
+        verdicts = byBroker;
+        hasRoom = copyFits;
+    }
+
+    // ---- transitions ----
+
+    /**
+     * Takes the steps that are possible now.
+     *
+     * @param metadata those by which the replica gets its role next
+     * @param log null if the replica is stopped or has no open log
+     */
+    public List<RecoveryAction> next(ReplicaMetadata metadata, @Nullable LocalLog log, long nowMs) {
+        List<RecoveryAction> actions = new ArrayList<>();
+        if (state == State.LEAVING) {
+            leave(metadata, nowMs, actions);
+        } else if (hasOldLog && metadata.isLastResort()) {
+            close(Kind.RESTORE_LOG, actions);
+        } else if (log == null || state == State.OFFLINE) {
+            onClosed();
+        } else {
+            elect(metadata, log, nowMs, actions);
+            repair(metadata, log, nowMs, actions);
+            if (state != State.LEAVING && state != State.OFFLINE) {
+                place(metadata, log, actions);
+                rest();
+            }
+        }
+        return actions;
+    }
+
+    /** Holds back a replica that is elected while in doubt, until it knows which log is the most complete. */
+    private void elect(ReplicaMetadata metadata, LocalLog log, long nowMs, List<RecoveryAction> actions) {
+        if (!metadata.isElected()) {
+            election = null;
+        } else if (election == null ? mustCompare(metadata) : electionEpoch != metadata.leaderEpoch()) {
+            // An unclean election that a setting or an administrator wants does not wait for brokers that are down.
+            boolean waitsForInactive = mayLackRecords && !metadata.allowsLoss();
+            election = new LogElection(metadata.localId(), nowMs + metadata.maxElectionWaitMs(), waitsForInactive);
+            electionEpoch = metadata.leaderEpoch();
+            awaitsProposal = false;
+            state = State.COMPARING;
+        } else if (election != null && state == State.COMPARING && log.extent() != null && !awaitsProposal) {
+            compare(election, metadata, log.extent(), nowMs, actions);
+        }
+        isLeading = metadata.isElected() && election == null;
+        if (isLeading && metadata.isCurrent()) {
+            onCaughtUp();
+        }
+    }
+
+    /** Without eligible leader replicas, the last in-sync replica is elected after a crash as if nothing had happened. */
+    private boolean mustCompare(ReplicaMetadata metadata) {
+        return (mayLackRecords || metadata.isUncleanElection())
+                && !isLeading
+                && metadata.inSync().size() == 1
+                && metadata.replicas().size() > 1
+                && metadata.directory() != ReplicaMetadata.Directory.UNSUPPORTED;
+    }
+
+    private void compare(
+            LogElection logs, ReplicaMetadata metadata, LogExtent own, long nowMs, List<RecoveryAction> actions) {
+        if (metadata.inSync().size() > 1) { // the better log has been taken in
+            state = State.HANDING_OVER;
+            handOver(metadata, actions);
+            return;
+        }
+        int chosen = logs.choose(own, metadata.others(), brokers, nowMs);
+        List<Integer> missing = logs.missing(metadata.others(), brokers);
+        if (chosen == LogElection.UNDECIDED) {
+            actions.add(new RecoveryAction(Kind.ASK_LOG_ENDS, missing));
+        } else if (chosen == metadata.localId()) {
+            actions.add(new RecoveryAction(Kind.ANNOUNCE_LEAD, missing));
+            election = null;
+        } else {
+            mayLackRecords = true;
+            awaitsProposal = true;
+            actions.add(new RecoveryAction(Kind.TAKE_INTO_ISR, List.of(chosen)));
+        }
+    }
+
+    /** An attempt is a repair in place and, if that cannot help, the preparation of a copy. */
+    private void repair(ReplicaMetadata metadata, LocalLog log, long nowMs, List<RecoveryAction> actions) {
+        boolean isStalled = hasStalled(log, nowMs);
+        boolean isNeeded = log.isDamaged() || wasAwayTooLong || isStalled;
+        RepairAttempts current = attempts == null && isNeeded ? new RepairAttempts(nowMs) : attempts;
+        RepairRules.Outcome outcome = repaired;
+        Map<Integer, Verdict> answers = verdicts;
+        boolean isAnswered = outcome != null || answers != null;
+        attempts = current != null && (isNeeded || (current.isRunning() && !isAnswered)) ? current : null;
+        repaired = null;
+        verdicts = null;
+        isVerifying &= answers == null;
+        if (current == null || !isNeeded) {
+            return;
+        }
+        if (answers != null) {
+            concludeVerification(current, metadata, answers, isStalled, nowMs, actions);
+        } else if (outcome != null) {
+            current.onOutcome(outcome, nowMs);
+            if (outcome == RepairRules.Outcome.UNFIT || wasAwayTooLong) {
+                prepareCopy(current, metadata, nowMs, actions);
+            } else {
+                pause(current, Obstacle.NONE, metadata, nowMs, actions);
+            }
+        } else if (current.begins(nowMs)) {
+            if (log.isDamaged()) {
+                boolean skips = metadata.replicas().size() == 1 || (current.maySkip(nowMs) && metadata.hasLeader());
+                actions.add(RecoveryAction.of(skips ? Kind.REPAIR_AND_SKIP : Kind.REPAIR));
+            } else {
+                prepareCopy(current, metadata, nowMs, actions);
+            }
+        }
+    }
+
+    private boolean hasStalled(LocalLog log, long nowMs) {
+        if (log.logEndOffset() != copiedTo) {
+            copiedTo = log.logEndOffset();
+            sinceMs = nowMs;
+        }
+        return hasOldLog && isIncomplete && mayLackRecords && nowMs - sinceMs >= COPY_STALL_MS;
+    }
+
+    private void prepareCopy(
+            RepairAttempts current, ReplicaMetadata metadata, long nowMs, List<RecoveryAction> actions) {
+        Obstacle found = CopyRules.obstacle(metadata);
+        if (found == Obstacle.NONE) {
+            isVerifying = true;
+            verifiedLeaderId = metadata.leaderId();
+            actions.add(new RecoveryAction(Kind.VERIFY, CopyRules.toVerify(metadata)));
+        } else {
+            pause(current, found, metadata, nowMs, actions);
+        }
+    }
+
+    private void concludeVerification(
+            RepairAttempts current,
+            ReplicaMetadata metadata,
+            Map<Integer, Verdict> answers,
+            boolean isStalled,
+            long nowMs,
+            List<RecoveryAction> actions) {
+        if (isStalled && !wasAwayTooLong) {
+            if (answers.get(metadata.leaderId()) == Verdict.DAMAGED) {
+                close(Kind.RESTORE_LOG, actions); // the leader can then be repaired from it
+            } else {
+                sinceMs = nowMs;
+                current.end(nowMs);
+            }
+            return;
+        }
+        Obstacle found = hasRoom ? obstacleSinceVerification(metadata) : Obstacle.NO_ROOM;
+        if (found == Obstacle.NONE) {
+            found = CopyRules.obstacle(metadata, answers, wasAwayTooLong);
+        }
+        if (found == Obstacle.NONE) {
+            state = State.LEAVING;
+            sinceMs = nowMs;
+            actions.add(RecoveryAction.of(Kind.STOP));
+            leave(metadata, nowMs, actions);
+        } else {
+            pause(current, found, metadata, nowMs, actions);
+        }
+    }
+
+    private Obstacle obstacleSinceVerification(ReplicaMetadata metadata) {
+        return metadata.leaderId() == verifiedLeaderId ? CopyRules.obstacle(metadata) : Obstacle.SOURCE_UNVERIFIED;
+    }
+
+    private void pause(
+            RepairAttempts current, Obstacle why, ReplicaMetadata metadata, long nowMs, List<RecoveryAction> actions) {
+        obstacle = why;
+        current.end(nowMs);
+        if (metadata.replicas().size() == 1 || current.isOverdue(nowMs)) {
+            actions.add(RecoveryAction.of(Kind.REPORT_WAIT));
+        }
+    }
+
+    private void leave(ReplicaMetadata metadata, long nowMs, List<RecoveryAction> actions) {
+        obstacle = obstacleSinceVerification(metadata);
+        if (obstacle != Obstacle.NONE || nowMs - sinceMs >= HAND_OVER_MAX_MS) {
+            close(Kind.REOPEN, actions);
+        } else if (metadata.isRetired()) {
+            close(Kind.REPLACE_LOG, actions);
+        } else {
+            handOver(metadata, actions);
+        }
+    }
+
+    /** Decides whether the controller may elect this replica, and ends a copy. */
+    private void place(ReplicaMetadata metadata, LocalLog log, List<RecoveryAction> actions) {
+        if (isLeading && metadata.hasSource() && mustHandOver(metadata, log)) {
+            handOver(metadata, actions);
+        } else if (metadata.isInMissingDirectory() ? mayBeElected(metadata, log) : isDirectoryNew) {
+            isIncomplete = false;
+            actions.add(RecoveryAction.of(Kind.REPORT_DIRECTORY));
+        } else if (wasHandedOver && !metadata.isHandedOver() && !metadata.hasLeader()) {
+            actions.add(RecoveryAction.of(Kind.ASK_FOR_ELECTION));
+        }
+        isDirectoryNew = false;
+        wasHandedOver = metadata.isHandedOver();
+        if (hasOldLog && !isIncomplete && metadata.isInSync() && !metadata.isHandedOver()) {
+            actions.add(RecoveryAction.of(Kind.DELETE_OLD_LOG));
+        }
+    }
+
+    /**
+     * A hand-over takes this replica out of the ISR for a moment. If writes need it there, a repair is tried first. But
+     * nothing is committed behind damage that followers have yet to fetch.
+     */
+    private boolean mustHandOver(ReplicaMetadata metadata, LocalLog log) {
+        boolean hasTried = attempts != null && attempts.hasFailed();
+        return (metadata.canSpare(1) || hasTried)
+                && (othersServeBetter(log) || log.damageEndOffset() > log.highWatermark());
+    }
+
+    private boolean othersServeBetter(LocalLog log) {
+        return log.damageEndOffset() >= 0 && (attempts == null || !attempts.isLost());
+    }
+
+    private boolean mayBeElected(ReplicaMetadata metadata, LocalLog log) {
+        if (metadata.hasLeader() && metadata.isHandedOver() && othersServeBetter(log)) {
+            return false;
+        }
+        if (metadata.isInSync()) {
+            return !(isIncomplete && hasOldLog && mayLackRecords);
+        }
+        return isIncomplete
+                ? metadata.allowsLoss() && !hasOldLog
+                : metadata.allowsLoss() || metadata.haveAllHandedOver();
+    }
+
+    /** Asks once for each version of the metadata: the request is repeated until the controller has it. */
+    private void handOver(ReplicaMetadata metadata, List<RecoveryAction> actions) {
+        if (handedOverInEpoch != metadata.partitionEpoch()) {
+            handedOverInEpoch = metadata.partitionEpoch();
+            actions.add(RecoveryAction.of(Kind.HAND_OVER));
+        }
+    }
+
+    private void close(Kind how, List<RecoveryAction> actions) {
+        onClosed();
+        actions.add(RecoveryAction.of(how));
+    }
+
+    /** The state of an open replica that is not leaving. */
+    private void rest() {
+        if (election != null) {
+            return;
+        }
+        if (attempts != null) {
+            state = isVerifying ? State.VERIFYING : State.REPAIRING;
+        } else if (isIncomplete) {
+            state = State.COPYING;
+        } else {
+            state = mayLackRecords ? State.IN_DOUBT : State.TRUSTED;
+        }
+    }
+
+    // ---- queries ----
+
+    /** As of the last transition. */
+    public State state() {
+        return state;
+    }
+
+    /** Whether the replica must not lead, although it is elected. */
+    public boolean holdsBack() {
+        return state == State.COMPARING || state == State.HANDING_OVER;
+    }
+
+    /** Whether time alone can cause a transition. */
+    public boolean isBusy() {
+        return state == State.COMPARING || state == State.LEAVING || attempts != null;
+    }
+
+    /** Whether the log may lack records that the controller counts on. To be stored at a clean stop. */
+    public boolean mayLackRecords() {
+        return mayLackRecords;
+    }
+
+    /** Why the last attempt has begun no copy, or has given it up. */
+    public Obstacle obstacle() {
+        return obstacle;
+    }
+
+    /** The logs of the other replicas, as far as a comparison knows them. */
+    public Map<Integer, LogExtent> logEnds() {
+        return election == null ? Map.of() : Map.copyOf(election.answers());
+    }
+}
