@@ -132,7 +132,7 @@ final class DirectoryCheckpoints {
                 onlyIfLower,
                 partition -> partition.logStartOffset() > partition.log().firstSegmentBaseOffset()
                                 || partition.log().settings().tiering().enabled()
-                        ? partition.logStartOffset()
+                        ? partition.log().logStartToStore()
                         : -1,
                 ClosedLog::logStart);
     }

@@ -3,6 +3,7 @@ package io.highwater.broker.verify;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.SegmentReader;
 import io.highwater.storage.damage.StoppedLogCheck;
+import io.highwater.storage.damage.StoredOffsets;
 import io.highwater.storage.dir.DirectoryRefusedException;
 import io.highwater.storage.dir.LogDirectory;
 import io.highwater.storage.dir.PartitionDirectory;
@@ -43,11 +44,13 @@ public record DirectoryVerifier(Path path, VerifyProgress progress) {
         TopicPartition name = log.partition();
         StoppedLogCheck check = new StoppedLogCheck(
                 log.path(),
-                stopped.logStartOffsets().getOrDefault(name, 0L),
-                stopped.recoveryPoints().getOrDefault(name, 0L),
-                stopped.cleanerOffsets().containsKey(name) || Topic.isInternal(name.topic()),
-                stopped.cleanShutdown(),
-                stopped.logStartOffsets().containsKey(name));
+                new StoredOffsets(
+                        stopped.logStartOffsets().getOrDefault(name, 0L),
+                        stopped.recoveryPoints().getOrDefault(name, 0L),
+                        stopped.highWatermarks().getOrDefault(name, 0L),
+                        stopped.cleanerOffsets().containsKey(name) || Topic.isInternal(name.topic()),
+                        stopped.cleanShutdown(),
+                        stopped.logStartOffsets().containsKey(name)));
         try {
             for (Damage damage : check.run(SegmentReader.throughCache(progress::onRead))) {
                 findings.add(new VerifyFinding(

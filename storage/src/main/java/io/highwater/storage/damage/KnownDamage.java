@@ -86,6 +86,49 @@ public final class KnownDamage {
                 .toList());
     }
 
+    /** Forgets all damage, and returns it. */
+    public synchronized List<Damage> forgetAll() {
+        List<Damage> all = now.found();
+        set(List.of());
+        return all;
+    }
+
+    /**
+     * Batches were replayed past damaged records, which may have the marker of an open transaction. Then the transaction
+     * indexes cannot be trusted from its first offset on.
+     *
+     * @param openFrom the first offsets of the transactions that are open behind the damage
+     */
+    public synchronized void doubtTransactions(Collection<Long> openFrom, Damage passed) {
+        long first = openFrom.stream().min(Comparator.naturalOrder()).orElse(Long.MAX_VALUE);
+        if (first >= passed.firstOffset() || passed.isEmpty()) {
+            return;
+        }
+        long end = passed.endOffset();
+        for (Damage other : now.found()) {
+            if (other.kind() == Damage.Kind.INDEX && other.segmentBaseOffset() == passed.segmentBaseOffset()) {
+                first = Math.min(first, other.firstOffset());
+                end = Math.max(end, other.endOffset());
+                remove(other);
+            }
+        }
+        add(new Damage(
+                Damage.Kind.INDEX,
+                passed.segmentBaseOffset(),
+                first,
+                end,
+                "its damaged records may end a transaction"));
+    }
+
+    /** The same, for all damaged records between the offsets at which the replay began and ended. */
+    public synchronized void doubtTransactions(Collection<Long> openFrom, long start, long end) {
+        now.found().stream()
+                .filter(damage -> damage.kind() == Damage.Kind.RECORDS
+                        && damage.endOffset() > start
+                        && damage.firstOffset() < end)
+                .forEach(damage -> doubtTransactions(openFrom, damage));
+    }
+
     /** The log now reaches from {@code start} to {@code end} (exclusive). */
     public synchronized void keepWithin(long start, long end) {
         set(within(now.found(), start, end));

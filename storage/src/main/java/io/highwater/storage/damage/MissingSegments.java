@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
-/** Finds the segments of a closed log whose file of batches is gone, by what they have left behind.  */
-public final class MissingSegments {
+/** Finds the segments of a closed log whose file of batches is gone, by what they have left behind. */
+final class MissingSegments {
     private MissingSegments() {}
 
     /**
@@ -24,7 +24,7 @@ public final class MissingSegments {
      * @param flushedOffset a crash may have taken segments from here on
      * @param isStartExact whether that history is up to date; otherwise the log may begin later
      */
-    public static NavigableSet<Long> among(
+    static NavigableSet<Long> among(
             Path directory, Set<String> names, long logStartOffset, long flushedOffset, boolean isStartExact)
             throws IOException {
         NavigableSet<Long> present = new TreeSet<>();
@@ -64,8 +64,8 @@ public final class MissingSegments {
         }
         present.addAll(swapping);
         long firstPresent = present.isEmpty() ? Long.MAX_VALUE : present.first();
-        // A recovery sees the gap that an unflushed segment leaves, unless that was the first one.
-        long boundOffset = present.isEmpty() ? flushedOffset : Math.max(flushedOffset, firstPresent);
+        // Behind the last segment, a crash may have left the indexes of one that it was creating.
+        long boundOffset = present.isEmpty() ? flushedOffset : Math.max(flushedOffset, present.last());
         present.addAll(missing);
         Long first = present.floor(logStartOffset);
         if (first != null) {
@@ -76,7 +76,8 @@ public final class MissingSegments {
         return missing.headSet(boundOffset, false);
     }
 
-    private static long endOf(Path directory, long baseOffset) throws IOException {
+    /** The end of the last batch in a segment's file. */
+    static long endOf(Path directory, long baseOffset) throws IOException {
         SegmentReader reader = SegmentReader.throughCache(SegmentReader.Pace.FREE);
         AtomicLong end = new AtomicLong(baseOffset);
         try (FileChannel channel = reader.open(SegmentFiles.file(directory, baseOffset, SegmentFiles.LOG))) {

@@ -23,6 +23,9 @@ public final class SegmentBytes {
     /** Reads begin at multiples of this, as direct I/O demands. */
     static final int BLOCK_BYTES = 4096;
 
+    /** The least that a device writes. */
+    private static final int SECTOR_BYTES = 512;
+
     private static final int LEASE_BUFFER_BYTES = 64 << 10;
     private static final int LEGACY_MIN_BYTES = 26;
     private static final int LEGACY_CRC = 12;
@@ -136,12 +139,37 @@ public final class SegmentBytes {
 
     /** Whether only zeros follow, as preallocation leaves them. */
     boolean isZeroFrom(int position) throws IOException {
-        for (int next = position; next < sizeBytes; next++) {
+        return isZero(position, sizeBytes);
+    }
+
+    private boolean isZero(int from, int to) throws IOException {
+        for (int next = from; next < to; next++) {
             if (buffer.get(load(next)) != 0) {
                 return false;
             }
         }
         return true;
+    }
+
+    /**
+     * Whether a crash explains bad bytes: the file ends inside their batch, or they have zeros up to the end of a sector.
+     *
+     * @param offset at which the bytes should begin; its own leading zeros prove nothing
+     */
+    boolean isTorn(int from, int to, long offset) throws IOException {
+        if (to == sizeBytes
+                && (to - from < BatchHeader.SIZE || BatchHeader.sizeInBytes(buffer, load(from)) > to - from)) {
+            return true;
+        }
+        int ownZeros = Long.numberOfLeadingZeros(offset) / Byte.SIZE;
+        for (long sector = from - from % SECTOR_BYTES; sector < to; sector += SECTOR_BYTES) {
+            int first = (int) Math.max(from, sector);
+            int last = (int) Math.min(sizeBytes, sector + SECTOR_BYTES);
+            if (last - first > ownZeros && isZero(first, last)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether a truncation has ended the segment here while it had readers. */

@@ -8,23 +8,48 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the files of one segment: its batches, its end, and its indexes. Reads by path and changes nothing, so the
  * result counts only if no file was renamed or truncated meanwhile.
  */
 public final class SegmentCheck {
+    /** So many later segments are searched for a sign of compaction before a gap counts as damage. */
+    static final int MAX_SEGMENTS_AHEAD = 8;
+
     private final SegmentFacts segment;
     private final SegmentReader reader;
 
     /**
      * What a check has found.
      *
-     * @param damage ascending, also below the log start. Indexes are judged only if all batches are good
+     * @param badBytes ascending, also below the log start
+     * @param badIndex indexes are judged only if all batches are good
      * @param showsCompaction whether good batches lack offsets, in them or between them
-     * @param endOffset behind its last batch or damage
+     * @param endOffset behind its last good batch
+     * @param endPosition the same in bytes
+     * @param epochs of the good batches
      */
-    public record Result(List<Damage> damage, boolean showsCompaction, long endOffset) {}
+    public record Result(
+            List<BadBytes> badBytes,
+            @Nullable Damage badIndex,
+            boolean showsCompaction,
+            long endOffset,
+            int endPosition,
+            EpochRuns epochs) {
+        /** All findings. */
+        public List<Damage> damage() {
+            return badIndex != null
+                    ? List.of(badIndex)
+                    : badBytes.stream().map(BadBytes::damage).toList();
+        }
+
+        /** The same, with a finding about an index. */
+        public Result with(Damage index) {
+            return new Result(badBytes, index, showsCompaction, endOffset, endPosition, epochs);
+        }
+    }
 
     private SegmentCheck(SegmentFacts segment, SegmentReader reader) {
         this.segment = segment;
@@ -34,77 +59,77 @@ public final class SegmentCheck {
     /** Reads the whole segment. */
     public static Result run(SegmentFacts segment, SegmentReader reader) throws IOException {
         SegmentCheck check = new SegmentCheck(segment, reader);
-        Result result = check.run();
+        Result result = check.run(true);
         // An entry may have been read while it was written.
-        boolean isUnsure =
-                segment.active() && result.damage.stream().anyMatch(damage -> damage.kind() == Damage.Kind.INDEX);
-        return isUnsure ? check.run() : result;
+        return segment.active() && result.badIndex != null ? check.run(true) : result;
     }
 
-    private Result run() throws IOException {
+    /** As {@link #run}, but does not judge the indexes. They only show where the segment ended. */
+    public static Result ofBatches(SegmentFacts segment, SegmentReader reader) throws IOException {
+        return new SegmentCheck(segment, reader).run(false);
+    }
+
+    private Result run(boolean judgesIndexes) throws IOException {
         IndexComparison offsets = new OffsetIndexComparison(segment);
         IndexComparison times = new TimeIndexComparison(segment, offsets.isEmpty());
-        Batches batches =
-                new Batches(segment.baseOffset(), List.of(new TxnIndexComparison(segment, reader), offsets, times));
+        List<IndexComparison> indexes = judgesIndexes
+                ? List.of(new TxnIndexComparison(segment, reader), offsets, times)
+                : List.of(offsets, times);
+        Batches batches;
         try (FileChannel channel = reader.open(segment.file(SegmentFiles.LOG))) {
             int size = segment.active() ? segment.sizeBytes() : Math.max(segment.sizeBytes(), sizeOf(channel));
-            new SegmentWalk(reader.bytesOf(channel, size), segment.baseOffset(), segment.endOffset(), segment.epochs())
-                    .run(batches);
+            batches = new Batches(
+                    reader.bytesOf(channel, size), segment.baseOffset(), judgesIndexes ? indexes : List.of());
+            new SegmentWalk(batches.bytes, segment.baseOffset(), segment.endOffset(), segment.witnesses()).run(batches);
+            batches.endDamageAt(size, BadBytes.Behind.NOTHING);
         } catch (NoSuchFileException e) {
             if (Files.notExists(segment.directory())) {
                 throw e; // the whole replica is lost, or its disk
             }
             return new Result(
-                    List.of(missingFrom(segment.baseOffset(), "its file is missing")), false, segment.endOffset());
+                    List.of(missingFrom(segment.baseOffset(), 0, "its file is missing")),
+                    null,
+                    false,
+                    segment.baseOffset(),
+                    0,
+                    new EpochRuns());
         }
-        if (lacksEnd(batches)) {
-            batches.damage.add(missingFrom(batches.endOffset, "its file ends early, or the next one is missing"));
+        boolean isWhole = judgesIndexes && batches.bad.isEmpty();
+        // A gap alone proves no compaction: the index has to agree with the batches around it.
+        boolean showsCompaction =
+                batches.isThinned || (batches.hasGap && !(isWhole && offsets.exists() && offsets.result() != null));
+        if (batches.offset < segment.endOffset() && segment.endOffset() != SegmentWalk.UNKNOWN_END) {
+            boolean isIndexed = !segment.active() && indexes.stream().anyMatch(index -> index.endsFrom(batches.offset));
+            boolean mayEnd = segment.mayEndAt(batches.offset);
+            if (!isIndexed && !mayEnd && !showsCompaction) {
+                // A replica of a topic that once was compacted may have copied gaps, and know nothing of that
+                // compaction.
+                showsCompaction = new AdjacentSegments(segment.directory(), segment.witnesses(), reader)
+                        .showCompactionBehind(segment.baseOffset(), MAX_SEGMENTS_AHEAD);
+            }
+            if (isIndexed || !(mayEnd || showsCompaction || batches.hasGap)) {
+                batches.bad.add(missingFrom(
+                        batches.offset, batches.endPosition, "its file ends early, or the next one is missing"));
+            }
         }
-        if (batches.damage.isEmpty()) {
-            batches.indexes.stream()
-                    .flatMap(index -> Stream.ofNullable(index.result()))
-                    .findFirst()
-                    .ifPresent(batches.damage::add);
-        }
-        return new Result(List.copyOf(batches.damage), batches.showsCompaction, batches.endOffset);
+        Damage badIndex = isWhole && batches.bad.isEmpty()
+                ? indexes.stream()
+                        .flatMap(index -> Stream.ofNullable(index.result()))
+                        .findFirst()
+                        .orElse(null)
+                : null;
+        return new Result(
+                List.copyOf(batches.bad),
+                badIndex,
+                showsCompaction,
+                batches.endOffset,
+                batches.endPosition,
+                batches.epochs);
     }
 
-    /**
-     * A replica of a topic that once was compacted may have copied gaps, and know nothing of that compaction. Then other
-     * offsets near the gap are missing too.
-     */
-    private boolean lacksEnd(Batches batches) throws IOException {
-        if (segment.endOffset() == SegmentWalk.UNKNOWN_END) {
-            return false;
-        }
-        if (!segment.active() && batches.indexes.stream().anyMatch(index -> index.endsFrom(batches.endOffset))) {
-            return true;
-        }
-        if (segment.mayEndAt(batches.endOffset)) {
-            return false;
-        }
-        batches.showsCompaction = batches.showsCompaction || nextShowsCompaction();
-        return !batches.showsCompaction;
-    }
-
-    private boolean nextShowsCompaction() throws IOException {
-        Batches next = new Batches(segment.endOffset(), List.of());
-        try (FileChannel channel =
-                reader.open(SegmentFiles.file(segment.directory(), segment.endOffset(), SegmentFiles.LOG))) {
-            new SegmentWalk(
-                            reader.bytesOf(channel, sizeOf(channel)),
-                            segment.endOffset(),
-                            SegmentWalk.UNKNOWN_END,
-                            List.of())
-                    .run(next);
-            return next.showsCompaction;
-        } catch (NoSuchFileException e) {
-            return false;
-        }
-    }
-
-    private Damage missingFrom(long offset, String cause) {
-        return new Damage(Damage.Kind.RECORDS, segment.baseOffset(), offset, segment.endOffset(), cause);
+    private BadBytes missingFrom(long offset, int position, String cause) {
+        Damage damage = new Damage(Damage.Kind.RECORDS, segment.baseOffset(), offset, segment.endOffset(), cause);
+        return new BadBytes(damage, position, Math.max(position, segment.sizeBytes()), true, BadBytes.Behind.NOTHING);
     }
 
     private static int sizeOf(FileChannel channel) throws IOException {
@@ -112,21 +137,44 @@ public final class SegmentCheck {
     }
 
     private static final class Batches implements SegmentWalk.Visitor {
-        final List<IndexComparison> indexes;
-        final List<Damage> damage = new ArrayList<>();
-        long endOffset;
-        boolean showsCompaction;
+        final SegmentBytes bytes;
+        final List<BadBytes> bad = new ArrayList<>();
+        final EpochRuns epochs = new EpochRuns();
+        private final List<IndexComparison> indexes;
 
-        Batches(long baseOffset, List<IndexComparison> indexes) {
+        /** Behind the last batch or damage. */
+        long offset;
+
+        // Of the last batch.
+        long endOffset;
+        int endPosition;
+        private int epoch = -1;
+
+        boolean isThinned;
+        boolean hasGap;
+
+        /** Its bytes end at the next batch. */
+        private @Nullable Damage open;
+
+        Batches(SegmentBytes bytes, long baseOffset, List<IndexComparison> indexes) {
+            this.bytes = bytes;
+            this.offset = baseOffset;
             this.endOffset = baseOffset;
             this.indexes = indexes;
         }
 
         @Override
         public void onBatch(StoredBatch batch) throws IOException {
-            showsCompaction |=
-                    endOffset + (batch.standsForLoss() ? batch.offsetCount() : batch.recordCount()) < batch.endOffset();
-            endOffset = batch.endOffset();
+            endDamageAt(
+                    batch.position(),
+                    batch.leaderEpoch() < epoch ? BadBytes.Behind.OLDER_BATCHES : BadBytes.Behind.BATCHES);
+            isThinned |= batch.isThinned();
+            hasGap |= batch.firstOffset() > offset;
+            offset = batch.endOffset();
+            endOffset = offset;
+            endPosition = batch.endPosition();
+            epoch = batch.leaderEpoch();
+            epochs.add(batch);
             for (IndexComparison index : indexes) {
                 index.onBatch(batch);
             }
@@ -134,8 +182,16 @@ public final class SegmentCheck {
 
         @Override
         public void onDamage(Damage found) {
-            damage.add(found);
-            endOffset = found.endOffset();
+            open = found;
+            offset = found.endOffset();
+        }
+
+        void endDamageAt(int position, BadBytes.Behind behind) throws IOException {
+            if (open != null) {
+                bad.add(new BadBytes(
+                        open, endPosition, position, bytes.isTorn(endPosition, position, open.firstOffset()), behind));
+                open = null;
+            }
         }
     }
 }

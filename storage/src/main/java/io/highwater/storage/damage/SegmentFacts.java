@@ -15,7 +15,7 @@ import java.util.List;
  * @param active whether it is the last one. Its files may grow, and what lies behind {@code sizeBytes} is ignored
  * @param logStartOffset damage below it harms nobody
  * @param gapsBelow compaction may have removed offsets below it
- * @param epochs the history of the log
+ * @param witnesses for its batches
  */
 public record SegmentFacts(
         Path directory,
@@ -25,7 +25,33 @@ public record SegmentFacts(
         boolean active,
         long logStartOffset,
         long gapsBelow,
-        List<LeaderEpoch> epochs) {
+        Witnesses witnesses) {
+    /** With a history as the only witness. */
+    public SegmentFacts(
+            Path directory,
+            long baseOffset,
+            long endOffset,
+            int sizeBytes,
+            boolean active,
+            long logStartOffset,
+            long gapsBelow,
+            List<LeaderEpoch> history) {
+        this(
+                directory,
+                baseOffset,
+                endOffset,
+                sizeBytes,
+                active,
+                logStartOffset,
+                gapsBelow,
+                Witnesses.lenient(history));
+    }
+
+    /** The history of the log. */
+    public List<LeaderEpoch> epochs() {
+        return witnesses.history();
+    }
+
     /** Whether offsets may be missing from {@code offset} to its end although nothing is damaged. */
     public boolean mayEndAt(long offset) {
         // A follower begins a segment at the first offset that it gets if the batch is too far for the old index.

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * good batch again. For one walk on one thread.
  *
  * <p>The checksum covers neither the offset nor the epoch of a batch. So a batch that does not continue the one before
- * it, or contradicts the history of epochs, is doubted until the next one agrees with it. A gap between good batches is
- * no damage: compaction leaves those, and in a log without gaps a wrong offset always overlaps a neighbour. Offsets that
- * are missing at the end are for {@link SegmentCheck} to judge.
+ * it is doubted until the next one agrees with it; the last one of a log needs one of the {@link Witnesses}. {@link EpochJudge} does
+ * the same for epochs. A gap between good batches is no damage: compaction leaves those, and in a log without gaps a wrong
+ * offset always overlaps a neighbour. Offsets that are missing at the end are for {@link SegmentCheck} to judge.
  */
 public final class SegmentWalk {
     /** The end of a segment that has no successor, and whose log is not open. */
@@ -23,18 +23,15 @@ public final class SegmentWalk {
     private final SegmentBytes bytes;
     private final long baseOffset;
     private final long endOffset;
-    private final List<LeaderEpoch> epochs;
+    private final Witnesses witnesses;
 
-    /** The end of the last trusted batch. */
+    /** The end of the last batch whose offsets are trusted. */
     private long trustedOffset;
-
-    /** Its epoch if the history has another one, else -1. */
-    private int unlistedEpoch = -1;
 
     private @Nullable StoredBatch doubted;
 
-    /** The first thing that was wrong since the last trusted batch. */
-    private @Nullable String cause;
+    /** Whether something was wrong since that batch, which explains a gap. */
+    private boolean isBehindFlaw;
 
     /** Gets batches and damage in the order of the file. */
     public interface Visitor {
@@ -54,17 +51,22 @@ public final class SegmentWalk {
      * Prepares a walk.
      *
      * @param endOffset the base offset of the next segment, the end of the log, or {@link #UNKNOWN_END}
-     * @param epochs the history of the log, as far as it is known
+     *
      */
-    public SegmentWalk(SegmentBytes bytes, long baseOffset, long endOffset, List<LeaderEpoch> epochs) {
+    public SegmentWalk(SegmentBytes bytes, long baseOffset, long endOffset, Witnesses witnesses) {
         this.bytes = bytes;
         this.baseOffset = baseOffset;
         this.endOffset = endOffset;
-        this.epochs = epochs;
+        this.witnesses = witnesses;
         this.trustedOffset = baseOffset;
     }
 
-    /** A walk over what a segment of an open log holds now. */
+    /** Prepares a {@link Witnesses#lenient} walk. */
+    public SegmentWalk(SegmentBytes bytes, long baseOffset, long endOffset, List<LeaderEpoch> history) {
+        this(bytes, baseOffset, endOffset, Witnesses.lenient(history));
+    }
+
+    /** A {@link Witnesses#lenient} walk over what a segment of an open log holds now. */
     public static SegmentWalk of(SegmentLease segment, List<LeaderEpoch> epochs) {
         int sizeBytes = segment.sizeBytes(); // first: an append in between only raises the end
         return new SegmentWalk(SegmentBytes.of(segment, sizeBytes), segment.baseOffset(), segment.endOffset(), epochs);
@@ -82,6 +84,7 @@ public final class SegmentWalk {
 
     /** Walks from a batch on. Damage before the first trusted batch begins at the segment's base offset. */
     public void runFrom(int firstPosition, Visitor visitor) throws IOException {
+        EpochJudge epochs = new EpochJudge(baseOffset, witnesses, firstPosition == 0, visitor);
         int position = firstPosition;
         while (position < bytes.sizeBytes()) {
             if (visitor.isDone()) {
@@ -89,113 +92,103 @@ public final class SegmentWalk {
             }
             StoredBatch batch = bytes.batchAt(position);
             if (batch != null) {
-                judge(batch, visitor);
+                judge(batch, epochs);
                 position = batch.endPosition();
                 continue;
             }
-            settle(null, visitor);
-            if (bytes.isTruncatedAt(position) || (trustedOffset == endOffset && bytes.isZeroFrom(position))) {
+            if (isEndAt(position)) {
                 break;
             }
-            note(
-                    bytes.sizeAt(position) < 0
-                            ? "no batch begins at byte " + position
-                            : "the batch at byte " + position + " has a wrong checksum");
+            String flaw = bytes.sizeAt(position) < 0
+                    ? "no batch begins at byte " + position
+                    : "the batch at byte " + position + " has a wrong checksum";
             position = nextBatchBehind(position);
+            settle(position < bytes.sizeBytes() ? bytes.batchAt(position) : null, epochs);
+            note(flaw, epochs);
         }
-        settle(null, visitor);
-        reportUpTo(endOffset, visitor);
+        settle(null, epochs);
+        epochs.onEnd(endOffset);
     }
 
-    private void judge(StoredBatch batch, Visitor visitor) throws IOException {
+    /** Whether only what a truncation or a preallocation has left follows. */
+    private boolean isEndAt(int position) throws IOException {
+        long offset = doubted == null ? trustedOffset : doubted.endOffset();
+        return bytes.isTruncatedAt(position)
+                || ((offset == endOffset
+                                || (endOffset == UNKNOWN_END && witnesses.ends().contains(offset)))
+                        && bytes.isZeroFrom(position));
+    }
+
+    private void judge(StoredBatch batch, EpochJudge epochs) throws IOException {
         StoredBatch before = doubted;
         long room = batch.firstOffset() - trustedOffset;
         if (!isInRange(batch) || (before != null && room < before.offsetCount())) {
-            settle(null, visitor);
-            noteOffset(batch);
+            trustDoubted(epochs);
+            noteOffset(batch, epochs);
             return;
         }
         if (before != null && batch.firstOffset() < before.endOffset()) {
             doubted = null;
-            noteOffset(before);
+            noteOffset(before, epochs);
             if (room > before.offsetCount()) {
                 return; // among gaps, either of the two may have moved
             }
         }
-        settle(batch, visitor);
-        if (batch.firstOffset() == trustedOffset && hasKnownEpoch(batch)) {
-            trust(batch, visitor);
+        trustDoubted(epochs);
+        if (batch.firstOffset() == trustedOffset) {
+            trust(batch, epochs);
         } else {
             doubted = batch;
         }
     }
 
-    /** Decides about the doubted batch, whose offsets nothing contradicts. */
-    private void settle(@Nullable StoredBatch next, Visitor visitor) throws IOException {
+    /** Decides about the doubted batch if bad bytes or nothing follow it. */
+    private void settle(@Nullable StoredBatch next, EpochJudge epochs) throws IOException {
         StoredBatch batch = doubted;
         if (batch == null) {
             return;
         }
-        doubted = null;
-        if (hasKnownEpoch(batch)
-                || (next != null && next.leaderEpoch() == batch.leaderEpoch() && !hasKnownEpoch(next))) {
-            trust(batch, visitor); // if two batches agree against the history, that is wrong
+        boolean fits = next != null
+                ? next.firstOffset() >= batch.endOffset()
+                : endOffset != UNKNOWN_END || isBehindFlaw || witnesses.explainGapBefore(batch);
+        if (fits) {
+            trustDoubted(epochs);
         } else {
-            note("the batch at byte " + batch.position() + " has the leader epoch " + batch.leaderEpoch() + ", not "
-                    + epochOf(batch));
+            doubted = null;
+            noteOffset(batch, epochs);
         }
     }
 
-    private void trust(StoredBatch batch, Visitor visitor) throws IOException {
-        reportUpTo(batch.firstOffset(), visitor);
+    private void trustDoubted(EpochJudge epochs) throws IOException {
+        StoredBatch batch = doubted;
+        if (batch != null) {
+            doubted = null;
+            trust(batch, epochs);
+        }
+    }
+
+    private void trust(StoredBatch batch, EpochJudge epochs) throws IOException {
         trustedOffset = batch.endOffset();
-        unlistedEpoch = batch.leaderEpoch() == epochOf(batch) ? -1 : batch.leaderEpoch();
-        visitor.onBatch(batch);
+        isBehindFlaw = false;
+        epochs.onBatch(batch);
     }
 
-    private void reportUpTo(long offset, Visitor visitor) throws IOException {
-        if (cause != null) {
-            visitor.onDamage(new Damage(Damage.Kind.RECORDS, baseOffset, trustedOffset, offset, cause));
-            cause = null;
-        }
+    private void noteOffset(StoredBatch batch, EpochJudge epochs) {
+        note(
+                "the batch at byte " + batch.position() + " has the offset " + batch.firstOffset()
+                        + ", which is out of order",
+                epochs);
     }
 
-    private void noteOffset(StoredBatch batch) {
-        note("the batch at byte " + batch.position() + " has the offset " + batch.firstOffset()
-                + ", which is out of order");
-    }
-
-    private void note(String what) {
-        if (cause == null) {
-            cause = what;
-        }
+    private void note(String flaw, EpochJudge epochs) {
+        isBehindFlaw = true;
+        epochs.onFlaw(flaw);
     }
 
     private boolean isInRange(StoredBatch batch) {
         return batch.firstOffset() >= trustedOffset
                 && batch.firstOffset() < batch.endOffset()
                 && batch.endOffset() <= endOffset;
-    }
-
-    private boolean hasKnownEpoch(StoredBatch batch) {
-        int epoch = batch.leaderEpoch();
-        int expected = epochOf(batch);
-        return epoch == expected || expected == -1 || epoch == -1 || epoch == unlistedEpoch;
-    }
-
-    /** What the history says; -1 if it begins later. */
-    private int epochOf(StoredBatch batch) {
-        int low = 0;
-        int high = epochs.size();
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (epochs.get(middle).startOffset() < batch.endOffset()) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low == 0 ? -1 : epochs.get(low - 1).epoch();
     }
 
     /** The position of the next valid batch, or the end of the file. */

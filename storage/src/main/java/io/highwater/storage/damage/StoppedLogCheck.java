@@ -4,88 +4,154 @@ import io.highwater.storage.epoch.LeaderEpoch;
 import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.segment.SegmentFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a partition's directory that no broker uses, Kafka's too. Changes nothing. What a crash may have left behind
- * the recovery point is no damage: a start recovers it.
+ * Checks a partition's directory that no broker uses, Kafka's too. Changes nothing. What a start would cut off as the
+ * work of a crash is no damage.
  *
  * @param directory of the partition
- * @param logStartOffset from the log directory's checkpoint, 0 if it has none
- * @param recoveryPoint the same
- * @param compacted whether the topic is compacted, or the checkpoint of the cleaner names the log
- * @param cleanShutdown whether the log directory was shut down cleanly
- * @param mayBeTiered whether the records before its first segment may be in a remote store
+ * @param stored from the log directory
  */
-public record StoppedLogCheck(
-        Path directory,
-        long logStartOffset,
-        long recoveryPoint,
-        boolean compacted,
-        boolean cleanShutdown,
-        boolean mayBeTiered) {
-    /** The damage in the order of the segments. */
+public record StoppedLogCheck(Path directory, StoredOffsets stored) {
+    /** For a log without a stored high watermark; see {@link StoredOffsets}. */
+    public StoppedLogCheck(
+            Path directory,
+            long logStartOffset,
+            long recoveryPoint,
+            boolean compacted,
+            boolean cleanShutdown,
+            boolean mayBeTiered) {
+        this(directory, new StoredOffsets(logStartOffset, recoveryPoint, 0, compacted, cleanShutdown, mayBeTiered));
+    }
+
+    /** The damage in the order of the segments. A wrong checkpoint or history of epochs counts as a damaged index. */
     public List<Damage> run(SegmentReader reader) throws IOException {
-        Set<String> names;
-        try (Stream<Path> files = Files.list(directory)) {
-            names = files.map(file -> file.getFileName().toString()).collect(Collectors.toSet());
+        return new Run(directory, stored, reader).all();
+    }
+
+    private static final class Run {
+        private final StoredOffsets stored;
+        private final SegmentReader reader;
+        private final boolean isSwapping;
+        private final LeaderEpochHistory epochs;
+        private final LogEvidence log;
+        private final NavigableSet<Long> bases;
+        private final List<Damage> found = new ArrayList<>();
+
+        /** Whether a recovery would have ended the log. */
+        private boolean isCut;
+
+        private boolean hasWrongEpochs;
+
+        Run(Path directory, StoredOffsets stored, SegmentReader reader) throws IOException {
+            Set<String> names = AdjacentSegments.namesIn(directory);
+            KnownDamage known = KnownDamage.open(directory, names);
+            this.stored = stored;
+            this.reader = reader;
+            this.isSwapping = names.stream().anyMatch(name -> name.endsWith(SegmentFiles.SWAP));
+            if (isSwapping) {
+                known.allowGapsBelow(Long.MAX_VALUE);
+            }
+            this.epochs = epochsIn(directory);
+            this.log = new LogEvidence(directory, names, stored, epochs.entries(), known, Integer.MAX_VALUE);
+            this.bases = log.missingSegments(stored.cleanShutdown());
+            bases.addAll(AdjacentSegments.baseOffsetsAmong(names));
         }
-        KnownDamage known = KnownDamage.open(directory, names);
-        List<LeaderEpoch> epochs = epochs();
-        long start =
-                Math.max(logStartOffset, epochs.isEmpty() ? 0 : epochs.get(0).startOffset());
-        NavigableSet<Long> bases = new TreeSet<>(MissingSegments.among(
-                directory, names, start, recoveryPoint, cleanShutdown && !epochs.isEmpty() && !mayBeTiered));
-        names.stream()
-                .filter(name -> name.endsWith(SegmentFiles.LOG))
-                .map(SegmentFiles::baseOffset)
-                .filter(base -> base >= 0)
-                .forEach(bases::add);
-        boolean isSwapping = names.stream().anyMatch(name -> name.endsWith(SegmentFiles.SWAP));
-        long gapsBelow = compacted || isSwapping ? Long.MAX_VALUE : known.gapsBelow();
-        List<Damage> found = new ArrayList<>();
-        for (long base : bases) {
-            Long next = bases.higher(base);
-            long end = next != null ? next : logEndOffset(base);
-            int size = (int) Math.min(
-                    SegmentFiles.file(directory, base, SegmentFiles.LOG)
-                            .toFile()
-                            .length(),
-                    Integer.MAX_VALUE);
-            SegmentCheck.Result result = SegmentCheck.run(
-                    new SegmentFacts(directory, base, end, size, next == null, logStartOffset, gapsBelow, epochs),
-                    reader);
-            gapsBelow = result.showsCompaction() ? Long.MAX_VALUE : gapsBelow;
-            boolean isFlushed = cleanShutdown || end <= recoveryPoint;
-            for (Damage damage : result.damage()) {
-                Damage harm = damage.within(logStartOffset, isFlushed ? end : recoveryPoint);
-                if (harm != null && (harm.kind() == Damage.Kind.RECORDS || (isFlushed && !isSwapping))) {
-                    found.add(harm);
+
+        List<Damage> all() throws IOException {
+            String doubt = log.doubtAboutStart();
+            if (doubt != null) {
+                found.add(new Damage(
+                        Damage.Kind.INDEX, bases.first(), log.logStartOffset(), stored.logStartOffset(), doubt));
+            }
+            for (long base : bases) {
+                long end = Objects.requireNonNullElse(bases.higher(base), SegmentWalk.UNKNOWN_END);
+                SegmentCheck.Result result = log.check(base, end, true, reader);
+                boolean isFlushed = end <= stored.recoveryPoint()
+                        || (stored.cleanShutdown()
+                                && (end != SegmentWalk.UNKNOWN_END || log.wasClosedAt(result.endOffset())));
+                Damage lostEnd = end == SegmentWalk.UNKNOWN_END ? log.lostEnd(base, result) : null;
+                for (BadBytes bad : result.badBytes()) {
+                    if (lostEnd == null || bad.damage().endOffset() != SegmentWalk.UNKNOWN_END) {
+                        judge(bad, isFlushed || lostEnd != null);
+                    }
+                }
+                add(lostEnd, Long.MAX_VALUE);
+                add(
+                        isFlushed && !isSwapping ? result.badIndex() : null,
+                        end == SegmentWalk.UNKNOWN_END ? result.endOffset() : end);
+                compareEpochs(base, result);
+                if (end == SegmentWalk.UNKNOWN_END
+                        && lostEnd == null
+                        && result.badBytes().isEmpty()) {
+                    compareEnd(base, result.endOffset());
                 }
             }
+            return found;
         }
-        return found;
-    }
 
-    private long logEndOffset(long lastBaseOffset) {
-        return cleanShutdown && recoveryPoint >= lastBaseOffset && recoveryPoint > 0
-                ? recoveryPoint
-                : SegmentWalk.UNKNOWN_END;
-    }
+        private void judge(BadBytes bad, boolean isFlushed) throws IOException {
+            Damage staying = isCut ? null : log.staying(bad, reader);
+            if (isFlushed || staying != null) {
+                add(Objects.requireNonNullElse(staying, bad.damage()), Long.MAX_VALUE);
+            } else {
+                isCut |= !bad.damage().isEmpty();
+                add(bad.damage(), stored.recoveryPoint());
+            }
+        }
 
-    private List<LeaderEpoch> epochs() {
-        try {
-            return LeaderEpochHistory.open(directory).entries();
-        } catch (IOException e) {
-            return List.of(); // a start reads them from the batches
+        /** After a crash, the file may lack the newest epochs, and be ahead of the stored log start. */
+        private void compareEpochs(long base, SegmentCheck.Result result) {
+            List<LeaderEpoch> history = epochs.entries();
+            boolean isCurrent = stored.cleanShutdown();
+            long start = Math.max(
+                    log.logStartOffset(),
+                    isCurrent || history.isEmpty() ? 0 : history.get(0).startOffset());
+            long end = isCurrent ? result.endOffset() : Math.min(result.endOffset(), stored.recoveryPoint());
+            long wrong = hasWrongEpochs ? -1 : result.epochs().firstContradiction(history, start, end);
+            if (wrong >= 0) {
+                hasWrongEpochs = true;
+                found.add(new Damage(
+                        Damage.Kind.INDEX,
+                        base,
+                        wrong,
+                        end,
+                        LeaderEpochHistory.FILE_NAME
+                                + (epochs.isLost() ? " is unreadable" : " contradicts the batches")));
+            }
+        }
+
+        private void compareEnd(long base, long endOffset) {
+            if (stored.cleanShutdown() && log.provenEnd(endOffset) == endOffset && log.claimedEnd() > endOffset) {
+                found.add(new Damage(
+                        Damage.Kind.INDEX,
+                        base,
+                        endOffset,
+                        log.claimedEnd(),
+                        "one checkpoint has offsets that the log lacks"));
+            }
+        }
+
+        private void add(@Nullable Damage damage, long endOffset) {
+            Damage harm = damage == null ? null : damage.within(log.logStartOffset(), endOffset);
+            if (harm != null) {
+                found.add(harm);
+            }
+        }
+
+        private static LeaderEpochHistory epochsIn(Path directory) {
+            try {
+                return LeaderEpochHistory.open(directory);
+            } catch (IOException e) {
+                return LeaderEpochHistory.lost(directory);
+            }
         }
     }
 }

@@ -51,4 +51,9 @@ public record StoredBatch(
     public boolean standsForLoss() {
         return recordCount == 0 && producerId == -1 && maxTimestampMs == -1;
     }
+
+    /** Whether a compaction has removed some of its records. The checksum vouches for that. */
+    public boolean isThinned() {
+        return recordCount < offsetCount() && !standsForLoss();
+    }
 }

@@ -1,27 +1,47 @@
 package io.highwater.storage.damage;
 
-/** Finds by a walk where to truncate a damaged segment: before the batch, or the damage, that contains an offset. */
+import java.util.ArrayList;
+import java.util.List;
+
+/** Finds by a walk where to truncate a segment: before the batch, the damage or the unexplained gap that contains an offset. */
 public final class TruncationPoint implements SegmentWalk.Visitor {
-    private long offset;
+    private final long wantedOffset;
+    private final boolean mayEndInGap;
+    private final List<Damage> passed = new ArrayList<>();
+
+    /** The end of the last batch or damage that stays. */
+    private long endOffset;
+
+    /** The wanted offset, or the start of what contains it. */
+    private long limit;
+
     private int position;
     private boolean done;
 
-    /** For one walk. */
-    public TruncationPoint(long wantedOffset) {
-        this.offset = wantedOffset;
+    /**
+     * For one walk.
+     *
+     * @param mayEndInGap whether a compaction explains a gap before the wanted offset
+     */
+    public TruncationPoint(long baseOffset, long wantedOffset, boolean mayEndInGap) {
+        this.wantedOffset = wantedOffset;
+        this.mayEndInGap = mayEndInGap;
+        this.endOffset = baseOffset;
+        this.limit = wantedOffset;
     }
 
     @Override
     public void onBatch(StoredBatch batch) {
         if (!done) {
-            pass(batch.firstOffset(), batch.endOffset());
-            position = done ? batch.position() : batch.endPosition();
+            position = stays(batch.firstOffset(), batch.endOffset()) ? batch.endPosition() : batch.position();
         }
     }
 
     @Override
     public void onDamage(Damage damage) {
-        pass(damage.firstOffset(), damage.endOffset());
+        if (!done && stays(damage.firstOffset(), damage.endOffset())) {
+            passed.add(damage);
+        }
     }
 
     @Override
@@ -31,7 +51,12 @@ public final class TruncationPoint implements SegmentWalk.Visitor {
 
     /** The new end of the log. */
     public long offset() {
-        return offset;
+        return mayEndInGap ? limit : endOffset;
+    }
+
+    /** Whether offsets are missing right before that. */
+    public boolean isInGap() {
+        return offset() > endOffset;
     }
 
     /** The new size of the segment. */
@@ -39,8 +64,18 @@ public final class TruncationPoint implements SegmentWalk.Visitor {
         return position;
     }
 
-    private void pass(long firstOffset, long endOffset) {
-        done |= endOffset > offset;
-        offset = done ? Math.min(offset, firstOffset) : offset;
+    /** The damage that stays in it. */
+    public List<Damage> passed() {
+        return passed;
+    }
+
+    private boolean stays(long first, long end) {
+        done = end > wantedOffset;
+        if (done) {
+            limit = Math.min(wantedOffset, first);
+        } else {
+            endOffset = end;
+        }
+        return !done;
     }
 }

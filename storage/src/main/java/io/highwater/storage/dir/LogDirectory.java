@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
  * workers. Safe from any thread.
  */
 public final class LogDirectory implements AutoCloseable {
+    static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
     static final String CLEANER_OFFSETS = "cleaner-offset-checkpoint";
     static final String LOG_START_OFFSETS = "log-start-offset-checkpoint";
     static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
@@ -45,7 +46,7 @@ public final class LogDirectory implements AutoCloseable {
         this.lock = lock;
         this.identity = identity;
         this.recoveryPoints = new OffsetCheckpoint(path.resolve(RECOVERY_POINTS));
-        this.highWatermarks = new OffsetCheckpoint(path.resolve("replication-offset-checkpoint"));
+        this.highWatermarks = new OffsetCheckpoint(path.resolve(HIGH_WATERMARKS));
         this.logStartOffsets = new OffsetCheckpoint(path.resolve(LOG_START_OFFSETS));
         this.cleanerOffsets = new OffsetCheckpoint(path.resolve(CLEANER_OFFSETS));
     }

@@ -10,6 +10,7 @@ import org.apache.kafka.common.TopicPartition;
 public record StoppedDirectory(
         Map<TopicPartition, Long> logStartOffsets,
         Map<TopicPartition, Long> recoveryPoints,
+        Map<TopicPartition, Long> highWatermarks,
         Map<TopicPartition, Long> cleanerOffsets,
         boolean cleanShutdown) {
     /**
@@ -27,6 +28,7 @@ public record StoppedDirectory(
         return new StoppedDirectory(
                 new OffsetCheckpoint(path.resolve(LogDirectory.LOG_START_OFFSETS)).read(),
                 new OffsetCheckpoint(path.resolve(LogDirectory.RECOVERY_POINTS)).read(),
+                new OffsetCheckpoint(path.resolve(LogDirectory.HIGH_WATERMARKS)).read(),
                 new OffsetCheckpoint(path.resolve(LogDirectory.CLEANER_OFFSETS)).read(),
                 Files.exists(path.resolve(CleanShutdown.FILE_NAME)));
     }

@@ -24,17 +24,13 @@ public final class LeaderEpochHistory {
 
     private final Path file;
 
-    /** What the file holds; guarded by {@link #fileMonitor}. */
+    /** What the file holds, null if it is unreadable; guarded by {@link #fileMonitor}. */
     private @Nullable List<LeaderEpoch> flushed;
-
-    /** Whether the file could not be read, so that the epochs must be read from the batches. */
-    private final boolean lost;
 
     /** Replaced as a whole under the partition's lock, never changed in place. */
     private volatile List<LeaderEpoch> epochs;
 
-    private LeaderEpochHistory(Path file, List<LeaderEpoch> epochs, @Nullable List<LeaderEpoch> flushed, boolean lost) {
-        this.lost = lost;
+    private LeaderEpochHistory(Path file, List<LeaderEpoch> epochs, @Nullable List<LeaderEpoch> flushed) {
         this.file = file;
         this.epochs = epochs;
         this.flushed = flushed;
@@ -63,19 +59,21 @@ public final class LeaderEpochHistory {
     public static LeaderEpochHistory open(Path partitionDirectory) throws IOException {
         Path file = partitionDirectory.resolve(FILE_NAME);
         List<LeaderEpoch> read = LeaderEpochFile.read(file);
-        return new LeaderEpochHistory(file, rising(read), read, false);
+        return new LeaderEpochHistory(file, rising(read), read);
     }
 
     /**
      * An empty history in place of a file that {@link #open} cannot read. The epochs have to be read from the batches.
      */
     public static LeaderEpochHistory lost(Path partitionDirectory) {
-        return new LeaderEpochHistory(partitionDirectory.resolve(FILE_NAME), List.of(), null, true);
+        return new LeaderEpochHistory(partitionDirectory.resolve(FILE_NAME), List.of(), null);
     }
 
-    /** Whether this history was made by {@link #lost(Path)}. */
+    /** Whether this history was made by {@link #lost(Path)}, and has not been written since. */
     public boolean isLost() {
-        return lost;
+        synchronized (fileMonitor) {
+            return flushed == null;
+        }
     }
 
     /**
@@ -152,6 +150,13 @@ public final class LeaderEpochHistory {
         epochs = rising(entries);
     }
 
+    /** As {@link #replace(List)} and {@link #truncateFromStart}, in one step for readers. */
+    public void replace(List<LeaderEpoch> entries, long startOffset) {
+        LeaderEpochHistory copy = new LeaderEpochHistory(file, rising(entries), null);
+        copy.truncateFromStart(startOffset);
+        epochs = copy.epochs;
+    }
+
     /** Removes all epochs. */
     public void clear() {
         epochs = List.of();
@@ -171,14 +176,22 @@ public final class LeaderEpochHistory {
 
     /** The epoch in which an offset was written, or {@link #UNDEFINED} if it lies before the first epoch. */
     public int epochAt(long offset) {
-        int epoch = UNDEFINED;
-        for (LeaderEpoch entry : epochs) {
-            if (entry.startOffset() > offset) {
-                break;
+        return epochAt(epochs, offset);
+    }
+
+    /** The same, for the {@link #entries} of a history. */
+    public static int epochAt(List<LeaderEpoch> entries, long offset) {
+        int low = 0;
+        int high = entries.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (entries.get(middle).startOffset() <= offset) {
+                low = middle + 1;
+            } else {
+                high = middle;
             }
-            epoch = entry.epoch();
         }
-        return epoch;
+        return low == 0 ? UNDEFINED : entries.get(low - 1).epoch();
     }
 
     /**
@@ -220,6 +233,17 @@ public final class LeaderEpochHistory {
                 DurableFiles.replace(file, LeaderEpochFile.format(now));
                 flushed = now;
             }
+        }
+    }
+
+    /** Whether the file begins before this history does. Waits for a {@link #flush}. */
+    public boolean isStartUnflushed() {
+        synchronized (fileMonitor) {
+            List<LeaderEpoch> now = epochs;
+            return flushed != null
+                    && !flushed.isEmpty()
+                    && (now.isEmpty()
+                            || flushed.get(0).startOffset() < now.get(0).startOffset());
         }
     }
 

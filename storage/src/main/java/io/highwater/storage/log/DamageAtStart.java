@@ -1,24 +1,22 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.damage.BadBytes;
 import io.highwater.storage.damage.Damage;
+import io.highwater.storage.damage.EpochRuns;
 import io.highwater.storage.damage.KnownDamage;
-import io.highwater.storage.damage.MissingSegments;
-import io.highwater.storage.damage.SegmentBytes;
+import io.highwater.storage.damage.LogEvidence;
 import io.highwater.storage.damage.SegmentCheck;
-import io.highwater.storage.damage.SegmentFacts;
 import io.highwater.storage.damage.SegmentReader;
 import io.highwater.storage.damage.SegmentWalk;
-import io.highwater.storage.damage.StoredBatch;
-import io.highwater.storage.epoch.LeaderEpoch;
 import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.segment.BatchHeader;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentFiles;
-import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,44 +26,83 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
-import org.apache.kafka.common.errors.CorruptRecordException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Tells damage from what a crash leaves, while a log is opened. Flushed records are never cut off because bytes before
- * them are bad, and a missing file moves neither end of the log: that becomes known damage. Reads a segment only if
- * something is wrong with it, or if it is recovered anyway.
+ * Turns what {@link LogEvidence} finds into the known damage of a log that is opened. A missing file moves neither end of the
+ * log. Reads a segment only if something is wrong with it, or if it is recovered anyway.
  */
 final class DamageAtStart {
+    private static final Logger log = LoggerFactory.getLogger(DamageAtStart.class);
+
     /** With a shorter delay, a crash can come after the files of a deleted segment are gone, and before the epochs follow. */
     private static final long MIN_DELETE_DELAY_MS = 30_000;
 
     private final LogOpenOptions options;
-    private final LeaderEpochHistory epochs;
     private final KnownDamage known;
-    private final long flushedOffset;
+    private final LogEvidence stored;
     private final NavigableSet<Long> missing;
+    private final SegmentReader reader = SegmentReader.throughCache(SegmentReader.Pace.FREE);
+
+    /** Whether the stored damage has led to bad bytes behind the last good batch of the log. */
+    private boolean hasBadEnd;
+
+    /**
+     * What a recovery makes of a segment.
+     *
+     * @param check of its batches
+     * @param staying the damage that stays in it, ascending
+     * @param skipped the bytes of that damage: the end of each range, by its first position
+     * @param sizeBytes that stay
+     * @param cut where the log ends; null if not here
+     */
+    record Verdict(
+            SegmentCheck.Result check,
+            List<Damage> staying,
+            Map<Integer, Integer> skipped,
+            int sizeBytes,
+            @Nullable Damage cut) {}
 
     /** @param names of the directory's files, with leftovers */
     DamageAtStart(LogOpenOptions options, LeaderEpochHistory epochs, Set<String> names) throws IOException {
         this.options = options;
-        this.epochs = epochs;
         this.known = KnownDamage.open(options.directory(), names);
-        this.flushedOffset = options.recoveryPoint();
-        boolean isCurrent =
-                options.cleanShutdown() || options.settings().retention().fileDeleteDelayMs() >= MIN_DELETE_DELAY_MS;
-        LogSettings.Tiering tiering = options.settings().tiering();
-        boolean mayBeTiered = tiering.enabled() || tiering.deleteOnDisable(); // then it begins before its files
-        List<LeaderEpoch> history = epochs.entries();
-        long start = Math.max(
-                options.logStartOffset(), history.isEmpty() ? 0 : history.get(0).startOffset());
-        this.missing = MissingSegments.among(
-                options.directory(), names, start, flushedOffset, isCurrent && !history.isEmpty() && !mayBeTiered);
+        this.stored = new LogEvidence(
+                options.directory(), names, options.stored(), epochs.entries(), known, options.leaderEpoch());
+        this.missing = stored.missingSegments(
+                options.cleanShutdown() || options.settings().retention().fileDeleteDelayMs() >= MIN_DELETE_DELAY_MS);
     }
 
     KnownDamage known() {
         return known;
+    }
+
+    boolean hasBadEnd() {
+        return hasBadEnd;
+    }
+
+    LogEvidence stored() {
+        return stored;
+    }
+
+    /** The options without what one checkpoint alone claims. Records that wrongly count as compacted would outlive their tombstones. */
+    LogOpenOptions confirmedOptions() {
+        String doubt = stored.doubtAboutStart();
+        if (doubt != null) {
+            log.warn("{}: {}; the lower offset counts", options.topicPartition(), doubt);
+        }
+        long firstDirty = options.firstDirtyOffset();
+        if (known.gapsBelow() > 0 && known.gapsBelow() < firstDirty) {
+            log.warn(
+                    "{}: cleaner-offset-checkpoint has the offset {}, but no compaction is known behind {}; the lower offset counts",
+                    options.topicPartition(),
+                    firstDirty,
+                    known.gapsBelow());
+            firstDirty = known.gapsBelow();
+        }
+        return options.with(stored.logStartOffset(), firstDirty);
     }
 
     /** Puts a few zeros in the place of each missing file, which every check finds again, and adds its name. */
@@ -84,123 +121,81 @@ final class DamageAtStart {
         }
     }
 
-    /**
-     * Whether the last segment has lost records since the log was closed cleanly at its recovery point. The log then goes
-     * on there, with a new segment.
-     *
-     * @param newestSnapshot which a clean close takes at the log end; it confirms the checkpoint
-     */
-    boolean hasLostItsEnd(Segment last, @Nullable Long newestSnapshot) throws IOException {
-        if (!options.cleanShutdown()
-                || !Objects.equals(newestSnapshot, flushedOffset)
-                || flushedOffset <= last.baseOffset()
-                || endsAt(last, flushedOffset)) {
-            return false;
+    /** What the last segment has lost since the log was closed cleanly, which then is known damage; null if nothing. */
+    @Nullable
+    Damage findLostEnd(Segment last) throws IOException {
+        Damage lost = options.cleanShutdown()
+                ? stored.lostEnd(last.baseOffset(), check(last, SegmentWalk.UNKNOWN_END, false))
+                : null;
+        if (lost != null) {
+            add(last, lost);
+            findsBadBatches(last, lost.endOffset());
         }
-        return check(last, flushedOffset).stream()
-                        .anyMatch(damage -> damage.kind() == Damage.Kind.RECORDS && !damage.isEmpty())
-                && findsBadBatches(last, flushedOffset);
+        return lost;
     }
 
-    /** Marks the segments that are known to be damaged. */
+    /** Compares the stored damage with the segments, and marks those that are damaged. */
     void onOpened(SegmentList segments) throws IOException {
-        forgetWhatIsMended(segments);
-        for (long base : missing) {
+        confirmKnown(segments);
+        for (long base : missing.headSet(options.cleanShutdown() ? Long.MAX_VALUE : options.recoveryPoint())) {
             Segment next = segments.higher(base);
             if (next != null) {
                 findsBadBatches(Objects.requireNonNull(segments.floor(base)), next.baseOffset());
             }
         }
-        known.list().stream()
-                .filter(damage -> damage.kind() == Damage.Kind.RECORDS)
-                .flatMap(damage -> Stream.ofNullable(segments.floor(damage.segmentBaseOffset())))
-                .forEach(segment -> segment.condition().markDamaged());
     }
 
     /** Whether it had a transaction index at the last clean close, has none now, and needs one. */
     boolean hasLostTxnIndex(Segment segment, long endOffset) throws IOException {
         return !segment.condition().hasAborted()
                 && Collections.binarySearch(known.txnIndexes(), segment.baseOffset()) >= 0
-                && !check(segment, endOffset).isEmpty();
+                && !check(segment, endOffset, true).damage().isEmpty();
     }
 
     /** Checks a segment; returns whether batches are bad or missing, which then is known damage. */
     boolean findsBadBatches(Segment segment, long endOffset) throws IOException {
-        List<Damage> bad = check(segment, endOffset).stream()
-                .filter(damage -> damage.kind() == Damage.Kind.RECORDS)
-                .toList();
-        bad.forEach(damage -> add(segment, damage));
+        List<BadBytes> bad = check(segment, endOffset, false).badBytes();
+        bad.forEach(bytes -> add(segment, bytes.damage()));
         return !bad.isEmpty();
     }
 
     /**
-     * The bad bytes at which a recovery must not end the log, because they had been flushed or are known damage.
+     * Checks a segment before its indexes are rebuilt. The damage that stays is stored, since they may be its only proof.
      *
-     * @return where each range ends, by the position at which it begins
+     * @param isFlushed whether no crash can have touched it
      */
-    Map<Integer, Integer> badBytesToKeep(Segment segment, long endOffset) throws IOException {
-        if (segment.baseOffset() >= flushedOffset && !segment.condition().isDamaged()) {
-            return Map.of();
+    Verdict judge(Segment segment, long endOffset, boolean isFlushed) throws IOException {
+        SegmentCheck.Result check = check(segment, endOffset, false);
+        List<Damage> staying = new ArrayList<>();
+        Map<Integer, Integer> skipped = new HashMap<>();
+        int sizeBytes = check.endPosition();
+        Damage cut = null;
+        for (BadBytes bad : check.badBytes()) {
+            if (bad.damage().isEmpty() && bad.behind() == BadBytes.Behind.NOTHING) {
+                break; // no offset is lost with these bytes
+            }
+            Damage stays = isFlushed && bad.damage().endOffset() != SegmentWalk.UNKNOWN_END
+                    ? bad.damage()
+                    : stored.staying(bad, reader);
+            if (stays == null) {
+                cut = bad.damage();
+                sizeBytes = bad.position();
+                break;
+            }
+            add(segment, stays);
+            staying.add(stays);
+            skipped.put(bad.position(), bad.endPosition());
+            sizeBytes = Math.max(sizeBytes, bad.endPosition());
         }
-        KeptBytes kept = new KeptBytes(segment);
-        try (SegmentLease lease = Objects.requireNonNull(segment.lease())) {
-            new SegmentWalk(SegmentBytes.of(lease, lease.sizeBytes()), segment.baseOffset(), endOffset, List.of())
-                    .run(kept);
+        if (!staying.isEmpty()) {
+            LogChecks.store(options.topicPartition(), known);
         }
-        return kept.ranges;
+        return new Verdict(check, staying, skipped, sizeBytes, cut);
     }
 
-    private final class KeptBytes implements SegmentWalk.Visitor {
-        final Map<Integer, Integer> ranges = new HashMap<>();
-        private final Segment segment;
-        private int goodUpTo;
-
-        KeptBytes(Segment segment) {
-            this.segment = segment;
-        }
-
-        @Override
-        public void onBatch(StoredBatch batch) {
-            ranges.replace(goodUpTo, batch.position());
-            goodUpTo = batch.endPosition();
-        }
-
-        @Override
-        public void onDamage(Damage damage) {
-            if (damage.endOffset() != SegmentWalk.UNKNOWN_END
-                    && (damage.endOffset() <= flushedOffset || known.covers(damage.firstOffset()))) {
-                ranges.put(goodUpTo, segment.sizeBytes());
-                add(segment, damage);
-            }
-        }
-    }
-
-    private void add(Segment segment, Damage damage) {
-        segment.condition().markDamaged();
-        String cause = missing.contains(segment.baseOffset()) ? "its file is missing" : damage.cause();
-        known.add(
-                new Damage(damage.kind(), damage.segmentBaseOffset(), damage.firstOffset(), damage.endOffset(), cause));
-    }
-
-    /** The files may have been restored meanwhile, or repaired just before a crash. */
-    private void forgetWhatIsMended(SegmentList segments) throws IOException {
-        Map<Segment, SegmentCheck.Result> results = new HashMap<>();
-        for (Damage damage : known.list()) {
-            Segment segment = segments.floor(damage.segmentBaseOffset());
-            if (segment == null) {
-                continue;
-            }
-            SegmentCheck.Result result = results.get(segment);
-            if (result == null) {
-                result = check(segment, endOf(segment, segments), epochs.entries());
-                results.put(segment, result);
-            }
-            if (result.damage().isEmpty()
-                    && (result.endOffset() > damage.firstOffset()
-                            || damage.firstOffset() >= endOf(segment, segments))) {
-                known.remove(damage);
-            }
-        }
+    /** The epochs of a segment's good batches. */
+    EpochRuns epochsOf(Segment segment, SegmentList segments) throws IOException {
+        return check(segment, endOf(segment, segments), false).epochs();
     }
 
     /** The base offset of the next segment, if there is one. */
@@ -209,36 +204,81 @@ final class DamageAtStart {
         return next == null ? SegmentWalk.UNKNOWN_END : next.baseOffset();
     }
 
-    /** Without epochs: the history may lack the newest ones. */
-    private List<Damage> check(Segment segment, long endOffset) throws IOException {
-        return check(segment, endOffset, List.of()).damage();
+    private void add(Segment segment, Damage damage) {
+        segment.condition().markDamaged();
+        Damage named = missing.contains(segment.baseOffset())
+                ? new Damage(
+                        damage.kind(),
+                        damage.segmentBaseOffset(),
+                        damage.firstOffset(),
+                        damage.endOffset(),
+                        "its file is missing")
+                : damage;
+        known.add(damage.isLeftByCrash() ? named.leftByCrash() : named);
     }
 
-    private SegmentCheck.Result check(Segment segment, long endOffset, List<LeaderEpoch> history) throws IOException {
-        boolean active = endOffset == SegmentWalk.UNKNOWN_END;
-        long gapsBelow = options.isCompacted() ? Long.MAX_VALUE : known.gapsBelow();
-        SegmentFacts facts = new SegmentFacts(
-                options.directory(),
-                segment.baseOffset(),
-                endOffset,
-                segment.sizeBytes(),
-                active,
-                options.logStartOffset(),
-                gapsBelow,
-                history);
-        SegmentCheck.Result result = SegmentCheck.run(facts, SegmentReader.throughCache(SegmentReader.Pace.FREE));
-        if (result.showsCompaction() && !active && gapsBelow < endOffset) {
-            known.allowGapsBelow(endOffset);
+    /**
+     * The stored damage only says where to look. Its file may be wrong itself, and the segments may have been restored
+     * meanwhile, or repaired just before a crash.
+     */
+    private void confirmKnown(SegmentList segments) throws IOException {
+        List<Damage> listed = known.forgetAll();
+        if (listed.isEmpty()) {
+            return;
+        }
+        for (Segment segment : segments.all()) {
+            List<Damage> here = listed.stream()
+                    .filter(damage -> damage.segmentBaseOffset() == segment.baseOffset()
+                            || (damage.kind() == Damage.Kind.RECORDS
+                                    && segments.floor(damage.firstOffset()) == segment))
+                    .toList();
+            if (!here.isEmpty()) {
+                confirm(here, segment, endOf(segment, segments));
+            }
+        }
+    }
+
+    private void confirm(List<Damage> listed, Segment segment, long endOffset) throws IOException {
+        SegmentCheck.Result check = check(segment, endOffset, true);
+        List<Damage> records = listed.stream()
+                .filter(damage -> damage.kind() == Damage.Kind.RECORDS)
+                .toList();
+        for (BadBytes bad : check.badBytes()) {
+            Damage found = bad.damage();
+            hasBadEnd |= found.endOffset() == SegmentWalk.UNKNOWN_END;
+            List<Damage> same = records.stream()
+                    .filter(damage ->
+                            damage.firstOffset() <= found.endOffset() && damage.endOffset() >= found.firstOffset())
+                    .toList();
+            if (found.endOffset() != SegmentWalk.UNKNOWN_END
+                    && (!same.isEmpty() || found.endOffset() <= options.recoveryPoint())) {
+                add(
+                        segment,
+                        !same.isEmpty() && same.stream().allMatch(Damage::isLeftByCrash) ? found.leftByCrash() : found);
+            }
+        }
+        for (Damage damage : records) {
+            // No batch contradicts a lost end, and in a compacted log nothing else may show it any more.
+            if (damage.endOffset() == endOffset
+                    && damage.firstOffset() >= check.endOffset()
+                    && damage.firstOffset() < endOffset
+                    && damage.segmentBaseOffset() == segment.baseOffset()) {
+                add(segment, damage);
+            }
+        }
+        if (!check.damage().isEmpty() || segment.condition().isDamaged()) {
+            listed.stream()
+                    .filter(damage -> damage.kind() == Damage.Kind.INDEX && damage.firstOffset() < damage.endOffset())
+                    .forEach(known::add);
+        }
+    }
+
+    private SegmentCheck.Result check(Segment segment, long endOffset, boolean judgesIndexes) throws IOException {
+        SegmentCheck.Result result = stored.check(segment.baseOffset(), endOffset, judgesIndexes, reader);
+        boolean isLast = endOffset == SegmentWalk.UNKNOWN_END;
+        if (result.showsCompaction() && (isLast || !options.isCompacted())) {
+            known.allowGapsBelow(isLast ? result.endOffset() : endOffset);
         }
         return result;
-    }
-
-    private static boolean endsAt(Segment last, long offset) throws IOException {
-        try {
-            last.findEnd();
-            return last.endOffset() == offset;
-        } catch (CorruptRecordException e) {
-            return false;
-        }
     }
 }

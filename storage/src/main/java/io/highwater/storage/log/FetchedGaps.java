@@ -60,7 +60,7 @@ final class FetchedGaps {
         long expected = state.logEndOffset;
         for (int at = 0; at < batches.limit(); at += BatchHeader.sizeInBytes(batches, at)) {
             if (BatchHeader.baseOffset(batches, at) > expected
-                    && expected >= state.damage.gapsBelow()
+                    && BatchHeader.baseOffset(batches, at) > state.damage.gapsBelow()
                     && BatchHeader.magic(batches, at) >= RecordBatch.MAGIC_VALUE_V2) {
                 return expected;
             }

@@ -2,19 +2,27 @@ package io.highwater.storage.log;
 
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.DamageWatcher;
+import io.highwater.storage.damage.EpochRuns;
 import io.highwater.storage.damage.KnownDamage;
+import io.highwater.storage.damage.SegmentBytes;
 import io.highwater.storage.damage.SegmentCheck;
 import io.highwater.storage.damage.SegmentFacts;
 import io.highwater.storage.damage.SegmentReader;
 import io.highwater.storage.damage.SegmentWalk;
+import io.highwater.storage.damage.Witnesses;
+import io.highwater.storage.epoch.LeaderEpoch;
+import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +44,11 @@ public final class LogChecks {
 
     /** Guarded by this, for writing. */
     private volatile boolean truncating;
+
+    /** What a check has found, until the owner corrects it. */
+    private final AtomicReference<@Nullable WrongEpochs> wrongEpochs = new AtomicReference<>();
+
+    private record WrongEpochs(long offset, EpochRuns batches, long logEndOffset, int truncations) {}
 
     LogChecks(LogState state) {
         this.state = state;
@@ -64,12 +77,43 @@ public final class LogChecks {
 
     /** Owner. Corrects the history of leader epochs as checks have found necessary; returns what has changed, or null. */
     public @Nullable String correctEpochs() {
-        return null;
+        WrongEpochs wrong = wrongEpochs.getAndSet(null);
+        if (wrong == null || wrong.truncations != state.truncations() || state.whyUnusable() != null) {
+            return null;
+        }
+        List<LeaderEpoch> before = state.epochs.entries();
+        wrong.batches.correct(state.epochs, state.logStartOffset, wrong.logEndOffset);
+        if (before.equals(state.epochs.entries())) {
+            return null;
+        }
+        new LogFlush(state).flushEpochsSoon();
+        return LeaderEpochHistory.FILE_NAME + " contradicted the batch at offset " + wrong.offset
+                + ", and is corrected from the batches";
     }
 
     /** A walk over a segment of this log. */
     public SegmentWalk walk(SegmentLease segment) {
-        return SegmentWalk.of(segment, state.epochs.entries());
+        int sizeBytes = segment.sizeBytes(); // first: an append in between only raises the end
+        return walk(segment, sizeBytes, segment.endOffset());
+    }
+
+    /** The same, with this end: also for a segment that will replace one of this log. */
+    public SegmentWalk walk(SegmentLease segment, long endOffset) {
+        return walk(segment, segment.sizeBytes(), endOffset);
+    }
+
+    private SegmentWalk walk(SegmentLease segment, int sizeBytes, long endOffset) {
+        return new SegmentWalk(
+                SegmentBytes.of(segment, sizeBytes), segment.baseOffset(), endOffset, witnesses(segment.baseOffset()));
+    }
+
+    /** The start has compared the history with the active segment, and each append since has added its epoch. */
+    private Witnesses witnesses(long baseOffset) {
+        int latest = state.epochs.latestEpoch();
+        boolean isCurrent = latest >= 0 && baseOffset == state.segments.active().baseOffset();
+        int maxEpoch = isCurrent ? latest : Math.max(latest, state.leaderEpochAtStart);
+        return new Witnesses(
+                state.files.directory(), state.epochs.entries(), maxEpoch, state.damage.gapsBelow(), List.of());
     }
 
     /**
@@ -117,13 +161,59 @@ public final class LogChecks {
             if (shortened != null) {
                 long base = segment.baseOffset();
                 Damage cut = new Damage(Damage.Kind.INDEX, base, base, endOffset, shortened + " has lost entries");
-                result = new SegmentCheck.Result(List.of(cut), result.showsCompaction(), result.endOffset());
+                result = result.with(cut);
             }
             List<Damage> added = add(segment, truncations, result);
             storeSoon();
             added.forEach(watcher::onFound);
+            compareEpochs(segment, truncations, result.epochs(), reader);
         }
         return true;
+    }
+
+    private void compareEpochs(Segment segment, int truncations, EpochRuns runs, SegmentReader reader)
+            throws IOException {
+        long logEndOffset = state.logEndOffset;
+        List<LeaderEpoch> history = state.epochs.entries();
+        long offset =
+                runs.firstContradiction(history, Math.max(state.localStartOffset, state.logStartOffset), logEndOffset);
+        if (offset < 0) {
+            return;
+        }
+        List<Segment> all = state.segments.all();
+        List<Long> bases = all.stream().map(Segment::baseOffset).toList();
+        if (!all.contains(segment) || truncations != state.truncations()) {
+            return;
+        }
+        EpochRuns around = EpochRuns.around(bases, all.indexOf(segment), history, base -> {
+            Segment other = all.get(Collections.binarySearch(bases, base));
+            int sizeBytes = other.sizeBytes();
+            return other == segment
+                    ? runs
+                    : SegmentCheck.ofBatches(
+                                    facts(base, other.endOffset(), sizeBytes, other == all.get(all.size() - 1)), reader)
+                            .epochs();
+        });
+        wrongEpochs.set(new WrongEpochs(offset, around, logEndOffset, truncations));
+        watcher.onWrongEpochs();
+    }
+
+    /** Owner. A truncation has passed bad bytes. */
+    void onFound(Segment segment, Damage damage) {
+        segment.condition().markDamaged();
+        Damage harm = damage.within(state.localStartOffset, Long.MAX_VALUE);
+        if (harm != null) {
+            state.damage.add(harm).forEach(watcher::onFound);
+        }
+    }
+
+    /** Owner. See {@link KnownDamage#doubtTransactions}. */
+    void doubtTransactions(long replayedFrom) {
+        List<Damage> before = state.damage.list();
+        state.damage.doubtTransactions(state.producers.openTransactions().keySet(), replayedFrom, state.logEndOffset);
+        state.damage.list().stream()
+                .filter(damage -> damage.kind() == Damage.Kind.INDEX && !before.contains(damage))
+                .forEach(watcher::onFound);
     }
 
     private synchronized List<Damage> add(Segment segment, int truncations, SegmentCheck.Result result) {
@@ -158,7 +248,7 @@ public final class LogChecks {
                 active,
                 state.localStartOffset,
                 gapsBelow(),
-                state.epochs.entries());
+                witnesses(baseOffset));
     }
 
     /** Compaction may have removed offsets below it. */
@@ -206,12 +296,16 @@ public final class LogChecks {
         }
     }
 
-    /** A full disk must not fail the log: the next check tries again. */
     private void store() {
+        store(state.topicPartition, state.damage);
+    }
+
+    /** A full disk must not fail the log: the next check tries again. */
+    static void store(TopicPartition partition, KnownDamage damage) {
         try {
-            state.damage.store();
+            damage.store();
         } catch (IOException e) {
-            log.warn("{}: cannot write {}: {}", state.topicPartition, KnownDamage.FILE_NAME, e.toString());
+            log.warn("{}: cannot write {}: {}", partition, KnownDamage.FILE_NAME, e.toString());
         }
     }
 }

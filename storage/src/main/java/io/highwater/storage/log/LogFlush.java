@@ -100,6 +100,13 @@ final class LogFlush {
         }
     }
 
+    /** As {@link #flushEpochs}, if the log start has moved since. */
+    void flushStartOfEpochs() {
+        if (!state.closed && state.epochs.isStartUnflushed()) {
+            flushEpochs();
+        }
+    }
+
     /** As {@link #flushEpochs}, on a disk worker. */
     void flushEpochsSoon() {
         state.files.tasks().soon("write the leader epochs of " + state.topicPartition, this::flushEpochs);

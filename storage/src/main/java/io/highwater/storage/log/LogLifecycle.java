@@ -13,17 +13,18 @@ final class LogLifecycle {
     private LogLifecycle() {}
 
     /** See {@link PartitionLog#open}. */
-    static LogState open(LogOpenOptions options, BackgroundTasks tasks, long nowMs) throws IOException {
-        Path directory = options.directory();
+    static LogState open(LogOpenOptions stored, BackgroundTasks tasks, long nowMs) throws IOException {
+        Path directory = stored.directory();
         if (!Files.isDirectory(directory)) {
             Files.createDirectories(directory);
         }
         Set<String> withLeftovers = LeftoverFiles.names(directory);
         Set<String> names = LeftoverFiles.cleanUp(directory, withLeftovers);
-        LogFiles files = new LogFiles(options.topicPartition(), directory, tasks, options.openSegments());
-        LeaderEpochHistory epochs = LeaderEpochRepair.open(options.topicPartition(), directory);
-        ProducerStates producers = ProducerStates.open(directory, names, options.producerExpirationMs());
-        DamageAtStart damage = new DamageAtStart(options, epochs, withLeftovers);
+        LogFiles files = new LogFiles(stored.topicPartition(), directory, tasks, stored.openSegments());
+        LeaderEpochHistory epochs = LeaderEpochRepair.open(stored.topicPartition(), directory);
+        ProducerStates producers = ProducerStates.open(directory, names, stored.producerExpirationMs());
+        DamageAtStart damage = new DamageAtStart(stored, epochs, withLeftovers);
+        LogOpenOptions options = damage.confirmedOptions();
         damage.replaceMissingFiles(names);
         LogLoader loader = new LogLoader(options, files, epochs, producers, damage, nowMs);
         try {

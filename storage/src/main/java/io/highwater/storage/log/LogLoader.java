@@ -1,5 +1,6 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.damage.Damage;
 import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.producer.CompletedTransaction;
 import io.highwater.storage.producer.ProducerStates;
@@ -8,12 +9,12 @@ import io.highwater.storage.segment.IndexCheck;
 import io.highwater.storage.segment.OverflowedSegmentException;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentFiles;
-import io.highwater.storage.segment.SegmentGap;
 import io.highwater.storage.segment.SegmentRecovery;
-import io.highwater.storage.segment.SegmentRecovery.Cut;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens the segments of a directory. After an unclean shutdown it recovers them: it reads every segment from the one
- * with the recovery point on, and the log ends at the first damaged or lost batch. Waits for the disk,
+ * with the recovery point on, and the log ends at the first damage that {@link LogEvidence#staying} does not keep. Waits for the disk,
  * possibly for minutes.
  */
 final class LogLoader {
@@ -43,7 +44,14 @@ final class LogLoader {
     /** Segments whose indexes were rebuilt once: if they still cannot be read, loading fails. */
     private final Set<Segment> repaired = new HashSet<>();
 
+    private final LeaderEpochRepair epochRepair;
+
     private boolean hasRecovered;
+
+    /** Whether the log was closed cleanly, and its end confirms that. */
+    private boolean isClean;
+
+    private boolean wasCut;
 
     LogLoader(
             LogOpenOptions options,
@@ -58,6 +66,7 @@ final class LogLoader {
         this.producers = producers;
         this.damage = damage;
         this.nowMs = nowMs;
+        this.epochRepair = new LeaderEpochRepair(options.topicPartition(), epochs, segments, damage);
     }
     /** @param names of the directory's files, without leftovers */
     LoadedLog load(Set<String> names) throws IOException {
@@ -70,12 +79,11 @@ final class LogLoader {
     }
 
     /**
-     * Splits a segment whose offsets are too far apart, if all its batches are valid. A single batch with a far offset
-     * is damage.
+     * Splits a segment whose offsets are too far apart, if all its batches are good.
      */
     private void split(OverflowedSegmentException overflow) throws IOException {
         Segment segment = overflow.segment();
-        if (!SegmentRecovery.isWhole(segment)) {
+        if (segment.condition().isDamaged()) {
             throw overflow;
         }
         log.warn("{}: {}; the segment is split", options.topicPartition(), overflow.getMessage());
@@ -86,7 +94,7 @@ final class LogLoader {
 
     private LoadedLog loadSegments(Set<String> names) throws IOException {
         openSegments(names);
-        if (!options.cleanShutdown()) {
+        if (!isClean) {
             recover();
         }
         long logEndOffset = findEnd();
@@ -103,18 +111,25 @@ final class LogLoader {
         epochs.truncateFromEnd(logEndOffset);
         epochs.truncateFromStart(logStartOffset);
         long end = logEndOffset;
-        withRepair(() -> LeaderEpochRepair.repair(options.topicPartition(), epochs, segments, localStart, end));
+        withRepair(() -> epochRepair.repair(logStartOffset, end));
         loadProducers(logStartOffset, logEndOffset);
         segments.all().forEach(Segment::closeFiles);
-        long recoveryPoint = options.cleanShutdown() ? logEndOffset : Math.min(options.recoveryPoint(), logEndOffset);
+        long recoveryPoint = isClean ? logEndOffset : Math.min(options.recoveryPoint(), logEndOffset);
+        long claimedEnd = damage.stored().claimedEnd();
+        if (logEndOffset < claimedEnd) {
+            log.warn(
+                    "{}: the log ends at offset {}, but a checkpoint has {}; it may lack committed records",
+                    options.topicPartition(),
+                    logEndOffset,
+                    claimedEnd);
+        }
         return new LoadedLog(
                 segments,
                 logStartOffset,
                 logEndOffset,
                 Math.max(recoveryPoint, localStart),
                 damage.known(),
-                logEndOffset
-                        < Math.max(options.highWatermark(), options.cleanShutdown() ? options.recoveryPoint() : 0));
+                wasCut || logEndOffset < claimedEnd);
     }
 
     /** Closes what a failed {@link #load} had opened. */
@@ -134,18 +149,43 @@ final class LogLoader {
             boolean hasTxnIndex = names.contains(SegmentFiles.name(base, SegmentFiles.TXN_INDEX));
             segments.add(files.open(base, hasTxnIndex, options.settings(), nowMs));
         }
-        if (!segments.isEmpty() && damage.hasLostItsEnd(segments.active(), producers.newestSnapshotOffset())) {
-            segments.add(files.createClosed(options.recoveryPoint(), options.settings(), nowMs));
-            names.add(SegmentFiles.name(options.recoveryPoint(), SegmentFiles.OFFSET_INDEX));
-        }
         damage.onOpened(segments);
+        isClean = options.cleanShutdown() && (segments.isEmpty() || endsAsClosed());
+        if (!isClean && !segments.isEmpty() && continuesBehindLostEnd()) {
+            isClean = true;
+            names.add(SegmentFiles.name(segments.active().baseOffset(), SegmentFiles.OFFSET_INDEX));
+        }
         checkIndexes(names);
+    }
+
+    /** Whether the last batch has the offset and the epoch that other files lead to expect. Reads a few headers. */
+    private boolean endsAsClosed() throws IOException {
+        Segment last = segments.active();
+        try {
+            last.findEnd();
+            return !damage.hasBadEnd()
+                    && damage.stored().wasClosedAt(last.endOffset())
+                    && (last.isEmpty()
+                            || last.endOffset() <= options.logStartOffset()
+                            || last.newestLeaderEpoch() == epochs.epochAt(last.endOffset() - 1));
+        } catch (CorruptRecordException e) {
+            return false;
+        }
+    }
+
+    /** If a cleanly closed log has lost its newest records, it goes on behind them, so that no offset is used twice. */
+    private boolean continuesBehindLostEnd() throws IOException {
+        Damage lost = damage.findLostEnd(segments.active());
+        if (lost != null) {
+            segments.add(files.createClosed(lost.endOffset(), options.settings(), nowMs));
+        }
+        return lost != null;
     }
 
     /** Checks the indexes of all segments that a recovery will not read. */
     private void checkIndexes(Set<String> names) throws IOException {
         List<Segment> all = segments.all();
-        int toRecover = options.cleanShutdown() ? 0 : unflushed().size();
+        int toRecover = isClean ? 0 : unflushed().size();
         for (int i = 0; i < all.size() - toRecover; i++) {
             Segment segment = all.get(i);
             String index = SegmentFiles.name(segment.baseOffset(), SegmentFiles.OFFSET_INDEX);
@@ -155,7 +195,10 @@ final class LogLoader {
                 flaw = SegmentFiles.name(segment.baseOffset(), SegmentFiles.TXN_INDEX) + " is missing";
             }
             // The indexes of bad batches wait for the repair: they may be all that is left of an aborted transaction.
-            if (flaw != null && (segment == segments.active() || !damage.findsBadBatches(segment, nextBase))) {
+            if (flaw != null
+                    && (segment == segments.active()
+                            ? !continuesBehindLostEnd()
+                            : !damage.findsBadBatches(segment, nextBase))) {
                 log.warn("{}: the indexes of a segment are rebuilt: {}", options.topicPartition(), flaw);
                 rebuildIndexes(segment);
             }
@@ -174,72 +217,87 @@ final class LogLoader {
 
     private void recover() throws IOException {
         List<Segment> unflushed = unflushed();
-        for (int i = 0; i < unflushed.size(); i++) {
-            Segment segment = unflushed.get(i);
-            List<Segment> behind = unflushed.subList(i + 1, unflushed.size());
-            boolean mayHaveLost = !behind.isEmpty() && behind.get(0).baseOffset() > options.logStartOffset();
-            SegmentGap gap = mayHaveLost ? new SegmentGap(segment, behind) : null;
-            Cut cut = recover(segment);
+        for (int i = 0; i < unflushed.size() && !wasCut; i++) {
+            recover(unflushed.get(i));
             options.progress().onSegment(options.topicPartition(), i + 1, unflushed.size());
-
-            if (cut.cutBytes() > 0 && !cut.truncatedBefore()) {
-                log.warn(
-                        "{}: cut {} bytes off the end of {} and deleted {} later segments",
-                        options.topicPartition(),
-                        cut.cutBytes(),
-                        segment.path(),
-                        behind.size());
-                drop(behind);
-                return;
-            }
-            if (gap != null
-                    && !damage.known().covers(segment.endOffset())
-                    && gap.isLoss(options.isCompacted(), options.recoveryPoint() > 0)) {
-                log.warn(
-                        "{}: the offsets {} to {} are missing behind {}; the log ends there, and {} later segments are deleted",
-                        options.topicPartition(),
-                        segment.endOffset(),
-                        behind.get(0).baseOffset() - 1,
-                        segment.path(),
-                        behind.size());
-                drop(behind);
-                return;
-            }
-            if (gap != null && segment.endOffset() < behind.get(0).baseOffset()) {
-                damage.findsBadBatches(segment, behind.get(0).baseOffset());
-            }
         }
     }
 
     /** Recovers one segment: its batches, its indexes, and the producers' state from its start on. */
-    private Cut recover(Segment segment) throws IOException {
+    private void recover(Segment segment) throws IOException {
         ProducerStates before = ProducerStates.open(options.directory(), options.producerExpirationMs());
-        Cut cut = recover(segment, before);
+        recover(segment, before, false);
         before.advanceEndOffset(segment.endOffset());
         ProducerStateRebuild.tryToTakeSnapshot(before, false);
-        return cut;
     }
 
-    private Cut recover(Segment segment, ProducerStates before) throws IOException {
+    private void recover(Segment segment, ProducerStates before, boolean isFlushed) throws IOException {
         hasRecovered = true;
-        withRepair(() -> ProducerStateRebuild.rebuild(
-                before,
-                segmentsBefore(segment),
-                options.logStartOffset(),
-                segment.baseOffset(),
-                mayHaveLostTransactions(),
-                nowMs));
-        return SegmentRecovery.recover(
-                segment,
-                damage.badBytesToKeep(segment, DamageAtStart.endOf(segment, segments)),
-                batch -> replay(before, segment, batch));
+        withRepair(() -> rebuild(before, segmentsBefore(segment), options.logStartOffset(), segment.baseOffset()));
+        DamageAtStart.Verdict verdict = damage.judge(segment, DamageAtStart.endOf(segment, segments), isFlushed);
+        long lastOffset = verdict.check().endOffset() - 1;
+        if (lastOffset >= segment.baseOffset() && !segment.fits(lastOffset)) {
+            throw new OverflowedSegmentException(segment, lastOffset);
+        }
+        Damage cut = verdict.cut();
+        if (cut != null) {
+            cutAt(segment, cut, verdict);
+        }
+        Deque<Damage> ahead = new ArrayDeque<>(verdict.staying());
+        SegmentRecovery.recover(segment, verdict.sizeBytes(), verdict.skipped(), batch -> {
+            passDamage(ahead, batch.lastOffset(), before);
+            replay(before, segment, batch);
+        });
+        passDamage(ahead, Long.MAX_VALUE, before);
+        epochRepair.onRecovered(segment, verdict.check().epochs());
+    }
+
+    private void passDamage(Deque<Damage> ahead, long offset, ProducerStates before) {
+        while (!ahead.isEmpty() && ahead.getFirst().endOffset() <= offset) {
+            damage.known().doubtTransactions(before.openTransactions().keySet(), ahead.removeFirst());
+        }
+    }
+
+    /** Deletes the later segments. What is cut off is kept aside first, if it has good batches or was committed. */
+    private void cutAt(Segment segment, Damage cut, DamageAtStart.Verdict verdict) throws IOException {
+        List<Segment> from = segments.from(segment.baseOffset());
+        List<Segment> behind = List.copyOf(from.subList(1, from.size()));
+        String what =
+                "the log ends at offset %s, because in segment %s %s; %s bytes of it and %s later segments are removed"
+                        .formatted(
+                                cut.firstOffset(),
+                                segment.baseOffset(),
+                                cut.cause(),
+                                segment.sizeBytes() - verdict.sizeBytes(),
+                                behind.size());
+        Path folder = null;
+        if (cut.firstOffset() < damage.stored().claimedEnd()
+                || verdict.check().endPosition() > verdict.sizeBytes()
+                || !behind.stream().allMatch(Segment::isEmpty)) {
+            try {
+                folder = options.aside()
+                        .keep("At a start, " + what, new CutBytes(from, verdict.sizeBytes(), cut.firstOffset()));
+            } catch (IOException e) {
+                log.warn("{}: cannot keep the end of the log aside: {}", options.topicPartition(), e.toString());
+            }
+        }
+        log.warn("{}: {}{}", options.topicPartition(), what, folder == null ? "" : ", and kept in " + folder);
+        wasCut = true;
+        drop(behind);
+    }
+
+    private void rebuild(ProducerStates state, SegmentList from, long logStartOffset, long endOffset)
+            throws IOException {
+        long replayedFrom =
+                ProducerStateRebuild.rebuild(state, from, logStartOffset, endOffset, mayHaveLostTransactions(), nowMs);
+        damage.known().doubtTransactions(state.openTransactions().keySet(), replayedFrom, endOffset);
     }
 
     /** Later snapshots stay: they know what a compaction may have removed from the batches since. */
     private void rebuildIndexes(Segment segment) throws IOException {
         ProducerStates before = ProducerStates.open(options.directory(), options.producerExpirationMs());
         before.ignoreSnapshotsAbove(segment.baseOffset());
-        recover(segment, before);
+        recover(segment, before, true);
     }
 
     private void loadProducers(long logStartOffset, long logEndOffset) throws IOException {
@@ -249,12 +307,11 @@ final class LogLoader {
             }
             producers.removeStraySnapshots(
                     segments.all().stream().map(Segment::baseOffset).collect(Collectors.toSet()));
-            boolean clean = options.cleanShutdown() && !hasRecovered; // recovery drops snapshots
+            boolean clean = isClean && !hasRecovered; // recovery drops snapshots
             if (clean && producers.newestSnapshotOffset() == null) {
                 ProducerStateRebuild.beginWithoutProducers(producers, segments, logEndOffset);
             } else {
-                ProducerStateRebuild.rebuild(
-                        producers, segments, logStartOffset, logEndOffset, mayHaveLostTransactions(), nowMs);
+                rebuild(producers, segments, logStartOffset, logEndOffset);
             }
         });
     }
@@ -309,7 +366,10 @@ final class LogLoader {
     }
 
     private void replay(ProducerStates before, Segment segment, RecordBatch batch) throws IOException {
-        if (batch.magic() >= RecordBatch.MAGIC_VALUE_V2 && batch.partitionLeaderEpoch() > epochs.latestEpoch()) {
+        // The history was flushed with the records. If it lacks an epoch of those, that may have begun earlier.
+        if (batch.partitionLeaderEpoch() > epochs.latestEpoch()
+                && !isClean
+                && batch.baseOffset() >= options.recoveryPoint()) {
             epochs.assign(batch.partitionLeaderEpoch(), batch.baseOffset());
         }
         CompletedTransaction completed = before.replay(batch);

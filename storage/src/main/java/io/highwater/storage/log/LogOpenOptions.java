@@ -1,5 +1,6 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.damage.StoredOffsets;
 import io.highwater.storage.dir.AsideFiles;
 import io.highwater.storage.segment.OpenSegments;
 import java.io.IOException;
@@ -42,6 +43,31 @@ public record LogOpenOptions(
     /** Whether the log is compacted, or is known to have been. */
     boolean isCompacted() {
         return settings.compaction().compact() || firstDirtyOffset > 0;
+    }
+
+    /** What the log directory has stored. A tiered log begins before its files, also just after tiering was switched off. */
+    StoredOffsets stored() {
+        boolean mayBeTiered = settings.tiering().enabled() || settings.tiering().deleteOnDisable();
+        return new StoredOffsets(
+                logStartOffset, recoveryPoint, highWatermark, isCompacted(), cleanShutdown, mayBeTiered);
+    }
+
+    /** The same, with other offsets. */
+    LogOpenOptions with(long logStart, long firstDirty) {
+        return new LogOpenOptions(
+                directory,
+                topicPartition,
+                settings,
+                logStart,
+                recoveryPoint,
+                firstDirty,
+                highWatermark,
+                leaderEpoch,
+                cleanShutdown,
+                producerExpirationMs,
+                openSegments,
+                progress,
+                aside);
     }
 
     /** Keeps bytes that leave this log, as {@link AsideFiles#keep} does. Waits for the disk. */

@@ -25,6 +25,9 @@ final class LogState {
     final LogChecks checks = new LogChecks(this);
     final RecentBatchSearch recentBatches;
 
+    /** See {@link LogOpenOptions#leaderEpoch}. */
+    final int leaderEpochAtStart;
+
     /** See {@link PartitionLog#endsEarly}. */
     final boolean endsEarly;
 
@@ -80,6 +83,7 @@ final class LogState {
         this.epochs = epochs;
         this.producers = producers;
         this.damage = loaded.damage();
+        this.leaderEpochAtStart = options.leaderEpoch();
         this.endsEarly = loaded.endsEarly();
         this.segments = loaded.segments();
         this.logStartOffset = loaded.logStartOffset();

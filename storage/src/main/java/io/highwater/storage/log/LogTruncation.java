@@ -7,9 +7,7 @@ import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import org.apache.kafka.common.errors.CorruptRecordException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,8 +48,9 @@ final class LogTruncation {
         try {
             // The log must end between batches: the leader sends whole ones, and one that begins below the log end is
             // refused.
-            TruncationPoint inDamaged = pointIfDamaged(last, wanted);
-            long offset = inDamaged == null ? last.batchStartFor(wanted) : inDamaged.offset();
+            TruncationPoint point = pointIn(last, wanted);
+            point.passed().forEach(damage -> state.checks.onFound(last, damage));
+            long offset = point.offset();
             state.checks.beforeTruncation();
             log.info("{}: truncating from offset {} to {}", state.topicPartition, state.logEndOffset, offset);
             state.truncated(offset); // readers stop here from now on
@@ -64,14 +63,10 @@ final class LogTruncation {
                 segmentsToDelete.deleteFiles(above.get(i), true);
             }
             Segment active = state.segments.active();
-            if (inDamaged == null) {
-                active.truncateTo(offset, nowMs);
-                if (offset > active.baseOffset()
-                        && !SegmentBatches.anyMatch(active, offset - 1, offset, batch -> true)) {
-                    state.damage.allowGapsBelow(offset); // the log ends in one
-                }
-            } else {
-                active.truncateAt(inDamaged.position(), offset, nowMs);
+            active.truncateAt(point.position(), offset, nowMs);
+            if (point.isInGap()) {
+                state.damage.allowGapsBelow(
+                        offset); // the compaction that explains it may be forgotten by the next start
             }
             if (active.hasZeros()) {
                 state.recoverFrom(active.baseOffset());
@@ -81,8 +76,9 @@ final class LogTruncation {
             flush.flushEpochs();
             boolean compacted = (state.settings.compaction().compact() || state.firstDirtyOffset > 0)
                     && !state.settings.tiering().enabled(); // there, an open transaction may have only remote batches
-            ProducerStateRebuild.rebuild(
+            long replayedFrom = ProducerStateRebuild.rebuild(
                     state.producers, state.segments, state.logStartOffset, offset, compacted, nowMs);
+            state.checks.doubtTransactions(replayedFrom);
             state.recentBatches.onProducersLoaded();
             state.checks.onTruncated();
             checkpoint();
@@ -97,15 +93,27 @@ final class LogTruncation {
         return true;
     }
 
-    private @Nullable TruncationPoint pointIfDamaged(Segment segment, long wanted) throws IOException {
-        if (!segment.condition().isDamaged()) {
-            return null;
+    /** See {@link PartitionLog#bytesFrom}. */
+    CutBytes bytesFrom(long offset) throws IOException {
+        List<Segment> segments = state.segments.from(offset);
+        Segment first = segments.get(0);
+        if (offset <= first.baseOffset()) {
+            return new CutBytes(segments, 0, first.baseOffset());
         }
-        try (SegmentLease lease = Objects.requireNonNull(segment.lease())) {
-            TruncationPoint point = new TruncationPoint(wanted);
-            state.checks.walk(lease).run(point);
-            return point;
+        TruncationPoint point = pointIn(first, offset);
+        return new CutBytes(segments, point.position(), point.offset());
+    }
+
+    /** Checks every batch before the point: a wrong header that nobody has noticed must not move it. */
+    private TruncationPoint pointIn(Segment segment, long wanted) throws IOException {
+        TruncationPoint point = new TruncationPoint(
+                segment.baseOffset(), wanted, state.checks.gapsBelow() >= wanted && !state.damage.covers(wanted - 1));
+        try (SegmentLease lease = segment.lease()) {
+            if (lease != null && wanted > segment.baseOffset()) {
+                state.checks.walk(lease).run(point);
+            }
         }
+        return point;
     }
 
     /** If the checkpoints cannot be written, for example on a full disk, the log refuses appends until they are. */
@@ -196,8 +204,9 @@ final class LogTruncation {
             return false;
         }
         raiseLocalStart(offset);
+        boolean hasChanged = state.epochs.truncateFromStart(offset); // first: see PartitionLog.logStartToStore
         state.logStartOffset = offset;
-        if (state.epochs.truncateFromStart(offset)) {
+        if (hasChanged) {
             flush.flushEpochsSoon();
         }
         state.producers.onLogStartOffset(offset);

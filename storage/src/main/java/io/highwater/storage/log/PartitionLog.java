@@ -93,6 +93,16 @@ public final class PartitionLog implements AutoCloseable {
         return state.logStartOffset;
     }
 
+    /**
+     * {@link #logStartOffset}, for a checkpoint. A start believes that only as far as the history of epochs does, so this
+     * is written first if it lags. May wait for the disk.
+     */
+    public long logStartToStore() {
+        long start = state.logStartOffset;
+        flush.flushStartOfEpochs();
+        return start;
+    }
+
     /** First offset that {@link #read} finds. With tiered storage, those before it are in the remote store. */
     public long localStartOffset() {
         return state.localStartOffset;
@@ -359,8 +369,12 @@ public final class PartitionLog implements AutoCloseable {
         return truncation.truncateTo(offset, nowMs);
     }
 
-    /**
-     * Owner. Removes all records; the log is then empty and begins at {@code offset}.
+    /** What {@link #truncateTo} would remove. Waits for the disk. */
+    CutBytes bytesFrom(long offset) throws IOException {
+        return truncation.bytesFrom(offset);
+    }
+
+    /** Owner. Removes all records; the log is then empty and begins at {@code offset}.
      *
      * @throws IOException if the disk failed; the log is then unusable until it has been recovered
      */

@@ -23,13 +23,14 @@ final class ProducerStateRebuild {
         endAt(producers, logEnd);
     }
 
-    /** Loads the newest snapshot, replays the batches up to {@code logEnd}, and takes snapshots for the next start. */
-    static void rebuild(
+    /** Loads the newest snapshot, replays the batches up to {@code logEnd}, and takes snapshots for the next start. Returns where the replay began. */
+    static long rebuild(
             ProducerStates producers, SegmentList segments, long logStart, long logEnd, boolean compacted, long nowMs)
             throws IOException {
         producers.reload(logStart, logEnd, nowMs);
         forgetCompactedTransactions(producers, segments, compacted);
-        if (producers.endOffset() < logEnd) {
+        long replayedFrom = producers.endOffset();
+        if (replayedFrom < logEnd) {
             List<Segment> lastTwo = lastTwo(segments);
             for (Segment segment : segments.from(producers.endOffset())) {
                 if (segment.baseOffset() >= logEnd) {
@@ -44,6 +45,7 @@ final class ProducerStateRebuild {
             }
         }
         endAt(producers, logEnd);
+        return replayedFrom;
     }
 
     /**

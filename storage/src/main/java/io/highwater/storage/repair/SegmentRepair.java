@@ -5,6 +5,7 @@ import io.highwater.storage.damage.SegmentBytes;
 import io.highwater.storage.damage.SegmentWalk;
 import io.highwater.storage.damage.StoredBatch;
 import io.highwater.storage.epoch.LeaderEpoch;
+import io.highwater.storage.log.LogChecks;
 import io.highwater.storage.log.LogCompaction;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.producer.SnapshotTransactions;
@@ -31,6 +32,7 @@ public final class SegmentRepair {
     private final LogCompaction leases;
     private final List<SegmentLease> segments;
     private final List<LeaderEpoch> epochs;
+    private final LogChecks checks;
     private final List<Damage> known;
     private final int index;
 
@@ -46,6 +48,7 @@ public final class SegmentRepair {
         this.leases = leases;
         this.segments = leases.segments();
         this.epochs = log.epochs();
+        this.checks = log.checks();
         this.known = log.damage().list().stream()
                 .filter(damage -> damage.segmentBaseOffset() == baseOffset)
                 .toList();
@@ -180,8 +183,7 @@ public final class SegmentRepair {
 
     private void walk(SegmentLease segment, int at, SegmentWalk.Visitor visitor) throws IOException {
         long endOffset = segments.get(at + 1).baseOffset();
-        new SegmentWalk(SegmentBytes.of(segment, segment.sizeBytes()), segment.baseOffset(), endOffset, epochs)
-                .run(visitor);
+        checks.walk(segment, endOffset).run(visitor);
     }
 
     private final class Filling implements BatchSource.Target {

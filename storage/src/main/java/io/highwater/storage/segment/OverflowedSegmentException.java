@@ -11,7 +11,8 @@ public final class OverflowedSegmentException extends IOException {
 
     private final transient Segment segment;
 
-    OverflowedSegmentException(Segment segment, long offset) {
+    /** The offset is too far from the segment's base offset. */
+    public OverflowedSegmentException(Segment segment, long offset) {
         super("offset " + offset + " is too far from the base offset of " + segment.path());
         this.segment = segment;
     }

@@ -2,6 +2,7 @@ package io.highwater.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.storage.epoch.LeaderEpochHistory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -92,7 +93,7 @@ class CrashTest {
     }
 
     @Test
-    void damageInASegmentDeletesTheSegmentsBehindIt() throws IOException {
+    void aTornBatchDeletesTheSegmentsBehindIt() throws IOException {
         LogFixture fixture = new LogFixture(temporary.resolve("p"));
         PartitionLog log = fixture.openClean();
         fixture.append(log, 0, "a");
@@ -100,9 +101,9 @@ class CrashTest {
         log.roll(LogFixture.NOW);
         fixture.append(log, 0, "c");
         log.abandon();
-        change(fixture.directory.resolve(LOG), 69 + 65);
+        truncate(fixture.directory.resolve(LOG), 69 + 65);
 
-        PartitionLog recovered = fixture.openAfterCrash(0);
+        PartitionLog recovered = fixture.openAfterCrash(1);
 
         assertThat(LogFixture.readAll(recovered, 0)).containsExactly("0=a");
         assertThat(recovered.segmentCount()).isEqualTo(1);
@@ -151,8 +152,9 @@ class CrashTest {
     }
 
     @Test
-    void aLogStartBehindTheLogEndEmptiesTheLog() throws IOException {
+    void aLogStartBehindTheLogEndEmptiesTheLogIfTheEpochsBeginThere() throws IOException {
         Path directory = write("a", "bb");
+        Files.writeString(directory.resolve(LeaderEpochHistory.FILE_NAME), "0\n1\n0 100\n");
 
         PartitionLog log = new LogFixture(directory).open(100, 0, false);
 

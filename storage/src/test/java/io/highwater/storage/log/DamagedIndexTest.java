@@ -1,7 +1,6 @@
 package io.highwater.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.storage.damage.KnownDamage;
 import io.highwater.storage.validation.BatchValidator;
@@ -15,8 +14,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.errors.CorruptRecordException;
-import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -196,7 +193,7 @@ class DamagedIndexTest {
         long size = Files.size(file(62, ".log"));
 
         try (PartitionLog log = fixture.openClean()) {
-            assertThat(log.damage().list()).singleElement().returns(62L, found -> found.segmentBaseOffset());
+            assertThat(DamagedLog.names(log.damage().list())).containsExactly("INDEX 62-64", "RECORDS 63-64");
             assertThat(log.logEndOffset()).isEqualTo(93);
         }
 
@@ -204,14 +201,16 @@ class DamagedIndexTest {
     }
 
     @Test
-    void aDamagedBatchFoundByATruncationIsNotADiskFailure() throws IOException {
-        PartitionLog log = fixture.openClean();
-        damageBatch(62);
+    void aDamagedBatchFoundByATruncationIsKnownDamage() throws IOException {
+        try (PartitionLog log = fixture.openClean()) {
+            damageBatch(62);
 
-        assertThatThrownBy(() -> log.truncateTo(80, NOW)).isInstanceOf(CorruptRecordException.class);
+            log.truncateTo(80, NOW);
 
-        assertThatThrownBy(() -> log.read(0, 1_000, 10, true)).isInstanceOf(KafkaStorageException.class);
-        log.abandon();
+            assertThat(log.logEndOffset()).isEqualTo(80);
+            assertThat(DamagedLog.names(log.damage().list())).contains("RECORDS 63-64");
+            assertThat(log.isBroken()).isFalse();
+        }
     }
 
     /** Damages the length of the second batch of a segment. */

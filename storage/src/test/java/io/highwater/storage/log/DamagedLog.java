@@ -139,7 +139,7 @@ final class DamagedLog implements DamageWatcher, AutoCloseable {
         }
     }
 
-    private static List<String> names(List<Damage> all) {
+    static List<String> names(List<Damage> all) {
         return all.stream()
                 .map(damage -> damage.kind() + " " + damage.firstOffset() + "-" + damage.endOffset())
                 .toList();

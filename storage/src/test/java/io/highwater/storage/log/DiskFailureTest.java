@@ -169,7 +169,8 @@ class DiskFailureTest {
         assertThat(log.isBroken()).isTrue();
         assertThatThrownBy(log::close).as("not closed in order").isInstanceOf(IOException.class);
         PartitionLog recovered = fixture.openAfterCrash(log.recoveryPoint());
-        assertThat(LogFixture.readAll(recovered, 0)).containsExactly("0=a");
+        assertThat(DamagedLog.names(recovered.damage().list())).containsExactly("RECORDS 1-2");
+        assertThat(LogFixture.readAll(recovered, 2)).containsExactly("2=c");
         recovered.close();
     }
 

@@ -47,9 +47,11 @@ class FindingDamageTest {
         for (int at = 0; at < BATCH_BYTES; at++) {
             for (int bit = at < 17 ? 1 : 128; bit < 256; bit *= 2) { // the checksum covers the rest
                 damaged.flip(offset, at, bit);
+                boolean hasEpochOfNextBatch = offset == 28 && at == 15 && bit == 1;
                 assertThat(damaged.verify(reader))
                         .as("byte %d, bit %d", at, bit)
-                        .containsExactly("RECORDS " + offset + "-" + (offset + 2));
+                        .containsExactly(
+                                hasEpochOfNextBatch ? "INDEX 28-40" : "RECORDS " + offset + "-" + (offset + 2));
                 damaged.flip(offset, at, bit);
             }
         }
@@ -183,7 +185,7 @@ class FindingDamageTest {
     void aWrongHistoryOfEpochsCondemnsNoRecords() throws IOException {
         Files.writeString(damaged.fixture.directory.resolve(LeaderEpochHistory.FILE_NAME), "0\n2\n1 0\n4 60\n");
 
-        assertThat(damaged.verify(reader)).isEmpty();
+        assertThat(damaged.verify(reader)).containsExactly("INDEX 0-20");
     }
 
     @Test

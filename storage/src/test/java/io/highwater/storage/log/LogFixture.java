@@ -41,6 +41,14 @@ final class LogFixture implements BackgroundTasks {
     /** As if the checkpoint of the cleaner had it. */
     long firstDirtyOffset;
 
+    /** As if the checkpoint had it. */
+    long highWatermark;
+
+    /** As if the metadata had it. */
+    int leaderEpoch = Integer.MAX_VALUE;
+
+    LogOpenOptions.Aside aside = LogOpenOptions.Aside.NONE;
+
     @Nullable
     IOException checkpointFailure;
 
@@ -78,13 +86,13 @@ final class LogFixture implements BackgroundTasks {
                         logStartOffset,
                         recoveryPoint,
                         firstDirtyOffset,
-                        0,
-                        Integer.MAX_VALUE,
+                        highWatermark,
+                        leaderEpoch,
                         clean,
                         86_400_000,
                         openSegments,
                         LogOpenOptions.RecoveryProgress.NONE,
-                        LogOpenOptions.Aside.NONE),
+                        aside),
                 this,
                 NOW);
     }

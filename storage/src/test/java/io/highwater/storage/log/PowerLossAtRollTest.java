@@ -23,7 +23,7 @@ class PowerLossAtRollTest {
     @CsvSource({
         "delete,true,2,0",
         "delete,true,2,1",
-        "delete,false,0,1",
+        "delete,false,1,1",
         "compact,false,2,1",
         "compact,true,1,1",
         "compact,true,0,0"
@@ -77,6 +77,7 @@ class PowerLossAtRollTest {
     void aGapThatACompactionExplainsStays(String policyNow, long last) throws IOException {
         LogFixture fixture = new LogFixture(directory).with("cleanup.policy", policyNow);
         follow(fixture, 0, 1).close();
+        fixture.highWatermark = last + 1;
         Path next = SegmentFiles.file(directory, 10, SegmentFiles.LOG);
         try (FileChannel file = FileChannel.open(next, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             LogFixture.placed(10, 0, "v").writeFullyTo(file);

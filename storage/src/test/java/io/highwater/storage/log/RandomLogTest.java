@@ -125,6 +125,7 @@ class RandomLogTest {
             log.close();
             return reopen(fixture, log, true);
         } else {
+            assertThat(log.logStartToStore()).isEqualTo(model.logStartOffset);
             log.abandon();
             releaseSlices();
             return reopen(fixture, log, false);
@@ -155,7 +156,7 @@ class RandomLogTest {
         model.add(new LogModel.Batch(model.logEndOffset, epoch, clockMs, List.of(values)));
     }
 
-    private void appendAsFollower(PartitionLog log) {
+    private void appendAsFollower(PartitionLog log) throws IOException {
         ByteBuffer fetched = ByteBuffer.allocate(20_000);
         List<LogModel.Batch> batches = new ArrayList<>();
         long next = model.logEndOffset;
@@ -175,6 +176,8 @@ class RandomLogTest {
         assertThat(result.error()).isEqualTo(Errors.NONE);
         assertThat(result.lastOffset()).isEqualTo(next - 1);
         batches.forEach(model::add);
+        log.damage().allowGapsBelow(next);
+        log.damage().store();
     }
 
     private void hold(PartitionLog log) throws IOException {

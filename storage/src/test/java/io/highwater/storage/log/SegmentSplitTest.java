@@ -1,9 +1,7 @@
 package io.highwater.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.highwater.storage.segment.OverflowedSegmentException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -86,7 +84,10 @@ class SegmentSplitTest {
         write(LogFixture.placed(0, 1, "a"), LogFixture.placed(FAR, 1, "b"), LogFixture.placed(2, 1, "c"));
         long size = Files.size(directory.resolve(LOG));
 
-        assertThatThrownBy(() -> fixture.openAfterCrash(0)).isInstanceOf(OverflowedSegmentException.class);
+        try (PartitionLog log = fixture.openAfterCrash(0)) {
+            assertThat(DamagedLog.names(log.damage().list())).containsExactly("RECORDS 1-2");
+            assertThat(log.logEndOffset()).isEqualTo(3);
+        }
 
         assertThat(Files.size(directory.resolve(LOG))).isEqualTo(size);
     }
