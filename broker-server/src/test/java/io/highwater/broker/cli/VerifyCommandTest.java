@@ -35,6 +35,7 @@ class VerifyCommandTest {
         byte[] bytes = Utils.toArray(MemoryRecords.withRecords(0, Compression.NONE, 0, new SimpleRecord(new byte[10]))
                 .buffer());
         Files.write(segment, bytes);
+        Files.writeString(segment.resolveSibling("leader-epoch-checkpoint"), "0\n1\n0 0\n");
         assertThat(run("verify", "--set", "log.dirs=" + data)).as(out::toString).isZero();
         bytes[bytes.length - 1] ^= 1;
         Files.write(segment, bytes);
@@ -49,7 +50,7 @@ class VerifyCommandTest {
                         Map.of("kind", "DAMAGED", "where", data + "/orders-0", "firstOffset", 0, "endOffset", 1));
         assertThat(segment).hasBinaryContent(bytes);
         try (Stream<Path> files = Files.walk(data)) {
-            assertThat(files.filter(Files::isRegularFile)).hasSize(3);
+            assertThat(files.filter(Files::isRegularFile)).hasSize(4);
         }
     }
 

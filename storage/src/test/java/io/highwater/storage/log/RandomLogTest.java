@@ -139,6 +139,7 @@ class RandomLogTest {
     }
 
     private PartitionLog reopen(LogFixture fixture, PartitionLog log, boolean clean) throws IOException {
+        fixture.soon.clear(); // the tasks of a closed log do not run
         PartitionLog reopened = fixture.open(model.logStartOffset, log.recoveryPoint(), clean);
         model.reopenedWithEnd(reopened.logEndOffset());
         return reopened;
