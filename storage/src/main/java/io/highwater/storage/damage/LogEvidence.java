@@ -156,24 +156,23 @@ public final class LogEvidence {
         return result;
     }
 
-    /** What the last segment has lost since the log was closed; null if nothing. The log goes on behind that. */
+    /** The flushed records that the last segment has lost; null if none. The log goes on behind them. */
     public @Nullable Damage lostEnd(long baseOffset, SegmentCheck.Result last) {
-        long end = provenEnd(last.endOffset());
-        List<BadBytes> bad = last.badBytes();
-        BadBytes tail = bad.isEmpty() || bad.get(bad.size() - 1).behind() != BadBytes.Behind.NOTHING
-                ? null
-                : bad.get(bad.size() - 1);
-        if (end == last.endOffset() || (tail == null && end <= known.gapsBelow() && last.endPosition() > 0)) {
+        long offset = last.endOffset();
+        BadBytes tail = last.badBytes().stream()
+                .filter(bad -> bad.behind() == BadBytes.Behind.NOTHING)
+                .findAny()
+                .orElse(null);
+        long end = provenEnd(offset);
+        if (tail == null && end <= known.gapsBelow() && last.endPosition() > 0) {
             return null; // a truncation may have ended the log in a gap
         }
-        return new Damage(
-                Damage.Kind.RECORDS,
-                baseOffset,
-                last.endOffset(),
-                end,
-                tail == null
-                        ? "its file ends early, or the next one is missing"
-                        : tail.damage().cause());
+        // After a crash, a short or zeroed file may be a truncation that the checkpoints have missed.
+        if (tail != null && (known.covers(offset) || (!tail.isTorn() && stored.highWatermark() > offset))) {
+            end = Math.max(end, stored.recoveryPoint());
+        }
+        String cause = tail == null ? SegmentCheck.ENDS_EARLY : tail.damage().cause();
+        return end > offset ? new Damage(Damage.Kind.RECORDS, baseOffset, offset, end, cause) : null;
     }
 
     /** The damage as which bad bytes stay in a log that is recovered; null if the log ends before them. */

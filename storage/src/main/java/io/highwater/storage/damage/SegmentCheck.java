@@ -18,6 +18,8 @@ public final class SegmentCheck {
     /** So many later segments are searched for a sign of compaction before a gap counts as damage. */
     static final int MAX_SEGMENTS_AHEAD = 8;
 
+    static final String ENDS_EARLY = "its file ends early, or the next one is missing";
+
     private final SegmentFacts segment;
     private final SegmentReader reader;
 
@@ -108,8 +110,7 @@ public final class SegmentCheck {
                         .showCompactionBehind(segment.baseOffset(), MAX_SEGMENTS_AHEAD);
             }
             if (isIndexed || !(mayEnd || showsCompaction || batches.hasGap)) {
-                batches.bad.add(missingFrom(
-                        batches.offset, batches.endPosition, "its file ends early, or the next one is missing"));
+                batches.bad.add(missingFrom(batches.offset, batches.endPosition, ENDS_EARLY));
             }
         }
         Damage badIndex = isWhole && batches.bad.isEmpty()

@@ -26,6 +26,7 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -121,12 +122,16 @@ final class DamageAtStart {
         }
     }
 
-    /** What the last segment has lost since the log was closed cleanly, which then is known damage; null if nothing. */
+    /** The flushed records that the last segment has lost, which then are known damage; null if none. */
     @Nullable
     Damage findLostEnd(Segment last) throws IOException {
-        Damage lost = options.cleanShutdown()
-                ? stored.lostEnd(last.baseOffset(), check(last, SegmentWalk.UNKNOWN_END, false))
-                : null;
+        return findLostEnd(last, check(last, SegmentWalk.UNKNOWN_END, false));
+    }
+
+    /** The same, for a segment that was just checked. */
+    @Nullable
+    Damage findLostEnd(Segment last, SegmentCheck.Result check) throws IOException {
+        Damage lost = stored.lostEnd(last.baseOffset(), check);
         if (lost != null) {
             add(last, lost);
             findsBadBatches(last, lost.endOffset());
@@ -245,13 +250,18 @@ final class DamageAtStart {
                 .toList();
         for (BadBytes bad : check.badBytes()) {
             Damage found = bad.damage();
-            hasBadEnd |= found.endOffset() == SegmentWalk.UNKNOWN_END;
+
             List<Damage> same = records.stream()
                     .filter(damage ->
                             damage.firstOffset() <= found.endOffset() && damage.endOffset() >= found.firstOffset())
                     .toList();
-            if (found.endOffset() != SegmentWalk.UNKNOWN_END
-                    && (!same.isEmpty() || found.endOffset() <= options.recoveryPoint())) {
+            if (found.endOffset() == SegmentWalk.UNKNOWN_END) {
+                hasBadEnd = true;
+                same.stream()
+                        .flatMap(damage ->
+                                Stream.ofNullable(damage.within(found.firstOffset(), options.recoveryPoint())))
+                        .forEach(damage -> add(segment, damage));
+            } else if (!same.isEmpty() || found.endOffset() <= options.recoveryPoint()) {
                 add(
                         segment,
                         !same.isEmpty() && same.stream().allMatch(Damage::isLeftByCrash) ? found.leftByCrash() : found);

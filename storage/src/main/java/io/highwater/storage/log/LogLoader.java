@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -175,7 +176,10 @@ final class LogLoader {
 
     /** If a cleanly closed log has lost its newest records, it goes on behind them, so that no offset is used twice. */
     private boolean continuesBehindLostEnd() throws IOException {
-        Damage lost = damage.findLostEnd(segments.active());
+        return options.cleanShutdown() && continuesBehind(damage.findLostEnd(segments.active()));
+    }
+
+    private boolean continuesBehind(@Nullable Damage lost) throws IOException {
         if (lost != null) {
             segments.add(files.createClosed(lost.endOffset(), options.settings(), nowMs));
         }
@@ -235,6 +239,11 @@ final class LogLoader {
         hasRecovered = true;
         withRepair(() -> rebuild(before, segmentsBefore(segment), options.logStartOffset(), segment.baseOffset()));
         DamageAtStart.Verdict verdict = damage.judge(segment, DamageAtStart.endOf(segment, segments), isFlushed);
+        if (verdict.cut() != null
+                && segment == segments.active()
+                && continuesBehind(damage.findLostEnd(segment, verdict.check()))) {
+            verdict = damage.judge(segment, segments.active().baseOffset(), isFlushed);
+        }
         long lastOffset = verdict.check().endOffset() - 1;
         if (lastOffset >= segment.baseOffset() && !segment.fits(lastOffset)) {
             throw new OverflowedSegmentException(segment, lastOffset);
