@@ -155,7 +155,7 @@ public final class FollowerReplica {
 
     /**
      * The offset from which records are kept aside before a TRUNCATE or RESTART; -1 if it removes nothing that this replica
-     * knows to be committed. Records below the offset of a RESTART do not count: the leader has deleted them on purpose.
+     * knows to be committed. Records below the offset of a RESTART do not count: the log keeps them as it does all that a leader has deleted.
      */
     public long keepAsideFrom(FollowerAction truncation, ReplicaLog log) {
         long from = Math.max(truncation.offset(), log.localStartOffset());

@@ -393,12 +393,14 @@ public final class FollowerSide {
             if (step.kind() == FollowerAction.Kind.TRUNCATE) {
                 log.truncateTo(step.offset(), wallMs);
             } else if (remoteEnd != null) {
+                log.keepAsideBelow(remoteEnd.logStartOffset(), wallMs);
                 log.tiering().restartAt(remoteEnd, wallMs);
             } else {
                 if (step.offset() < from) {
                     caughtUpInEpoch = -1;
                     listener.onLogRestarted();
                 }
+                log.keepAsideBelow(step.offset(), wallMs);
                 log.truncateFullyAndStartAt(step.offset(), wallMs);
             }
         } finally {

@@ -93,6 +93,10 @@ public final class LogRepairing implements RepairableLog {
 
     @Override
     public boolean asOwner(BooleanSupplier change) {
-        return lock.ask(role -> !role.isLogLent() && change.getAsBoolean());
+        boolean hasChanged = lock.ask(role -> !role.isLogLent() && change.getAsBoolean());
+        if (hasChanged) { // publishes the last stable offset, which a correction of the producers moves
+            lock.change((role, nowMs) -> role.isLogLent() ? null : role.onLogStartRaised());
+        }
+        return hasChanged;
     }
 }

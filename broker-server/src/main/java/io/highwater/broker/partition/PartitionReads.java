@@ -4,7 +4,6 @@ import io.highwater.replication.EpochEnd;
 import io.highwater.replication.LeaderAnswer;
 import io.highwater.replication.Refusal;
 import io.highwater.replication.ReplicaLog;
-import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.DamagedReadException;
 import io.highwater.storage.log.LogTiering;
 import io.highwater.storage.log.PartitionLog;
@@ -152,15 +151,19 @@ public final class PartitionReads {
 
     private @Nullable LogSlice read(FetchSpec spec, long bound) throws IOException {
         // Most partitions of most fetches have nothing new.
-        return spec.fetchOffset() == bound && bound >= log.logStartOffset()
-                ? NOTHING
-                : log.serve(spec.fetchOffset(), spec.maxBytes(), bound, spec.minOneBatch());
+        if (spec.fetchOffset() == bound && bound >= log.logStartOffset()) {
+            return NOTHING;
+        }
+        // The read ends before offsets with a wrong index. If it begins among them, the aborted transactions are
+        // refused.
+        long refused = log.firstRefusedOffset(spec.fetchOffset(), spec.isolation() == Isolation.LAST_STABLE_OFFSET);
+        long end = refused > spec.fetchOffset() ? Math.min(bound, refused) : bound;
+        return log.serve(spec.fetchOffset(), spec.maxBytes(), end, spec.minOneBatch());
     }
 
     /** Whether a read from that offset is refused until a repair. */
-    public boolean isDamagedAt(long fetchOffset) {
-        Damage next = log.damage().isEmpty() ? null : log.damage().from(fetchOffset);
-        return next != null && next.contains(fetchOffset);
+    public boolean isDamagedAt(long fetchOffset, Isolation isolation) {
+        return log.firstRefusedOffset(fetchOffset, isolation == Isolation.LAST_STABLE_OFFSET) == fetchOffset;
     }
 
     /** Whether there are records from that offset on that are perhaps not in memory. */
@@ -179,7 +182,7 @@ public final class PartitionReads {
         if (fetchOffset >= bound) {
             return fetchOffset > log.logEndOffset() ? PLENTY : 0;
         }
-        if (isDamagedAt(fetchOffset)) {
+        if (isDamagedAt(fetchOffset, isolation)) {
             return 0;
         }
         if (any) {

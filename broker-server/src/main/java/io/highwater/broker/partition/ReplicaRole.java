@@ -188,7 +188,7 @@ final class ReplicaRole {
         FollowerReplica follows = following();
         follows.onFetched(leaderHighWatermark, log.localStartOffset(), log.logEndOffset());
         if (leaderLogStart > log.logStartOffset() && leaderLogStart <= follows.highWatermark()) {
-            log.raiseLogStartOffset(leaderLogStart);
+            log.followLogStartOffset(leaderLogStart);
             follows.onLogStartRaised(log.logStartOffset());
         }
         return published.advance(log, follows.highWatermark()) ? Completions.PROGRESS : Completions.NOTHING;

@@ -130,13 +130,13 @@ class GoodCopyTest {
     }
 
     @Test
-    void whatTheLeadersRetentionHasDeletedIsNotKept() throws IOException {
+    void whatOnlyTheLeaderHasDeletedIsKeptToo() throws IOException {
         FollowerSide follower = hosted().followerSide();
 
         follower.onLeaderBounds(Objects.requireNonNull(follower.next()), 10, 20).await();
 
         assertThat(hosted().logStartOffset()).isEqualTo(10);
-        assertThat(valuesAside()).isEmpty();
+        assertThat(valuesAside()).hasSize(3);
     }
 
     @Test

@@ -13,14 +13,14 @@ import java.util.List;
  *
  * @param found ascending by first offset
  * @param gapsBelow compaction may have removed offsets below it, whatever the topic's policy is now
- * @param txnIndexes base offsets of the segments that had aborted transactions at the last clean close
+ * @param txnIndexes of the segments with aborted transactions, ascending
  */
-record DamageFile(List<Damage> found, long gapsBelow, List<Long> txnIndexes) {
+record DamageFile(List<Damage> found, long gapsBelow, List<TxnIndexChecksum> txnIndexes) {
     static final DamageFile EMPTY = new DamageFile(List.of(), 0, List.of());
 
     static DamageFile read(Path file) throws IOException {
         List<Damage> found = new ArrayList<>();
-        List<Long> txnIndexes = new ArrayList<>();
+        List<TxnIndexChecksum> txnIndexes = new ArrayList<>();
         long gapsBelow = 0;
         for (String line : CheckpointFormat.readLines(file)) {
             String[] words = line.split(" ", 6);
@@ -28,7 +28,7 @@ record DamageFile(List<Damage> found, long gapsBelow, List<Long> txnIndexes) {
                 switch (words[0]) {
                     case "found" -> found.add(parse(words));
                     case "gaps-below" -> gapsBelow = Long.parseLong(words[1]);
-                    case "txnindex" -> txnIndexes.add(Long.parseLong(words[1]));
+                    case "txnindex" -> txnIndexes.add(TxnIndexChecksum.parse(words));
                     default -> throw CheckpointFormat.badLine(file, line);
                 }
             } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
@@ -44,7 +44,7 @@ record DamageFile(List<Damage> found, long gapsBelow, List<Long> txnIndexes) {
         if (gapsBelow > 0) {
             lines.add("gaps-below " + gapsBelow);
         }
-        txnIndexes.forEach(baseOffset -> lines.add("txnindex " + baseOffset));
+        txnIndexes.forEach(index -> lines.add("txnindex " + index.format()));
         if (!lines.isEmpty()) {
             DurableFiles.replace(file, CheckpointFormat.format(lines, StringBuilder::append));
         } else if (Files.deleteIfExists(file)) {

@@ -54,7 +54,19 @@ abstract class IndexComparison {
             wrongEntry();
         }
         onEnd();
-        return flaw;
+        return flaw == null
+                ? null
+                : new Damage(
+                        flaw.kind(),
+                        flaw.segmentBaseOffset(),
+                        Math.min(flaw.firstOffset(), firstMisled()),
+                        flaw.endOffset(),
+                        flaw.cause());
+    }
+
+    /** From which offset on a wrong index may mislead readers. */
+    long firstMisled() {
+        return segment.baseOffset();
     }
 
     /** Whether the last entry is for one of the segment's offsets from this one on. */

@@ -104,29 +104,12 @@ public final class KnownDamage {
         if (first >= passed.firstOffset() || passed.isEmpty()) {
             return;
         }
-        long end = passed.endOffset();
-        for (Damage other : now.found()) {
-            if (other.kind() == Damage.Kind.INDEX && other.segmentBaseOffset() == passed.segmentBaseOffset()) {
-                first = Math.min(first, other.firstOffset());
-                end = Math.max(end, other.endOffset());
-                remove(other);
-            }
-        }
-        add(new Damage(
+        widen(new Damage(
                 Damage.Kind.INDEX,
                 passed.segmentBaseOffset(),
                 first,
-                end,
+                passed.endOffset(),
                 "its damaged records may end a transaction"));
-    }
-
-    /** The same, for all damaged records between the offsets at which the replay began and ended. */
-    public synchronized void doubtTransactions(Collection<Long> openFrom, long start, long end) {
-        now.found().stream()
-                .filter(damage -> damage.kind() == Damage.Kind.RECORDS
-                        && damage.endOffset() > start
-                        && damage.firstOffset() < end)
-                .forEach(damage -> doubtTransactions(openFrom, damage));
     }
 
     /** The log now reaches from {@code start} to {@code end} (exclusive). */
@@ -144,14 +127,14 @@ public final class KnownDamage {
         now = new DamageFile(now.found(), Math.max(offset, now.gapsBelow()), now.txnIndexes());
     }
 
-    /** The segments that had a transaction index at the last clean close. Nothing else shows quickly that one is lost. */
-    public List<Long> txnIndexes() {
+    /** The transaction indexes as they were last noted. Nothing else shows quickly that one is lost or changed. */
+    public List<TxnIndexChecksum> txnIndexes() {
         return now.txnIndexes();
     }
 
     /** Sets {@link #txnIndexes}. */
-    public synchronized void expectTxnIndexes(List<Long> baseOffsets) {
-        now = new DamageFile(now.found(), now.gapsBelow(), baseOffsets);
+    public synchronized void expectTxnIndexes(List<TxnIndexChecksum> checksums) {
+        now = new DamageFile(now.found(), now.gapsBelow(), checksums);
     }
 
     /** Whether the file is up to date. */
@@ -207,5 +190,25 @@ public final class KnownDamage {
         }
         parts.addAll(within(List.of(damage), from, damage.endOffset()));
         return parts;
+    }
+
+    /** As {@link #add} for damage of an index. If that of its segment is known already, it grows to include this. */
+    public synchronized List<Damage> widen(Damage damage) {
+        Damage known = now.found().stream()
+                .filter(other ->
+                        other.kind() == Damage.Kind.INDEX && other.segmentBaseOffset() == damage.segmentBaseOffset())
+                .findFirst()
+                .orElse(null);
+        if (known == null) {
+            return add(damage);
+        }
+        Damage both = new Damage(
+                known.kind(),
+                known.segmentBaseOffset(),
+                Math.min(known.firstOffset(), damage.firstOffset()),
+                Math.max(known.endOffset(), damage.endOffset()),
+                known.cause());
+        set(sorted(now.found().stream().filter(other -> !other.equals(known)).toList(), List.of(both)));
+        return List.of();
     }
 }

@@ -4,8 +4,7 @@ import io.highwater.storage.segment.SegmentFiles;
 import java.io.IOException;
 
 /**
- * Each entry must point at a batch, and name its first or last offset. Older Kafkas index several batches at once, so it
- * may also name that of a later batch before the next entry.
+ * Each entry must point at a batch, and name one of its offsets: the cleaner of Kafka 3.8 names the last record that it keeps. Older Kafkas index several batches at once, so it may also name an offset of a later batch.
  */
 final class OffsetIndexComparison extends IndexComparison {
     private static final int ENTRY_BYTES = 8;
@@ -35,10 +34,7 @@ final class OffsetIndexComparison extends IndexComparison {
         if (offset >= batch.endOffset()) {
             return;
         }
-        if (!isAtBatch
-                || (offset != batch.firstOffset()
-                        && offset != batch.endOffset() - 1
-                        && batch.type() != StoredBatch.Type.LEGACY)) {
+        if (!isAtBatch || offset < batch.firstOffset()) {
             wrongEntry();
         }
         isAtBatch = false;

@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Each entry must belong to an abort marker, and cover the records of that transaction and no others. A marker needs an
- * entry only while the log has such records. Its last stable offset must not pass an open transaction: readers would stop
- * there, and miss that one's entry.
+ * entry only while the log has such records. Its last stable offset must not pass a transaction that is open at the marker: readers would stop there, and miss that one's entry. It may lie behind the marker, because Kafka as a follower computes it after it has taken in a whole fetch.
  */
 final class TxnIndexComparison extends IndexComparison {
     private static final int ENTRY_BYTES = 34;
@@ -58,7 +57,7 @@ final class TxnIndexComparison extends IndexComparison {
             ended.put(batch.producerId(), batch.firstOffset());
         } else if (batch.type() == StoredBatch.Type.TRANSACTIONAL
                 && batch.recordCount() > 0
-                && batch.firstOffset() >= segment.logStartOffset()) {
+                && batch.endOffset() > segment.logStartOffset()) {
             open.putIfAbsent(batch.producerId(), batch.firstOffset());
         }
     }
@@ -71,11 +70,25 @@ final class TxnIndexComparison extends IndexComparison {
         }
     }
 
+    /** The first flaw may not be the only one: any open transaction may lack its entry, and any entry may hide records. */
+    @Override
+    long firstMisled() {
+        long first = endsInZeros() ? 0 : segment.baseOffset();
+        for (int position = 0; position < entries.limit(); position += ENTRY_BYTES) {
+            first = Math.min(first, Math.max(0, entries.getLong(position + FIRST_OFFSET)));
+        }
+        try {
+            return Math.min(first, earlier().oldestOpen());
+        } catch (IOException e) {
+            return 0; // it may be any
+        }
+    }
+
     private void compareAbort(StoredBatch marker, boolean isIndexed) throws IOException {
         long producerId = marker.producerId();
         Long previous = ended.get(producerId);
-        EarlierTransactions.Start start = previous != null
-                ? new EarlierTransactions.Start(previous + 1, Long.MAX_VALUE)
+        TransactionTrail.Start start = previous != null
+                ? new TransactionTrail.Start(previous + 1, TransactionTrail.NONE, TransactionTrail.NONE)
                 : earlier().startOf(producerId, isIndexed ? field(FIRST_OFFSET) : marker.firstOffset());
         long firstRecord = Math.min(start.firstRecord(), open.getOrDefault(producerId, marker.firstOffset()));
         if (isIndexed ? !fits(marker, start.earliest(), firstRecord) : firstRecord < marker.firstOffset()) {
@@ -97,8 +110,7 @@ final class TxnIndexComparison extends IndexComparison {
                 && field(LAST_OFFSET) == marker.firstOffset()
                 && field(FIRST_OFFSET) >= earliest
                 && field(FIRST_OFFSET) <= firstRecord
-                && field(LAST_STABLE_OFFSET) >= 0
-                && field(LAST_STABLE_OFFSET) <= marker.endOffset();
+                && field(LAST_STABLE_OFFSET) >= 0;
     }
 
     /** A record below an offset of another producer's open transaction; -1 if there is none. */

@@ -6,15 +6,17 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps bytes that were removed from the logs of one log directory, for an administrator and for repairs. Each removal has a folder, named after its time and partition, with a {@code cause.txt} and the topic id. Waits for the disk. Any thread.
+ *
+ * <p>{@link Content#isRoutine Routine} folders use only the room that the others leave.
  */
 public final class AsideFiles {
     /** Kafka refuses unknown directories. It takes this one for a stray replica, and ignores the folders in it. */
@@ -31,8 +35,12 @@ public final class AsideFiles {
     /** A younger folder does not give way to a new one: thousands of truncations would only copy and delete. */
     static final long MIN_AGE_MS = 3_600_000;
 
+    /** Limits the cost of listing the folders. */
+    static final int MAX_ROUTINE_FOLDERS = 2_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(AsideFiles.class);
     private static final Pattern FOLDER = Pattern.compile("(\\d{1,18})-(.+)");
+    private static final String ROUTINE_SUFFIX = ".below-start";
     private static final String CAUSE = "cause.txt";
     private static final int MAX_TOPIC_CHARS = 200;
 
@@ -41,8 +49,11 @@ public final class AsideFiles {
     private final Supplier<Limits> limits;
     private final LongSupplier wallMs;
 
-    /** The oldest first; null until they are read. Guarded by this. */
-    private @Nullable List<Folder> folders;
+    // Guarded by this.
+    private final Rank rare = new Rank();
+    private final Rank routine = new Rank();
+    private boolean isRead;
+    private long lastNamedMs;
 
     private volatile long sizeBytes;
 
@@ -59,9 +70,31 @@ public final class AsideFiles {
     public interface Content {
         /** Writes and flushes files of at most {@code maxBytes}. Returns false if something is left out. */
         boolean writeTo(Path folder, long maxBytes) throws IOException;
+
+        /** Whether healthy logs lose such bytes all the time. They are kept in silence, unflushed, and give way first. */
+        default boolean isRoutine() {
+            return false;
+        }
     }
 
     private record Folder(Path path, long createdMs, long sizeBytes) {}
+
+    private static final class Rank {
+        /** The oldest first. */
+        final Deque<Folder> folders = new ArrayDeque<>();
+
+        long sizeBytes;
+
+        void add(Folder folder) {
+            folders.add(folder);
+            sizeBytes += folder.sizeBytes;
+        }
+
+        void clear() {
+            folders.clear();
+            sizeBytes = 0;
+        }
+    }
 
     /** Touches no file yet. */
     public AsideFiles(Path logDirectory, Supplier<Limits> limits, LongSupplier wallMs) {
@@ -96,20 +129,15 @@ public final class AsideFiles {
      */
     public synchronized @Nullable Path keep(TopicIdPartition partition, String cause, Content content)
             throws IOException {
-        List<Folder> all = folders == null ? read() : folders;
+        if (!isRead) {
+            read();
+        }
         long nowMs = wallMs.getAsLong();
-        long youngBytes = all.stream()
-                .filter(folder -> nowMs - folder.createdMs < MIN_AGE_MS)
-                .mapToLong(Folder::sizeBytes)
-                .sum();
-        long maxBytes = Math.max(
-                0,
-                Math.min(
-                        limits.get().maxBytes() - youngBytes,
-                        DiskSpace.of(logDirectory).usableBytes() / 2));
-        Path folder = createFolder(partition, nowMs);
+        long room = limits.get().maxBytes() - (content.isRoutine() ? rare.sizeBytes : youngBytes(nowMs));
+        long maxBytes = Math.max(0, Math.min(room, DiskSpace.of(logDirectory).usableBytes() / 2));
+        Path folder = createFolder(nameOf(partition) + (content.isRoutine() ? ROUTINE_SUFFIX : ""), nowMs);
         try {
-            if (!content.writeTo(folder, maxBytes)) {
+            if (!content.writeTo(folder, maxBytes) && !content.isRoutine()) {
                 LOG.warn(
                         "{}: not all removed bytes are kept aside; highwater.aside.max.bytes and the disk had room for {}",
                         partition.topicPartition(),
@@ -120,22 +148,20 @@ public final class AsideFiles {
                 FileTree.delete(folder);
                 return null;
             }
-            PartitionMetadata.writeNew(folder, partition.topicId());
-            DurableFiles.replace(folder.resolve(CAUSE), partition.topicPartition() + ": " + cause + "\n");
-            DurableFiles.syncDirectory(root);
-            DurableFiles.syncDirectory(logDirectory);
-            all.add(new Folder(folder, nowMs, written));
+            label(folder, partition, cause, content.isRoutine());
+            (content.isRoutine() ? routine : rare).add(new Folder(folder, nowMs, written));
         } catch (IOException | RuntimeException e) {
             FileTree.delete(folder);
             throw e;
         }
-        trim(all);
+        trim();
         return folder;
     }
 
     /** Deletes the oldest folders until the limits hold, and notices those that an administrator has removed. */
     public synchronized void expire() throws IOException {
-        trim(read());
+        read();
+        trim();
     }
 
     /** The size of all that is kept. Does not wait. */
@@ -145,17 +171,21 @@ public final class AsideFiles {
 
     /** The folders of a partition, the newest first. Any of them may be deleted at any time. */
     public List<Path> foldersOf(TopicIdPartition partition) throws IOException {
-        NavigableMap<Long, Path> byTime = new TreeMap<>();
+        String wanted = nameOf(partition);
+        List<Folder> found = new ArrayList<>();
         for (Path path : list(root)) {
             Matcher name = FOLDER.matcher(path.getFileName().toString());
             if (name.matches()
-                    && name.group(2).equals(nameOf(partition))
+                    && (name.group(2).equals(wanted) || name.group(2).equals(wanted + ROUTINE_SUFFIX))
                     && Files.isDirectory(path)
                     && PartitionMetadata.match(path, partition.topicId()) == PartitionMetadata.Match.SAME) {
-                byTime.put(Long.parseLong(name.group(1)), path);
+                found.add(new Folder(path, Long.parseLong(name.group(1)), 0));
             }
         }
-        return List.copyOf(byTime.descendingMap().values());
+        return found.stream()
+                .sorted(Comparator.comparingLong(Folder::createdMs).reversed())
+                .map(Folder::path)
+                .toList();
     }
 
     private static String nameOf(TopicIdPartition partition) {
@@ -163,42 +193,79 @@ public final class AsideFiles {
         return topic.substring(0, Math.min(topic.length(), MAX_TOPIC_CHARS)) + "-" + partition.partition();
     }
 
-    private Path createFolder(TopicIdPartition partition, long nowMs) throws IOException {
-        for (long timeMs = nowMs; ; timeMs++) {
-            Path folder = root.resolve(timeMs + "-" + nameOf(partition));
+    private long youngBytes(long nowMs) {
+        return rare.folders.stream()
+                .filter(folder -> nowMs - folder.createdMs < MIN_AGE_MS)
+                .mapToLong(Folder::sizeBytes)
+                .sum();
+    }
+
+    private Path createFolder(String name, long nowMs) throws IOException {
+        // Many folders of one moment get ascending times. Only a clock that is set far back ends that.
+        boolean isSameMoment = lastNamedMs >= nowMs && lastNamedMs - nowMs < MIN_AGE_MS;
+        for (lastNamedMs = isSameMoment ? lastNamedMs + 1 : nowMs; ; lastNamedMs++) {
+            Path folder = root.resolve(lastNamedMs + "-" + name);
             if (!Files.exists(folder)) {
                 return Files.createDirectories(folder);
             }
         }
     }
 
-    private void trim(List<Folder> all) throws IOException {
-        Limits now = limits.get();
-        long total = all.stream().mapToLong(Folder::sizeBytes).sum();
-        while (!all.isEmpty()
-                && (total > now.maxBytes() || wallMs.getAsLong() - all.get(0).createdMs > now.maxAgeMs())) {
-            Folder oldest = all.remove(0);
-            FileTree.delete(oldest.path);
-            LOG.info(
-                    "Deleted {} because of highwater.aside.{}",
-                    oldest.path,
-                    total > now.maxBytes() ? "max.bytes" : "retention.ms");
-            total -= oldest.sizeBytes;
+    private void label(Path folder, TopicIdPartition partition, String cause, boolean isRoutine) throws IOException {
+        String text = partition.topicPartition() + ": " + cause + "\n";
+        if (isRoutine) {
+            Files.writeString(
+                    folder.resolve(PartitionMetadata.FILE_NAME), PartitionMetadata.format(partition.topicId()));
+            Files.writeString(folder.resolve(CAUSE), text);
+        } else {
+            PartitionMetadata.writeNew(folder, partition.topicId());
+            DurableFiles.replace(folder.resolve(CAUSE), text);
+            DurableFiles.syncDirectory(root);
+            DurableFiles.syncDirectory(logDirectory);
         }
-        folders = all;
-        sizeBytes = total;
     }
 
-    private List<Folder> read() throws IOException {
+    private void trim() throws IOException {
+        Limits now = limits.get();
+        long oldestMs = wallMs.getAsLong() - now.maxAgeMs();
+        while (!rare.folders.isEmpty()
+                && (rare.sizeBytes > now.maxBytes() || rare.folders.element().createdMs < oldestMs)) {
+            String setting = rare.sizeBytes > now.maxBytes() ? "max.bytes" : "retention.ms";
+            LOG.info("Deleted {} because of highwater.aside.{}", deleteOldest(rare), setting);
+        }
+        while (!routine.folders.isEmpty()
+                && (routine.sizeBytes > now.maxBytes() - rare.sizeBytes
+                        || routine.folders.element().createdMs < oldestMs
+                        || routine.folders.size() > MAX_ROUTINE_FOLDERS)) {
+            LOG.debug("Deleted {}", deleteOldest(routine));
+        }
+        sizeBytes = rare.sizeBytes + routine.sizeBytes;
+    }
+
+    private static Path deleteOldest(Rank rank) throws IOException {
+        Folder oldest = rank.folders.remove();
+        rank.sizeBytes -= oldest.sizeBytes;
+        FileTree.delete(oldest.path);
+        return oldest.path;
+    }
+
+    /** Does not look into the routine folders that are known. */
+    private void read() throws IOException {
+        Map<Path, Folder> known = routine.folders.stream().collect(Collectors.toMap(Folder::path, folder -> folder));
         List<Folder> found = new ArrayList<>();
         for (Path path : list(root)) {
             Matcher name = FOLDER.matcher(path.getFileName().toString());
-            if (name.matches() && Files.isDirectory(path)) {
+            if (known.containsKey(path)) {
+                found.add(known.get(path));
+            } else if (name.matches() && Files.isDirectory(path)) {
                 found.add(new Folder(path, Long.parseLong(name.group(1)), sizeOf(path)));
             }
         }
-        found.sort(Comparator.comparingLong(Folder::createdMs));
-        return found;
+        found.sort(Comparator.comparingLong(Folder::createdMs).thenComparing(Folder::path));
+        rare.clear();
+        routine.clear();
+        found.forEach(folder -> (folder.path.toString().endsWith(ROUTINE_SUFFIX) ? routine : rare).add(folder));
+        isRead = true;
     }
 
     private static long sizeOf(Path folder) throws IOException {

@@ -111,12 +111,12 @@ public final class PartitionMetadata {
      * @throws IOException if the disk failed
      */
     public static void write(Path partitionDirectory, Uuid topicId) throws IOException {
-        DurableFiles.replace(partitionDirectory.resolve(FILE_NAME), BEFORE_ID + topicId);
+        DurableFiles.replace(partitionDirectory.resolve(FILE_NAME), format(topicId));
     }
 
     /** The same for a new log, whose first flush fsyncs the directory. */
     static void writeNew(Path partitionDirectory, Uuid topicId) throws IOException {
-        DurableFiles.replaceWhole(partitionDirectory.resolve(FILE_NAME), BEFORE_ID + topicId);
+        DurableFiles.replaceWhole(partitionDirectory.resolve(FILE_NAME), format(topicId));
     }
 
     /**
@@ -137,5 +137,9 @@ public final class PartitionMetadata {
             write(partitionDirectory, topicId);
             LOG.warn("{} was missing or damaged, and is written anew", partitionDirectory.resolve(FILE_NAME));
         }
+    }
+
+    static String format(Uuid topicId) {
+        return BEFORE_ID + topicId;
     }
 }

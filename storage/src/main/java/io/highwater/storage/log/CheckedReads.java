@@ -3,6 +3,9 @@ package io.highwater.storage.log;
 import io.highwater.storage.damage.CheckedRange;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.DamagedReadException;
+import io.highwater.storage.damage.SegmentWalk;
+import io.highwater.storage.damage.StoredBatch;
+import io.highwater.storage.segment.Landmarks;
 import io.highwater.storage.segment.LogSlice;
 import io.highwater.storage.segment.SegmentLease;
 import io.highwater.storage.segment.TimestampedOffset;
@@ -20,13 +23,32 @@ final class CheckedReads {
         this.state = state;
     }
 
-    /** Where known damage ends a read; refuses one that begins in it. Any thread. */
+    /** Where damaged records end a read; refuses one that begins in them. Any thread. */
     long boundBeforeDamage(long fetchOffset, long upperBound) {
-        Damage next = state.damage.from(fetchOffset);
+        Damage next = next(fetchOffset, Damage.Kind.RECORDS);
         if (next != null && next.contains(fetchOffset)) {
             throw refusal(next);
         }
         return next == null ? upperBound : Math.min(upperBound, next.firstOffset());
+    }
+
+    /** The first known damage of a kind with offsets at or behind this one; null if there is none. Any thread. */
+    @Nullable
+    Damage next(long offset, Damage.Kind kind) {
+        for (Damage damage : state.damage.list()) {
+            if (damage.kind() == kind && damage.endOffset() > offset && !damage.isEmpty()) {
+                return damage;
+            }
+        }
+        return null;
+    }
+
+    /** Refuses to tell the aborted transactions among offsets whose index is known to be wrong. Any thread. */
+    void checkIndexed(long start, long end) {
+        Damage next = next(start, Damage.Kind.INDEX);
+        if (next != null && next.firstOffset() < end) {
+            throw refusal(next);
+        }
     }
 
     /** As {@link SegmentLease#read}. */
@@ -37,9 +59,12 @@ final class CheckedReads {
             return LogSlice.empty(fetchOffset, segment.baseOffset(), -1);
         }
         // The batch before the first one is needed to judge that.
-        int position = Math.max(0, segment.positionBefore(fetchOffset - 1));
+        boolean hasWrongIndex = state.hasWrongIndex(segment.baseOffset());
+        int position = hasWrongIndex
+                ? segment.landmarks().positionBefore(fetchOffset - 1)
+                : Math.max(0, segment.positionBefore(fetchOffset - 1));
         CheckedRange range = walk(segment, position, fetchOffset, maxBytes, upperBound);
-        if (range.isRefused() && position > 0 && segment.isDamaged()) {
+        if (range.isRefused() && position > 0 && (hasWrongIndex || segment.isDamaged())) {
             range = walk(segment, 0, fetchOffset, maxBytes, upperBound);
         }
         String flaw = range.flaw();
@@ -77,13 +102,21 @@ final class CheckedReads {
         return found.isEmpty() ? null : found.get(0);
     }
 
+    /** Refuses a search by time that has come to a segment with a wrong index. */
+    void checkSearchable(SegmentLease segment) {
+        if (state.hasWrongIndex(segment.baseOffset())) {
+            checkIndexed(segment.baseOffset(), Long.MAX_VALUE);
+        }
+    }
+
     /** Refuses the result of a search by time if the right one may be damaged: no older record lies between the two. */
     void checkSearch(@Nullable TimestampedOffset found) {
         long offset = found == null ? state.logEndOffset : found.offset();
         for (Damage damage : state.damage.list()) {
-            if (!damage.isEmpty()
+            if (damage.kind() == Damage.Kind.RECORDS
+                    && !damage.isEmpty()
                     && offset >= damage.firstOffset()
-                    && (offset <= damage.endOffset() || damage.kind() == Damage.Kind.INDEX)) {
+                    && offset <= damage.endOffset()) {
                 throw refusal(damage);
             }
         }
@@ -104,7 +137,30 @@ final class CheckedReads {
     private CheckedRange walk(SegmentLease segment, int position, long fetchOffset, int maxBytes, long upperBound)
             throws IOException {
         CheckedRange range = new CheckedRange(fetchOffset, maxBytes, upperBound, position == 0);
-        state.checks.walk(segment).runFrom(position, range);
+        state.checks
+                .walk(segment)
+                .runFrom(
+                        position,
+                        state.hasWrongIndex(segment.baseOffset()) ? new Marking(segment.landmarks(), range) : range);
         return range;
+    }
+
+    /** Leaves landmarks, or each fetch would read the segment from its start. */
+    private record Marking(Landmarks landmarks, CheckedRange range) implements SegmentWalk.Visitor {
+        @Override
+        public void onBatch(StoredBatch batch) {
+            landmarks.add(batch.firstOffset(), batch.position(), batch.sizeBytes());
+            range.onBatch(batch);
+        }
+
+        @Override
+        public void onDamage(Damage damage) {
+            range.onDamage(damage);
+        }
+
+        @Override
+        public boolean isDone() {
+            return range.isDone();
+        }
     }
 }

@@ -6,8 +6,10 @@ import io.highwater.storage.damage.EpochRuns;
 import io.highwater.storage.damage.KnownDamage;
 import io.highwater.storage.damage.LogEvidence;
 import io.highwater.storage.damage.SegmentCheck;
+import io.highwater.storage.damage.SegmentFacts;
 import io.highwater.storage.damage.SegmentReader;
 import io.highwater.storage.damage.SegmentWalk;
+import io.highwater.storage.damage.TxnIndexChecksum;
 import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.segment.BatchHeader;
 import io.highwater.storage.segment.Segment;
@@ -17,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -150,11 +151,34 @@ final class DamageAtStart {
         }
     }
 
-    /** Whether it had a transaction index at the last clean close, has none now, and needs one. */
-    boolean hasLostTxnIndex(Segment segment, long endOffset) throws IOException {
-        return !segment.condition().hasAborted()
-                && Collections.binarySearch(known.txnIndexes(), segment.baseOffset()) >= 0
-                && !check(segment, endOffset, true).damage().isEmpty();
+    /** Whether its transaction index is not the one that was noted, and the batches do not confirm it either. */
+    boolean hasWrongTxnIndex(Segment segment, long endOffset) throws IOException {
+        return TxnIndexChecksum.differs(known.txnIndexes(), segment, endOffset)
+                && (options.settings().tiering().enabled() // then a transaction may begin in the remote store
+                        || !check(segment, endOffset, true).damage().isEmpty());
+    }
+
+    /** An index was wrong, and has been rebuilt if the batches are good. That has used a snapshot, which may be wrong too. */
+    void checkTxnIndexAgain(Segment segment, long endOffset) throws IOException {
+        if (TxnIndexChecksum.differs(known.txnIndexes(), segment, endOffset)) {
+            SegmentCheck.Result result = check(segment, endOffset, true);
+            Damage found = result.badBytes().isEmpty()
+                    ? result.badIndex()
+                    : TxnIndexChecksum.doubt(
+                            new SegmentFacts(
+                                    options.directory(),
+                                    segment.baseOffset(),
+                                    endOffset,
+                                    segment.sizeBytes(),
+                                    false,
+                                    options.logStartOffset(),
+                                    Long.MAX_VALUE,
+                                    List.of()),
+                            reader);
+            if (found != null) {
+                known.widen(found);
+            }
+        }
     }
 
     /** Checks a segment; returns whether batches are bad or missing, which then is known damage. */

@@ -9,6 +9,7 @@ import io.highwater.storage.damage.SegmentCheck;
 import io.highwater.storage.damage.SegmentFacts;
 import io.highwater.storage.damage.SegmentReader;
 import io.highwater.storage.damage.SegmentWalk;
+import io.highwater.storage.damage.TxnIndexChecksum;
 import io.highwater.storage.damage.Witnesses;
 import io.highwater.storage.epoch.LeaderEpoch;
 import io.highwater.storage.epoch.LeaderEpochHistory;
@@ -156,11 +157,11 @@ public final class LogChecks {
         if (endOffset > segment.baseOffset()) {
             SegmentCheck.Result result =
                     SegmentCheck.run(facts(segment.baseOffset(), endOffset, sizeBytes, active), reader);
-            Path shortened =
-                    result.damage().isEmpty() && !active ? segment.condition().shortenedIndex() : null;
+            Path shortened = result.damage().isEmpty() ? segment.condition().changedIndex(active) : null;
             if (shortened != null) {
                 long base = segment.baseOffset();
-                Damage cut = new Damage(Damage.Kind.INDEX, base, base, endOffset, shortened + " has lost entries");
+                Damage cut = new Damage(
+                        Damage.Kind.INDEX, base, base, endOffset, shortened + " has lost or changed entries");
                 result = result.with(cut);
             }
             List<Damage> added = add(segment, truncations, result);
@@ -207,10 +208,8 @@ public final class LogChecks {
         }
     }
 
-    /** Owner. See {@link KnownDamage#doubtTransactions}. */
-    void doubtTransactions(long replayedFrom) {
-        List<Damage> before = state.damage.list();
-        state.damage.doubtTransactions(state.producers.openTransactions().keySet(), replayedFrom, state.logEndOffset);
+    /** Owner. Reports the damage of indexes that a rebuild of the producers has added to this list. */
+    void onProducersRebuilt(List<Damage> before) {
         state.damage.list().stream()
                 .filter(damage -> damage.kind() == Damage.Kind.INDEX && !before.contains(damage))
                 .forEach(watcher::onFound);
@@ -269,7 +268,7 @@ public final class LogChecks {
     /** Owner; also after a recovery. Stores at once, or after a crash the damage would be that of new records. */
     void onTruncated() {
         state.damage.keepWithin(state.localStartOffset, state.logEndOffset);
-        store();
+        noteTxnIndexes();
         synchronized (this) {
             truncating = false;
         }
@@ -281,11 +280,11 @@ public final class LogChecks {
         storeSoon();
     }
 
-    /** Owner. */
-    void beforeClose() {
+    /** Notes the checksums of the transaction indexes for the next start. Waits for the disk if they have changed. */
+    void noteTxnIndexes() {
         state.damage.expectTxnIndexes(state.segments.all().stream()
                 .filter(segment -> segment.condition().hasAborted())
-                .map(Segment::baseOffset)
+                .map(TxnIndexChecksum::of)
                 .toList());
         store();
     }

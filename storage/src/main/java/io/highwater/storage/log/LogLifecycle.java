@@ -56,7 +56,7 @@ final class LogLifecycle {
             for (Segment segment : state.segments.all()) {
                 segment.trimIndexes();
             }
-            state.checks.beforeClose();
+            state.checks.noteTxnIndexes();
             state.producers.takeSnapshot(true);
             state.epochs.truncateFromEnd(state.logEndOffset); // or the next start would have to
 

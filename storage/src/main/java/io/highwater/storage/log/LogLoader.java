@@ -195,8 +195,8 @@ final class LogLoader {
             String index = SegmentFiles.name(segment.baseOffset(), SegmentFiles.OFFSET_INDEX);
             long nextBase = i + 1 < all.size() ? all.get(i + 1).baseOffset() : Long.MAX_VALUE;
             String flaw = names.contains(index) ? IndexCheck.flawAtStart(segment, nextBase) : index + " is missing";
-            if (flaw == null && damage.hasLostTxnIndex(segment, nextBase)) {
-                flaw = SegmentFiles.name(segment.baseOffset(), SegmentFiles.TXN_INDEX) + " is missing";
+            if (flaw == null && damage.hasWrongTxnIndex(segment, nextBase)) {
+                flaw = SegmentFiles.name(segment.baseOffset(), SegmentFiles.TXN_INDEX) + " has changed or is missing";
             }
             // The indexes of bad batches wait for the repair: they may be all that is left of an aborted transaction.
             if (flaw != null
@@ -205,6 +205,9 @@ final class LogLoader {
                             : !damage.findsBadBatches(segment, nextBase))) {
                 log.warn("{}: the indexes of a segment are rebuilt: {}", options.topicPartition(), flaw);
                 rebuildIndexes(segment);
+            }
+            if (flaw != null) {
+                damage.checkTxnIndexAgain(segment, DamageAtStart.endOf(segment, segments));
             }
         }
     }
@@ -297,9 +300,8 @@ final class LogLoader {
 
     private void rebuild(ProducerStates state, SegmentList from, long logStartOffset, long endOffset)
             throws IOException {
-        long replayedFrom =
-                ProducerStateRebuild.rebuild(state, from, logStartOffset, endOffset, mayHaveLostTransactions(), nowMs);
-        damage.known().doubtTransactions(state.openTransactions().keySet(), replayedFrom, endOffset);
+        ProducerStateRebuild.rebuild(
+                state, from, damage.known(), logStartOffset, endOffset, mayHaveLostTransactions(), nowMs);
     }
 
     /** Later snapshots stay: they know what a compaction may have removed from the batches since. */
@@ -316,12 +318,7 @@ final class LogLoader {
             }
             producers.removeStraySnapshots(
                     segments.all().stream().map(Segment::baseOffset).collect(Collectors.toSet()));
-            boolean clean = isClean && !hasRecovered; // recovery drops snapshots
-            if (clean && producers.newestSnapshotOffset() == null) {
-                ProducerStateRebuild.beginWithoutProducers(producers, segments, logEndOffset);
-            } else {
-                rebuild(producers, segments, logStartOffset, logEndOffset);
-            }
+            rebuild(producers, segments, logStartOffset, logEndOffset);
         });
     }
 

@@ -18,6 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and lookups, which need no lock. Hot. */
@@ -56,7 +58,7 @@ final class LogReader {
         }
         while (segment != null) {
             try {
-                LogSlice slice = checks || segment.isDamaged() || (!isHot(fetchOffset) && segment.isCut())
+                LogSlice slice = checks || needsWalk(segment) || (!isHot(fetchOffset) && segment.isCut())
                         ? checked.read(segment, fetchOffset, maxBytes, bound, minOneBatch)
                         : segment.read(fetchOffset, maxBytes, bound, minOneBatch);
                 if (slice != null) {
@@ -92,6 +94,19 @@ final class LogReader {
         return slice;
     }
 
+    private boolean needsWalk(SegmentLease segment) {
+        return segment.isDamaged() || state.hasWrongIndex(segment.baseOffset());
+    }
+
+    /** See {@link PartitionLog#firstRefusedOffset}. */
+    long firstRefused(long offset, boolean committedOnly) {
+        if (state.damage.isEmpty()) {
+            return Long.MAX_VALUE;
+        }
+        Damage next = committedOnly ? state.damage.from(offset) : checked.next(offset, Damage.Kind.RECORDS);
+        return next == null ? Long.MAX_VALUE : Math.max(offset, next.firstOffset());
+    }
+
     /** See {@link PartitionLog#abortedTransactions}. */
     List<AbortedTxn> abortedTransactions(LogSlice slice) throws IOException {
         List<AbortedTxn> found = new ArrayList<>();
@@ -100,13 +115,14 @@ final class LogReader {
         }
         SegmentLease segment = SegmentLease.of(slice);
         try {
-            long behind = segment.offsetBehind(slice);
+            long behind = state.damage.isEmpty() ? segment.offsetBehind(slice) : endOffsetOf(slice);
             long upperBound = behind >= 0 ? behind : segment.endOffset();
+            checked.checkIndexed(slice.fetchOffset(), upperBound);
             while (segment != null && !segment.collectAborted(slice.fetchOffset(), upperBound, found)) {
                 segment.close();
                 segment = leasedBehind(segment);
             }
-        } catch (NoSuchFileException | EOFException e) {
+        } catch (NoSuchFileException | EOFException | CorruptRecordException e) {
             throw checked.failed(Objects.requireNonNull(segment), slice.fetchOffset(), e);
         } finally {
             if (segment != null) {
@@ -116,9 +132,20 @@ final class LogReader {
         return found;
     }
 
+    /** The offset behind the last whole batch of a slice, from the headers; -1 if it has none. */
+    private static long endOffsetOf(LogSlice slice) throws IOException {
+        long end = -1;
+        for (RecordBatch batch : MemoryRecords.readableRecords(slice.view()).batches()) {
+            end = Math.max(end, batch.nextOffset());
+        }
+        return end;
+    }
+
     /** See {@link LogTiering#abortedTransactions}. */
     List<AbortedTxn> abortedTransactions(long start, long end) throws IOException {
         checkUsable();
+        checked.checkIndexed(
+                start, Math.max(end, state.localStartOffset + 1)); // known damage begins there at the earliest
         List<AbortedTxn> found = new ArrayList<>();
         SegmentLease segment = leased(start);
         while (segment != null) {
@@ -126,6 +153,8 @@ final class LogReader {
                 if (segment.collectAborted(start, end, found)) {
                     break;
                 }
+            } catch (NoSuchFileException | EOFException | CorruptRecordException e) {
+                throw checked.failed(segment, start, e);
             } finally {
                 segment.close();
             }
@@ -197,26 +226,8 @@ final class LogReader {
         if (segment.isDamaged()) {
             return checked.find(segment, timestampMs, start);
         }
+        checked.checkSearchable(segment);
         return segment.maxTimestampMs() >= timestampMs ? segment.find(timestampMs, start, maxRecordBytes()) : null;
-    }
-
-    /** See {@link PartitionLog#prepareRetention}. */
-    void loadTimestampsForRetention(long nowMs) throws IOException {
-        LogSettings.Retention limits = state.settings.localRetention();
-        if (!limits.delete() || limits.ms() < 0) {
-            return;
-        }
-        long surplusBytes = limits.bytes() < 0 ? -1 : segments.sizeBytes() - limits.bytes();
-        for (Segment segment : segments.from(state.localStartOffset)) {
-            surplusBytes -= segment.sizeBytes();
-            try (SegmentLease lease = segment.lease()) {
-                if (lease == null
-                        || lease.isEmpty()
-                        || (nowMs - lease.lastUsedMs() <= limits.ms() && surplusBytes < 0)) {
-                    return;
-                }
-            }
-        }
     }
 
     /** See {@link PartitionLog#leaseSealedAbove}. */
@@ -230,7 +241,8 @@ final class LogReader {
 
     /** See {@link PartitionLog#isHot}. */
     boolean isHot(long fetchOffset) {
-        return segments.active().isHotFrom(fetchOffset);
+        Segment active = segments.active();
+        return active.isHotFrom(fetchOffset) && !state.hasWrongIndex(active.baseOffset());
     }
 
     /** The segment that contains {@code offset}, leased; null if the log begins behind it. */

@@ -1,12 +1,14 @@
 package io.highwater.storage.log;
 
 import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Deletes the segments that {@link RetentionPolicy} finds. Under the partition's lock. */
+/** Deletes the segments that {@link RetentionPolicy} finds. Under the partition's lock, unless said otherwise. */
 final class LogRetention {
     private static final Logger log = LoggerFactory.getLogger(LogRetention.class);
 
@@ -24,13 +26,73 @@ final class LogRetention {
         this.futureTimestamps = new FutureTimestamps(state);
     }
 
+    /** See {@link PartitionLog#prepareRetention}. Without the lock. */
+    void prepare(long nowMs) throws IOException {
+        confirmTimestamps(state.logStartOffset, nowMs);
+    }
+
+    /** Of the segments that seem old, as far as their age may matter: below an offset, and up to the first that stays. */
+    private void confirmTimestamps(long deletedBelow, long nowMs) throws IOException {
+        LogSettings.Retention limits = state.settings.localRetention();
+        if (!limits.delete() || limits.ms() < 0) {
+            return;
+        }
+        long surplusBytes = limits.bytes() < 0 ? -1 : state.segments.sizeBytes() - limits.bytes();
+        for (Segment segment : state.segments.all()) {
+            surplusBytes -= segment.sizeBytes();
+            try (SegmentLease lease = segment.lease()) {
+                if (lease == null || lease.isEmpty()) {
+                    continue;
+                }
+                if (nowMs - lease.lastUsedMs() > limits.ms()) {
+                    TimestampConfirmation.confirm(state, lease);
+                }
+                if (nowMs - lease.lastUsedMs() <= limits.ms() && surplusBytes < 0 && lease.endOffset() > deletedBelow) {
+                    return;
+                }
+            }
+        }
+    }
+
+    /** See {@link PartitionLog#keepAsideBelow}. Without the lock, while nothing is appended. */
+    void keepAsideBelow(long offset, long nowMs) throws IOException {
+        confirmTimestamps(offset, nowMs);
+        List<Segment> below = state.segments.all().stream()
+                .filter(segment -> segment.baseOffset() < offset)
+                .toList();
+        worthKeeping(below, offset, nowMs).forEach(segmentsToDelete::keepAside);
+    }
+
+    /** Those of the first segments whose records below an offset go only because another replica, or a checkpoint, says so. */
+    private List<Segment> worthKeeping(List<Segment> head, long startOffset, long nowMs) throws IOException {
+        LogSettings.Retention limits = state.settings.retention();
+        int aboveSize = limits.delete() && !head.isEmpty()
+                ? policy(Long.MAX_VALUE).aboveSize(limits.bytes()).size()
+                : 0;
+        List<Segment> kept = new ArrayList<>();
+        for (Segment segment : head.subList(Math.min(aboveSize, head.size()), head.size())) {
+            try (SegmentLease lease = segment.lease()) {
+                if (lease != null
+                        && !lease.isEmpty()
+                        && Math.min(lease.endOffset(), startOffset)
+                                > Math.max(state.ownStartOffset, state.copiedEndOffset)
+                        && !(limits.delete() && RetentionPolicy.isExpired(segment, limits.ms(), nowMs))) {
+                    kept.add(segment);
+                }
+            }
+        }
+        return kept;
+    }
+
     /** See {@link PartitionLog#retain}. */
     int retain(long nowMs, long highWatermark) throws IOException {
         if (!segmentsToDelete.isEmpty()) {
             deleteFilesSoon(); // the last attempt may have failed, or left some to their readers
         }
         LogSettings.Retention limits = state.settings.retention();
-        int dropped = drop(policy(highWatermark).beforeStart(state.logStartOffset), "before the log start", nowMs);
+        List<Segment> beforeStart = policy(highWatermark).beforeStart(state.logStartOffset);
+        segmentsToDelete.keepAsideFirst(worthKeeping(beforeStart, state.logStartOffset, nowMs));
+        int dropped = drop(beforeStart, "before the log start", nowMs);
         if (limits.delete()) {
             // Also if they have no copy: a store that is down must not fill the disk beyond the total limits.
             dropped += drop(policy(highWatermark).aboveSize(limits.bytes()), "above retention.bytes", nowMs);

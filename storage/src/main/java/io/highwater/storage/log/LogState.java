@@ -1,5 +1,6 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.KnownDamage;
 import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.producer.ProducerStates;
@@ -22,6 +23,7 @@ final class LogState {
     final LeaderEpochHistory epochs;
     final ProducerStates producers;
     final KnownDamage damage;
+    final LogOpenOptions.Aside aside;
     final LogChecks checks = new LogChecks(this);
     final RecentBatchSearch recentBatches;
 
@@ -38,6 +40,9 @@ final class LogState {
 
     /** First offset that is read from this disk. Above the log start only with tiered storage. */
     volatile long localStartOffset;
+
+    /** The highest log start offset that this replica has set itself since it was opened. */
+    volatile long ownStartOffset;
 
     /** See {@link LogTiering#copiedEndOffset}. */
     volatile long copiedEndOffset = LogTiering.UNKNOWN;
@@ -83,6 +88,7 @@ final class LogState {
         this.epochs = epochs;
         this.producers = producers;
         this.damage = loaded.damage();
+        this.aside = options.aside();
         this.leaderEpochAtStart = options.leaderEpoch();
         this.endsEarly = loaded.endsEarly();
         this.segments = loaded.segments();
@@ -131,6 +137,7 @@ final class LogState {
         logEndOffset = offset;
         recoveryPoint = Math.min(recoveryPoint, offset);
         logStartOffset = Math.min(logStartOffset, offset);
+        ownStartOffset = Math.min(ownStartOffset, offset);
         localStartOffset = Math.min(localStartOffset, offset);
         copiedEndOffset = Math.min(copiedEndOffset, offset);
         int version = truncations + 1;
@@ -145,6 +152,7 @@ final class LogState {
     /** The log has no local records, and goes on at {@code offset}. */
     synchronized void startedAt(long logStart, long offset) {
         logStartOffset = logStart;
+        ownStartOffset = 0;
         localStartOffset = offset;
         copiedEndOffset = LogTiering.UNKNOWN;
         logEndOffset = offset;
@@ -160,6 +168,14 @@ final class LogState {
                 topicPartition,
                 cause);
         broken = cause;
+    }
+
+    /** Whether an index of the segment with this base offset is known to be wrong. Hot. */
+    boolean hasWrongIndex(long baseOffset) {
+        return !damage.isEmpty()
+                && damage.list().stream()
+                        .anyMatch(
+                                known -> known.kind() == Damage.Kind.INDEX && known.segmentBaseOffset() == baseOffset);
     }
 
     /** Why the log cannot be used any more; null if it can. */

@@ -1,5 +1,6 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.TruncationPoint;
 import io.highwater.storage.dir.DurableFiles;
 import io.highwater.storage.segment.Segment;
@@ -76,9 +77,10 @@ final class LogTruncation {
             flush.flushEpochs();
             boolean compacted = (state.settings.compaction().compact() || state.firstDirtyOffset > 0)
                     && !state.settings.tiering().enabled(); // there, an open transaction may have only remote batches
-            long replayedFrom = ProducerStateRebuild.rebuild(
-                    state.producers, state.segments, state.logStartOffset, offset, compacted, nowMs);
-            state.checks.doubtTransactions(replayedFrom);
+            List<Damage> known = state.damage.list();
+            ProducerStateRebuild.rebuild(
+                    state.producers, state.segments, state.damage, state.logStartOffset, offset, compacted, nowMs);
+            state.checks.onProducersRebuilt(known);
             state.recentBatches.onProducersLoaded();
             state.checks.onTruncated();
             checkpoint();

@@ -121,6 +121,9 @@ final class LogWriter {
             if (snapshot != null) {
                 write(snapshot);
             }
+            if (old.condition().hasAborted()) {
+                state.checks.noteTxnIndexes(); // first: a recovery does not read what is flushed
+            }
             flush.upTo(baseOffset);
             LogFlush.trimIndexes(old); // last: it tells a recovery that the segment is whole
         });

@@ -176,7 +176,7 @@ public final class PartitionLog implements AutoCloseable {
         return state.epochs.latestEpoch();
     }
 
-    /** What is known to be damaged. Reads stop before it, and are refused in it. */
+    /** What is known to be damaged. See {@link #firstRefusedOffset}. */
     public KnownDamage damage() {
         return state.damage;
     }
@@ -189,6 +189,11 @@ public final class PartitionLog implements AutoCloseable {
     /** The idempotent producers that have written here. */
     public LogProducers producers() {
         return new LogProducers(state.producers);
+    }
+
+    /** For a repair. To be closed. */
+    public LogCorrection correction() {
+        return new LogCorrection(state);
     }
 
     /** For tiered storage. */
@@ -273,10 +278,19 @@ public final class PartitionLog implements AutoCloseable {
         return reads.read(fetchOffset, maxBytes, Long.MAX_VALUE, true, true);
     }
 
+    /**
+     * The first offset from this one on that known damage keeps from a reader; {@link Long#MAX_VALUE} if there is none.
+     *
+     * @param committedOnly whether the reader needs the {@link #abortedTransactions}, which a wrong index withholds
+     */
+    public long firstRefusedOffset(long offset, boolean committedOnly) {
+        return reads.firstRefused(offset, committedOnly);
+    }
+
     /** Whether a read from this offset finds its files open. */
     public boolean isOpenAt(long offset) {
         Segment segment = state.segments.floor(offset);
-        return segment != null && segment.isOpen();
+        return segment != null && segment.isOpen() && !state.hasWrongIndex(segment.baseOffset());
     }
 
     /** Whether a read from this offset needs only recently written data, which is in memory. */
@@ -285,8 +299,9 @@ public final class PartitionLog implements AutoCloseable {
     }
 
     /**
-     * The aborted transactions that have records in a slice, and possibly some more. Call it before the slice is
-     * released.
+     * The aborted transactions that have records in a slice, and possibly some more. Call it before the slice is released.
+     *
+     * @throws io.highwater.storage.damage.DamagedReadException if the index for some of its offsets is damaged
      */
     public List<AbortedTxn> abortedTransactions(LogSlice slice) throws IOException {
         return reads.abortedTransactions(slice);
@@ -389,7 +404,22 @@ public final class PartitionLog implements AutoCloseable {
      * @return false if the log starts there or later
      */
     public boolean raiseLogStartOffset(long offset) {
+        boolean isRaised = truncation.raiseStart(offset);
+        state.ownStartOffset = Math.max(state.ownStartOffset, offset);
+        return isRaised;
+    }
+
+    /**
+     * Owner. As {@link #raiseLogStartOffset}, because the leader's log begins there. The leader may be wrong, so segments
+     * that this log's own retention would not delete yet are kept aside.
+     */
+    public boolean followLogStartOffset(long offset) {
         return truncation.raiseStart(offset);
+    }
+
+    /** Keeps such segments aside before the log begins anew at its leader's start. Waits for the disk; nothing may be appended. */
+    public void keepAsideBelow(long leaderLogStart, long nowMs) throws IOException {
+        retention.keepAsideBelow(leaderLogStart, nowMs);
     }
 
     /**
@@ -403,9 +433,9 @@ public final class PartitionLog implements AutoCloseable {
         return retention.retain(nowMs, highWatermark);
     }
 
-    /** Reads the timestamps that {@link #retain} will ask for, so that it need not wait for the disk. */
+    /** Reads the timestamps that {@link #retain} will ask for, and confirms them from the batches. Without that, the age of a segment from before the start does not delete it. Waits for the disk. */
     public void prepareRetention(long nowMs) throws IOException {
-        reads.loadTimestampsForRetention(nowMs);
+        retention.prepare(nowMs);
     }
 
     /** Leases on the segments as they are now, for a compaction; null if some are being deleted. To be closed. */

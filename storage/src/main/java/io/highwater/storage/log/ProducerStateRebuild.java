@@ -1,10 +1,15 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.damage.Damage;
+import io.highwater.storage.damage.KnownDamage;
 import io.highwater.storage.producer.ProducerStates;
 import io.highwater.storage.segment.Segment;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,38 +19,51 @@ final class ProducerStateRebuild {
 
     private ProducerStateRebuild() {}
 
-    /** For a start after a clean shutdown without a snapshot: there were no producers, and nothing is read. */
-    static void beginWithoutProducers(ProducerStates producers, SegmentList segments, long logEnd) {
-        for (Segment segment : lastTwo(segments)) {
-            producers.advanceEndOffset(segment.baseOffset());
-            tryToTakeSnapshot(producers, false);
-        }
-        endAt(producers, logEnd);
-    }
-
-    /** Loads the newest snapshot, replays the batches up to {@code logEnd}, and takes snapshots for the next start. Returns where the replay began. */
-    static long rebuild(
-            ProducerStates producers, SegmentList segments, long logStart, long logEnd, boolean compacted, long nowMs)
+    /** Loads the newest snapshot, replays the batches up to {@code logEnd}, and takes snapshots for the next start. A marker may be among damaged batches, so the indexes count as damaged for the transactions that are open there. */
+    static void rebuild(
+            ProducerStates producers,
+            SegmentList segments,
+            KnownDamage damage,
+            long logStart,
+            long logEnd,
+            boolean compacted,
+            long nowMs)
             throws IOException {
         producers.reload(logStart, logEnd, nowMs);
         forgetCompactedTransactions(producers, segments, compacted);
-        long replayedFrom = producers.endOffset();
-        if (replayedFrom < logEnd) {
+        if (producers.endOffset() < logEnd) {
+            Deque<Damage> ahead = damage.list().stream()
+                    .filter(known -> known.kind() == Damage.Kind.RECORDS
+                            && !known.isEmpty()
+                            && known.endOffset() > producers.endOffset())
+                    .collect(Collectors.toCollection(ArrayDeque::new));
             List<Segment> lastTwo = lastTwo(segments);
+            // Without snapshots, each check of a transaction index would read the log from its start.
+            boolean hasNoSnapshot = producers.newestSnapshotOffset() == null;
             for (Segment segment : segments.from(producers.endOffset())) {
                 if (segment.baseOffset() >= logEnd) {
                     break;
                 }
                 long start = Math.max(segment.baseOffset(), Math.max(producers.endOffset(), logStart));
                 producers.advanceEndOffset(start);
-                if (lastTwo.contains(segment)) {
+                if (hasNoSnapshot || lastTwo.contains(segment)) {
                     tryToTakeSnapshot(producers, false);
                 }
-                SegmentBatches.forEach(segment, start, logEnd, producers::replay);
+                SegmentBatches.forEach(segment, start, logEnd, batch -> {
+                    batch.ensureValid();
+                    passOver(ahead, batch.baseOffset(), producers, damage);
+                    producers.replay(batch);
+                });
             }
+            passOver(ahead, logEnd, producers, damage);
         }
         endAt(producers, logEnd);
-        return replayedFrom;
+    }
+
+    private static void passOver(Deque<Damage> ahead, long offset, ProducerStates producers, KnownDamage damage) {
+        while (!ahead.isEmpty() && ahead.element().firstOffset() < offset) {
+            damage.doubtTransactions(producers.openTransactions().keySet(), ahead.remove());
+        }
     }
 
     /**

@@ -39,12 +39,16 @@ final class RetentionPolicy {
         });
     }
 
-    /** Segments whose latest record is older than {@code retentionMs}. */
+    /** Segments that {@link #isExpired}. */
     List<Segment> olderThan(long retentionMs, long nowMs) throws IOException {
-        if (retentionMs < 0) {
-            return List.of();
-        }
-        return head((segment, next) -> nowMs - segment.lastUsedMs() > retentionMs);
+        return head((segment, next) -> isExpired(segment, retentionMs, nowMs));
+    }
+
+    /** Whether the batches have confirmed that a segment's latest record is older than {@code retentionMs}. */
+    static boolean isExpired(Segment segment, long retentionMs, long nowMs) throws IOException {
+        return retentionMs >= 0
+                && segment.condition().isLargestTimestampConfirmed()
+                && nowMs - segment.lastUsedMs() > retentionMs;
     }
 
     /**

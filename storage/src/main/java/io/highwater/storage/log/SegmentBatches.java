@@ -1,5 +1,6 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.damage.SegmentBytes;
 import io.highwater.storage.damage.SegmentWalk;
 import io.highwater.storage.damage.StoredBatch;
 import io.highwater.storage.segment.LogSlice;
@@ -39,7 +40,11 @@ final class SegmentBatches {
         LogSlice slice = null;
         try (lease) {
             if (lease.isDamaged()) {
-                return anyGoodMatch(SegmentWalk.of(lease, List.of()), start, end, wanted);
+                // While a log is opened, the ends of its segments may not be known yet.
+                long endOffset = lease.endOffset() > lease.baseOffset() ? lease.endOffset() : SegmentWalk.UNKNOWN_END;
+                SegmentBytes bytes = SegmentBytes.of(lease, lease.sizeBytes());
+                return anyGoodMatch(
+                        new SegmentWalk(bytes, lease.baseOffset(), endOffset, List.of()), start, end, wanted);
             }
             slice = lease.read(start, Integer.MAX_VALUE, end, true);
             if (slice != null && !slice.isEmpty()) {

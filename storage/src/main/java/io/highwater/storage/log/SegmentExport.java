@@ -5,7 +5,6 @@ import io.highwater.storage.damage.SegmentReader;
 import io.highwater.storage.dir.FileTree;
 import io.highwater.storage.producer.ProducerStates;
 import io.highwater.storage.producer.SnapshotCheck;
-import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentFiles;
 import io.highwater.storage.segment.SegmentLease;
@@ -13,7 +12,6 @@ import io.highwater.storage.segment.SegmentVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -47,8 +45,9 @@ public final class SegmentExport implements AutoCloseable {
         return endOffset;
     }
 
-    /** The largest timestamp of a record, or else the time of the last write. */
+    /** The largest timestamp of a record, or else the time of the last write. May read batches to confirm it. */
     public long maxTimestampMs() throws IOException {
+        TimestampConfirmation.confirm(state, lease);
         long largest = lease.maxTimestampMs();
         return largest >= 0 ? largest : lease.modifiedMs();
     }
@@ -61,8 +60,12 @@ public final class SegmentExport implements AutoCloseable {
 
     /** Known damage of this segment; null if there is none. */
     public @Nullable Damage damage() {
-        Damage next = state.damage.from(version.baseOffset());
-        return next != null && next.segmentBaseOffset() < endOffset ? next : null;
+        return state.damage.list().stream()
+                .filter(damage -> !damage.isEmpty()
+                        && damage.endOffset() > version.baseOffset()
+                        && damage.firstOffset() < endOffset)
+                .findFirst()
+                .orElse(null);
     }
 
     /** One of its files, by the suffixes of {@link SegmentFiles}. */
@@ -71,10 +74,8 @@ public final class SegmentExport implements AutoCloseable {
     }
 
     /** Whether it has a marker of an aborted transaction, and so a transaction index. */
-    public boolean hasAborted() throws IOException {
-        List<AbortedTxn> found = new ArrayList<>();
-        lease.collectAborted(0, Long.MAX_VALUE, found);
-        return !found.isEmpty();
+    public boolean hasAborted() {
+        return lease.hasAborted();
     }
 
     /** The producer snapshot at its end. If the log has no good one, it is made from the batches. */
@@ -97,7 +98,7 @@ public final class SegmentExport implements AutoCloseable {
             }
         }
         ProducerStates producers = ProducerStates.open(directory, Long.MAX_VALUE);
-        ProducerStateRebuild.rebuild(producers, state.segments, start, endOffset, false, nowMs);
+        ProducerStateRebuild.rebuild(producers, state.segments, state.damage, start, endOffset, false, nowMs);
         return snapshotIn(directory, endOffset);
     }
 

@@ -7,8 +7,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Segments that are no longer part of the log, because of retention or compaction, but whose files still exist.
@@ -19,8 +23,13 @@ final class SegmentsToDelete {
     /** The files of a deleted segment stay open for its readers, and a compaction reads all segments of a log. */
     static final int MAX_KEPT_OPEN = 16;
 
+    private static final Logger log = LoggerFactory.getLogger(SegmentsToDelete.class);
+
     private final LogState state;
     private final Deque<Removal> removals = new ConcurrentLinkedDeque<>();
+
+    /** Segments among the removals whose batches are kept aside. */
+    private final Set<Segment> toKeep = ConcurrentHashMap.newKeySet();
 
     /** Segments that had readers when they were deleted. Guarded by this. */
     private final List<Segment> keptOpen = new ArrayList<>();
@@ -38,6 +47,23 @@ final class SegmentsToDelete {
     /** Owner. Retention has removed them. */
     void add(List<Segment> segments) {
         segments.forEach(segment -> add(List.of(segment), null));
+    }
+
+    /** Owner. Retention is about to remove them, and their batches are to be kept aside. */
+    void keepAsideFirst(List<Segment> segments) {
+        toKeep.addAll(segments);
+    }
+
+    /** Waits for the disk. A failure must not stop the deletion, which may be what frees a full disk. */
+    void keepAside(Segment segment) {
+        try {
+            state.aside.keep(
+                    "offsets " + segment.baseOffset() + " to " + (segment.endOffset() - 1)
+                            + " were deleted because of a higher log start offset",
+                    new DeletedSegment(segment.path()));
+        } catch (IOException | UnsupportedOperationException e) {
+            log.warn("{}: cannot keep {} aside: {}", state.topicPartition, segment, e.toString());
+        }
     }
 
     boolean isEmpty() {
@@ -80,6 +106,9 @@ final class SegmentsToDelete {
             try {
                 if (state.settings.tiering().enabled()) {
                     state.epochs.flush(); // after a crash, their start tells deleted records from remote ones
+                }
+                if (toKeep.remove(removal.segments.get(0))) {
+                    keepAside(removal.segments.get(0));
                 }
                 deleteFiles(removal.segments.get(0), true);
             } catch (IOException e) {

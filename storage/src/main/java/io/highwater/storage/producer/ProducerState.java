@@ -104,6 +104,28 @@ final class ProducerState {
         transactionFirstOffset = NONE;
     }
 
+    /** Adds a batch from earlier in the log, unless a later one is known. Returns whether it has. */
+    boolean addIfLatest(ProducerBatch batch) {
+        AppendedBatch last = last();
+        boolean isLatest = epoch < batch.producerEpoch()
+                || (epoch == batch.producerEpoch() && (last == null || last.lastOffset() < batch.lastOffset()));
+        if (isLatest) {
+            add(batch.producerEpoch(), AppendedBatch.of(batch));
+        }
+        return isLatest;
+    }
+
+    /** Takes the epochs of a marker from earlier in the log, unless later ones are known. Returns whether it has. */
+    boolean fenceBy(TransactionMarker marker) {
+        boolean isNews = epoch < marker.producerEpoch();
+        if (isNews) {
+            startEpoch(marker.producerEpoch());
+            coordinatorEpoch = Math.max(coordinatorEpoch, marker.coordinatorEpoch());
+            lastTimestampMs = marker.timestampMs();
+        }
+        return isNews;
+    }
+
     private void startEpoch(short newEpoch) {
         if (newEpoch != epoch) {
             Arrays.fill(batches, null);

@@ -7,9 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,9 @@ public final class ProducerStates {
     private @Nullable ProducerState lastFound;
 
     private volatile long firstUnstableOffset = ALL_STABLE;
+
+    /** Null unless a repair reads the log. Any thread may clear it. */
+    private volatile @Nullable TransactionWatch watch;
 
     private ProducerStates(SnapshotFiles snapshots, long expirationMs) {
         this.snapshots = snapshots;
@@ -137,6 +142,10 @@ public final class ProducerStates {
     public void appended(ProducerBatch batch) {
         ProducerState state = findOrCreate(batch.producerId());
         state.add(batch.producerEpoch(), AppendedBatch.of(batch));
+        TransactionWatch watching = watch;
+        if (watching != null && batch.transactional()) {
+            watching.firstBatches.putIfAbsent(batch.producerId(), batch.baseOffset());
+        }
         if (batch.transactional() && !state.hasOpenTransaction()) {
             state.transactionFirstOffset = batch.baseOffset();
             guards.onFirstRecord(batch.producerId());
@@ -152,6 +161,11 @@ public final class ProducerStates {
      */
     public @Nullable CompletedTransaction ended(TransactionMarker marker) {
         guards.onMarker(marker.producerId(), marker.producerEpoch());
+        TransactionWatch watching = watch;
+        if (watching != null) {
+            watching.ended.add(marker.producerId());
+            watching.hasAborts |= marker.abort();
+        }
         ProducerState state = findOrCreate(marker.producerId());
         long firstOffset = state.transactionFirstOffset;
         boolean wasOpen = state.hasOpenTransaction();
@@ -450,6 +464,74 @@ public final class ProducerStates {
     /** {@code producer.id.expiration.ms} has changed. Any thread. */
     public void expireAfter(long idleMs) {
         expirationMs = idleMs;
+    }
+
+    // ---- corrections by a repair ------------------------------------------------------------------------------------
+
+    /** Begins a watch at {@link #endOffset}, which lasts until {@link #endWatch}. */
+    public TransactionWatch beginWatch() {
+        Map<Long, Long> byProducer = new HashMap<>();
+        open.forEach((firstOffset, producerId) -> byProducer.put(producerId, firstOffset));
+        TransactionWatch begun = new TransactionWatch(endOffset, byProducer);
+        watch = begun;
+        return begun;
+    }
+
+    /** Any thread. */
+    public void endWatch() {
+        watch = null;
+    }
+
+    /**
+     * Corrects what was wrong when a watch began. A producer that has got a marker since is right already.
+     *
+     * @param firstOffsets by producer id, where its transaction really began; {@link #ALL_STABLE} if it had none
+     */
+    public void correct(TransactionWatch since, Map<Long, Long> firstOffsets) {
+        firstOffsets.forEach((producerId, atWatch) -> {
+            if (!since.ended.contains(producerId)) {
+                long firstOffset = Math.min(atWatch, since.firstBatches.getOrDefault(producerId, ALL_STABLE));
+                forgetTransaction(producerId);
+                if (firstOffset != ALL_STABLE) {
+                    findOrCreate(producerId).transactionFirstOffset = firstOffset;
+                    open.put(firstOffset, producerId);
+                }
+            }
+        });
+        publish();
+    }
+
+    /** Adds the sequences and epochs that are news, except of producers that have expired. Returns whether any were. */
+    public boolean catchUp(MissedBatches missed, long nowMs) {
+        boolean hasChanged = false;
+        for (Deque<ProducerBatch> batches : missed.batches.values()) {
+            for (ProducerBatch batch : batches) {
+                if (knows(batch.producerId()) || nowMs - batch.maxTimestamp() < expirationMs) {
+                    hasChanged |= findOrCreate(batch.producerId()).addIfLatest(batch);
+                }
+            }
+        }
+        for (TransactionMarker marker : missed.markers.values()) {
+            if (knows(marker.producerId()) || nowMs - marker.timestampMs() < expirationMs) {
+                hasChanged |= findOrCreate(marker.producerId()).fenceBy(marker);
+            }
+        }
+        return hasChanged;
+    }
+
+    /** The offsets of all snapshots, ascending. Any thread. */
+    public List<Long> snapshotOffsets() {
+        return snapshots.all();
+    }
+
+    /** Any thread; waits for the disk. The owner calls {@link #onSnapshotsDeleted} afterwards. */
+    public void deleteSnapshot(long offset) throws IOException {
+        snapshots.delete(offset);
+    }
+
+    /** Lets the next snapshot be taken, even at the offset of a deleted one. */
+    public void onSnapshotsDeleted() {
+        snapshotOffset = Math.min(snapshotOffset, Objects.requireNonNullElse(snapshots.newest(), 0L));
     }
 
     // ---- private steps ----------------------------------------------------------------------------------------------

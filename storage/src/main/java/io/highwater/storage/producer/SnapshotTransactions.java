@@ -17,6 +17,11 @@ public final class SnapshotTransactions {
         return directory.resolve(String.format(Locale.ROOT, "%020d.snapshot", offset));
     }
 
+    /** Whether there is a snapshot at an offset, and more in it than a header. */
+    public static boolean hasProducers(Path directory, long offset) {
+        return file(directory, offset).toFile().length() > ProducerSnapshot.HEADER_BYTES;
+    }
+
     /** The first offsets of the transactions that are open at an offset, by producer id; null without a valid snapshot. */
     public static @Nullable Map<Long, Long> read(Path directory, long offset) throws IOException {
         try {

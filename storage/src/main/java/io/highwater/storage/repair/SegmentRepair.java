@@ -7,24 +7,21 @@ import io.highwater.storage.damage.StoredBatch;
 import io.highwater.storage.epoch.LeaderEpoch;
 import io.highwater.storage.log.LogChecks;
 import io.highwater.storage.log.LogCompaction;
+import io.highwater.storage.log.LogCorrection;
 import io.highwater.storage.log.PartitionLog;
-import io.highwater.storage.producer.SnapshotTransactions;
 import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentFiles;
 import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 
 /**
  * Replaces one closed segment by a whole one with new indexes. It is written beside the old one and swapped in like a
- * compacted segment, so a crash leaves either of the two. The damage stays known until the swap is on disk.
+ * compacted segment, so a crash leaves either of the two. The damage stays known until the swap is on disk. A repair may find that the transaction indexes of other segments are wrong, which then is known damage too.
  */
 public final class SegmentRepair {
     private final PartitionLog log;
@@ -71,30 +68,31 @@ public final class SegmentRepair {
         checkRoomFor(damaged.sizeBytes());
         Segment target = leases.create(damaged.baseOffset(), nowMs);
         boolean isReplaced = false;
-
-        try {
+        try (LogCorrection correction = log.correction()) {
+            TransactionRepair transactions = new TransactionRepair(log, owner, correction, target);
             SegmentBytes bytes = SegmentBytes.of(damaged, damaged.sizeBytes());
             Filling filling = new Filling(target);
-            forEachPart(
-                    bytes,
-                    batch -> filling.append(bytes.copy(batch.position(), batch.sizeBytes())),
-                    hole -> source.fill(hole, filling));
+            forEachPart(bytes, batch -> filling.append(bytes.copy(batch.position(), batch.sizeBytes())), hole -> {
+                transactions.onHole(hole);
+                source.fill(hole, filling);
+            });
             if (!filling.missing.isEmpty()) {
                 return filling.missing;
             }
-            AbortSearch transactions = followTransactions(target);
-            if (filling.hasRestored && !filling.hasLoss && !agreesWithNextSnapshot(transactions)) {
-                throw new IOException("the later transactions were recovered without the damaged batches");
-            }
-            for (AbortedTxn aborted : transactions.aborted()) {
-                target.addAborted(aborted);
-            }
+            boolean mayHaveMisled =
+                    transactions.run(leases, segments.get(index + 1).baseOffset(), known, nowMs);
             target.finish(damaged.modifiedMs());
             Path file = SegmentFiles.file(log.directory(), damaged.baseOffset(), SegmentFiles.LOG);
             if (filling.hasLoss && file.toFile().length() > 0) {
                 owner.keepAside(file);
             }
-            isReplaced = owner.asOwner(() -> leases.swap(List.of(damaged), target));
+            isReplaced = owner.asOwner(() -> {
+                correction.onStored();
+                return leases.swap(List.of(damaged), target);
+            });
+            if (isReplaced && mayHaveMisled) {
+                damaged.distrustAborted(); // a reader may still have the old segment when its damage is gone
+            }
         } finally {
             if (!isReplaced) {
                 target.discard();
@@ -106,6 +104,10 @@ public final class SegmentRepair {
         leases.close(); // first, or the old files would be opened for these leases
         leases.deleteReplaced();
         known.forEach(log.damage()::remove);
+        log.damage().list().stream() // also what the repair has added to protect readers
+                .filter(damage ->
+                        damage.kind() == Damage.Kind.INDEX && damage.segmentBaseOffset() == target.baseOffset())
+                .forEach(log.damage()::remove);
         log.damage().store();
         return List.of();
     }
@@ -114,12 +116,6 @@ public final class SegmentRepair {
         if (!leases.hasRoomFor(sizeBytes)) {
             throw new RepairAbortedException("the disk has no room for " + sizeBytes + " bytes more");
         }
-    }
-
-    private boolean agreesWithNextSnapshot(AbortSearch transactions) throws IOException {
-        Map<Long, Long> open = SnapshotTransactions.read(
-                log.directory(), segments.get(index + 1).baseOffset());
-        return open == null || !transactions.hasTransactions() || open.equals(transactions.open());
     }
 
     /** Goes through the good batches and the holes between them. Other gaps are the work of compaction. */
@@ -156,29 +152,6 @@ public final class SegmentRepair {
         parts.skipTo(
                 segments.get(index + 1).baseOffset(),
                 bytes.isCutBehind(parts.nextPosition) ? 0 : segments.get(index).sizeBytes() - parts.nextPosition);
-    }
-
-    /** Reads the new segment. Its transactions may have begun earlier, back to the last snapshot of producers. */
-    private AbortSearch followTransactions(Segment target) throws IOException {
-        try (SegmentLease written = Objects.requireNonNull(target.lease())) {
-            AbortSearch search = new AbortSearch(Map.of(), target.baseOffset());
-            walk(written, index, search);
-            if (!search.hasTransactions()) {
-                return search;
-            }
-            int first = index + 1;
-            Map<Long, Long> open = null;
-            while (open == null && first > 0) {
-                open = SnapshotTransactions.read(
-                        log.directory(), segments.get(--first).baseOffset());
-            }
-            search = new AbortSearch(open == null ? Map.of() : open, target.baseOffset());
-            for (int at = first; at <= index; at++) {
-                owner.checkNotEnding();
-                walk(at == index ? written : segments.get(at), at, search);
-            }
-            return search;
-        }
     }
 
     private void walk(SegmentLease segment, int at, SegmentWalk.Visitor visitor) throws IOException {
@@ -223,10 +196,7 @@ public final class SegmentRepair {
         @Override
         public void onLoss(Hole lost) throws IOException {
             hasLoss = true;
-            List<AbortedTxn> aborted = new ArrayList<>();
-            if (Files.exists(SegmentFiles.file(log.directory(), target.baseOffset(), SegmentFiles.TXN_INDEX))) {
-                segments.get(index).collectAborted(lost.firstOffset(), Long.MAX_VALUE, aborted);
-            }
+            List<AbortedTxn> aborted = AbortSearch.readableEntries(segments.get(index));
             for (ByteBuffer batch : LossBatches.of(lost, epochs, aborted)) {
                 append(batch);
             }

@@ -1,20 +1,29 @@
 package io.highwater.storage.segment;
 
+import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.utils.internals.Crc32C;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The aborted transactions whose markers lie in a segment, ascending by marker offset. The file is created with the
  * first of them. Read and written through a channel, not mapped: it is rare and small.
+ *
+ * <p>The file has no checksum, so one is kept in memory for each entry: a change of the file misleads no reader.
  *
  * <p>One writer; readers see the entries that are complete.
  */
@@ -22,10 +31,18 @@ final class AbortedTxnIndex implements Closeable {
     static final int ENTRY_SIZE = 34;
     private static final short VERSION = 0;
 
+    private static final int ENTRIES_PER_READ = 1024;
+    private static final long[] NO_DIGESTS = {};
+
     private final long baseOffset;
     private volatile Supplier<Path> path;
     private volatile boolean exists;
     private volatile int entries;
+
+    /** For each entry its marker's relative offset, and in the lower half its checksum. Set before {@link #entries}. */
+    private volatile long[] digests = NO_DIGESTS;
+
+    private volatile boolean isDistrusted;
 
     /** Number of truncations: a reader that finds it changed may have read beyond the end. */
     private volatile int truncations;
@@ -38,7 +55,8 @@ final class AbortedTxnIndex implements Closeable {
         this.baseOffset = baseOffset;
         this.exists = exists;
         if (exists) {
-            entries = (int) (Files.size(path()) / ENTRY_SIZE);
+            digests = readDigests(Integer.MAX_VALUE);
+            entries = digests.length;
         }
     }
 
@@ -68,11 +86,44 @@ final class AbortedTxnIndex implements Closeable {
         return entries;
     }
 
+    /** Whether {@link #collect} can do anything but find nothing. */
+    boolean mayAnswer() {
+        return entries > 0 || isDistrusted;
+    }
+
+    void distrust() {
+        isDistrusted = true;
+    }
+
+    /** Of the entries as they were read or written. */
+    int checksum() {
+        int count = entries;
+        long[] known = digests;
+        int sum = count;
+        for (int slot = 0; slot < count; slot++) {
+            sum = 31 * sum + (int) known[slot];
+        }
+        return sum;
+    }
+
+    /** Whether the file no longer has the entries that were read or written. A truncation meanwhile may look so. */
+    boolean hasChanged() throws IOException {
+        int count = entries;
+        long[] known = digests;
+        try {
+            long[] stored = count == 0 ? NO_DIGESTS : readDigests(count);
+            return !Arrays.equals(stored, 0, stored.length, known, 0, count);
+        } catch (NoSuchFileException e) {
+            return true;
+        }
+    }
+
     /** Adds a transaction; marker offsets must ascend. */
     void append(AbortedTxn txn) throws IOException {
         int at = entries;
-        if (at > 0 && entry(at - 1).lastOffset() >= txn.lastOffset()) {
-            throw new IllegalStateException(txn + " is not above the last one of " + path() + ", " + entry(at - 1));
+        if (at > 0 && markerOffset(at - 1) >= txn.lastOffset()) {
+            throw new IllegalStateException(
+                    txn + " is not above the last one of " + path() + ", at offset " + markerOffset(at - 1));
         }
         ByteBuffer buffer = ByteBuffer.allocate(ENTRY_SIZE);
         buffer.putShort(VERSION)
@@ -85,19 +136,26 @@ final class AbortedTxnIndex implements Closeable {
         while (buffer.hasRemaining()) {
             channel().write(buffer, position + buffer.position());
         }
+        if (at == digests.length) {
+            digests = Arrays.copyOf(digests, at + at / 2 + 1);
+        }
+        digests[at] = digest(buffer.flip());
         entries = at + 1;
     }
 
     /**
      * Adds the transactions that overlap [fetchOffset, upperBoundOffset) to {@code found}.
-     *
      * @return whether no later segment can hold more of them
+     * @throws CorruptRecordException if an entry is not what was read or written
      */
     boolean collect(long fetchOffset, long upperBoundOffset, List<AbortedTxn> found) throws IOException {
+        if (isDistrusted) {
+            throw new CorruptRecordException(path().getFileName() + " is being replaced by a repair");
+        }
         int version = truncations;
         try {
             return collect(fetchOffset, upperBoundOffset, entries, found);
-        } catch (IOException e) {
+        } catch (IOException | CorruptRecordException e) {
             if (truncations != version) {
                 return false; // the records in question were truncated as well
             }
@@ -108,11 +166,15 @@ final class AbortedTxnIndex implements Closeable {
     private boolean collect(long fetchOffset, long upperBoundOffset, int count, List<AbortedTxn> found)
             throws IOException {
         for (int i = firstEndingFrom(fetchOffset, count); i < count; i++) {
-            AbortedTxn txn = entry(i);
+            ByteBuffer stored = read(i);
+            if (digest(stored) != digests[i]) {
+                throw new CorruptRecordException("entry " + i + " of " + path().getFileName() + " has changed");
+            }
+            AbortedTxn txn = parse(stored);
             if (txn.firstOffset() < upperBoundOffset) {
                 found.add(txn);
             }
-            if (txn.lastStableOffset() >= upperBoundOffset) {
+            if (txn.allEndedBelow() >= upperBoundOffset) {
                 return true;
             }
         }
@@ -144,21 +206,19 @@ final class AbortedTxnIndex implements Closeable {
     boolean isPlausible(long endOffset) throws IOException {
         long previous = baseOffset - 1;
         for (int i = 0; i < entries; i++) {
-            AbortedTxn txn = entry(i);
-            if (read(i).getShort(0) != VERSION
+            ByteBuffer stored = read(i);
+            AbortedTxn txn = parse(stored);
+            if (stored.getShort(0) != VERSION
                     || txn.lastOffset() <= previous
                     || txn.lastOffset() >= endOffset
-                    || !isWithin(txn.firstOffset(), txn.lastOffset())
-                    || !isWithin(txn.lastStableOffset(), txn.lastOffset() + 1)) {
+                    || txn.firstOffset() < 0
+                    || txn.firstOffset() > txn.lastOffset()
+                    || txn.lastStableOffset() < 0) {
                 return false;
             }
             previous = txn.lastOffset();
         }
         return !exists() || channel().size() == (long) entries * ENTRY_SIZE;
-    }
-
-    private static boolean isWithin(long offset, long largest) {
-        return offset >= 0 && offset <= largest;
     }
 
     void force() throws IOException {
@@ -187,7 +247,7 @@ final class AbortedTxnIndex implements Closeable {
         int high = count;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (entry(middle).lastOffset() < offset) {
+            if (markerOffset(middle) < offset) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -196,8 +256,28 @@ final class AbortedTxnIndex implements Closeable {
         return low;
     }
 
-    private AbortedTxn entry(int slot) throws IOException {
-        ByteBuffer buffer = read(slot);
+    private long markerOffset(int slot) {
+        return baseOffset + (digests[slot] >> Integer.SIZE);
+    }
+
+    private long digest(ByteBuffer entry) {
+        long relative = Math.max(0, Math.min(parse(entry).lastOffset() - baseOffset, Integer.MAX_VALUE));
+        return relative << Integer.SIZE | Crc32C.compute(entry, 0, ENTRY_SIZE);
+    }
+
+    /** Opens the file by itself, so that it needs no pin. */
+    private long[] readDigests(int maxEntries) throws IOException {
+        LongStream.Builder found = LongStream.builder();
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(path()), ENTRIES_PER_READ * ENTRY_SIZE)) {
+            byte[] entry = new byte[ENTRY_SIZE];
+            for (int slot = 0; slot < maxEntries && in.readNBytes(entry, 0, ENTRY_SIZE) == ENTRY_SIZE; slot++) {
+                found.add(digest(ByteBuffer.wrap(entry)));
+            }
+        }
+        return found.build().toArray();
+    }
+
+    private static AbortedTxn parse(ByteBuffer buffer) {
         return new AbortedTxn(buffer.getLong(2), buffer.getLong(10), buffer.getLong(18), buffer.getLong(26));
     }
 

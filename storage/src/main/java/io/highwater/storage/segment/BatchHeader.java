@@ -17,12 +17,14 @@ public final class BatchHeader {
     private static final int LENGTH = 8;
     private static final int LEADER_EPOCH = 12;
     private static final int MAGIC = 16;
+    private static final int LEGACY_ATTRIBUTES = 17;
     private static final int LEGACY_TIMESTAMP = 18;
     private static final int ATTRIBUTES = 21;
     private static final int LAST_OFFSET_DELTA = 23;
     private static final int BASE_TIMESTAMP = 27;
     private static final int MAX_TIMESTAMP = 35;
 
+    private static final int COMPRESSION_MASK = 0x07;
     private static final int LOG_APPEND_TIME_FLAG = 0x08;
     private static final int DELETE_HORIZON_FLAG = 0x40;
 
@@ -88,5 +90,18 @@ public final class BatchHeader {
     /** Format version of the batch. */
     public static byte magic(ByteBuffer buffer, int position) {
         return buffer.get(position + MAGIC);
+    }
+
+    /** Whether the bytes at a position look like the header of a batch with this offset. */
+    static boolean mayContain(ByteBuffer buffer, int position, long offset) {
+        byte magic = magic(buffer, position);
+        long first = baseOffset(buffer, position);
+        if (magic == RecordBatch.MAGIC_VALUE_V2) {
+            return first <= offset && offset <= lastOffset(buffer, position);
+        }
+        // An old header has only the last offset of its compressed records.
+        boolean isCompressed = (buffer.get(position + LEGACY_ATTRIBUTES) & COMPRESSION_MASK) != 0;
+        return (magic == RecordBatch.MAGIC_VALUE_V0 || magic == RecordBatch.MAGIC_VALUE_V1)
+                && (first == offset || (isCompressed && first > offset && first - offset <= Integer.MAX_VALUE));
     }
 }

@@ -44,8 +44,14 @@ final class OffsetIndex extends SparseIndex {
         return slot < 0 ? 0 : position(file().bytes(), slot);
     }
 
-    /** Offset of the first entry whose position is at least {@code position}, or -1. */
-    long ceilingOffset(long position) throws IOException {
+    /** The last entry whose offset is at most {@code offset}, for {@link #offsetOf} and {@link #positionOf}; else 0. */
+    long floorEntry(long offset) throws IOException {
+        int slot = floorSlot(offset);
+        return slot < 0 ? 0 : file().bytes().getLong(slot * ENTRY_SIZE);
+    }
+
+    /** The first entry whose position is at least {@code position}; else 0. */
+    long ceilingEntry(long position) throws IOException {
         int entries = entries();
         ByteBuffer bytes = file().bytes();
         int low = 0;
@@ -58,7 +64,21 @@ final class OffsetIndex extends SparseIndex {
                 high = middle;
             }
         }
-        return low == entries ? -1 : offset(bytes, low);
+        return low == entries ? 0 : bytes.getLong(low * ENTRY_SIZE);
+    }
+
+    /** Offset of the first entry whose position is at least {@code position}, or -1. */
+    long ceilingOffset(long position) throws IOException {
+        long entry = ceilingEntry(position);
+        return entry == 0 ? -1 : offsetOf(entry);
+    }
+
+    long offsetOf(long entry) {
+        return baseOffset() + (int) (entry >> Integer.SIZE);
+    }
+
+    static int positionOf(long entry) {
+        return (int) entry;
     }
 
     /** Adds an entry, unless the index is full. Space must have been reserved; offsets and positions must ascend. */

@@ -49,7 +49,7 @@ public final class Segment {
         this.indexer = new SegmentIndexer(indexes, shape.indexIntervalBytes());
         this.positions =
                 new SegmentPositions(logFile, indexes.offsets(), SegmentTail.opened(baseOffset, logFile.end()));
-        this.timestamps = new SegmentTimestamps(positions, indexes, handles);
+        this.timestamps = new SegmentTimestamps(positions, logFile, indexes, handles);
     }
 
     /** First offset that the segment may contain; part of the names of its files. */

@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,26 +28,32 @@ public final class SegmentCondition {
         return segment.indexes().txns().path().toString().endsWith(SegmentFiles.TXN_INDEX);
     }
 
+    /** Whether its largest timestamp is known from its batches, and not only from the time index. */
+    public boolean isLargestTimestampConfirmed() {
+        return segment.timestamps().isLargestConfirmed();
+    }
+
+    /** Of the transaction index as this process has read and written it, whatever has happened to the file since. */
+    public int txnIndexChecksum() {
+        return segment.indexes().txns().checksum();
+    }
+
     /** Whether its transaction index has entries. */
     public boolean hasAborted() {
         return segment.indexes().txns().entries() > 0;
     }
 
     /**
-     * The name of an index that is shorter than this process knows it; null if none is. What is left may be valid, but a
-     * reader would go beyond it.
+     * The name of an index that is shorter than this process knows it, or of a transaction index that it knows with other
+     * entries; null if there is none. The file may be valid, but reads of it fail. Waits for the disk.
      */
-    public @Nullable Path shortenedIndex() {
+    public @Nullable Path changedIndex(boolean isActive) throws IOException {
         SegmentIndexes indexes = segment.indexes();
         for (IndexFile index : List.of(indexes.offsets().file(), indexes.times().file())) {
-            if (index.hasLostEntries()) {
+            if (!isActive && index.hasLostEntries()) {
                 return index.path().getFileName();
             }
         }
-        AbortedTxnIndex txns = indexes.txns();
-        return (long) txns.entries() * AbortedTxnIndex.ENTRY_SIZE
-                        > txns.path().toFile().length()
-                ? txns.path().getFileName()
-                : null;
+        return indexes.txns().hasChanged() ? indexes.txns().path().getFileName() : null;
     }
 }

@@ -167,6 +167,35 @@ public final class SegmentLease implements AutoCloseable {
         return leased().timestamps().largestMs();
     }
 
+    /** See {@link SegmentCondition#isLargestTimestampConfirmed}. */
+    public boolean isLargestTimestampConfirmed() {
+        return segment.timestamps().isLargestConfirmed();
+    }
+
+    /** The last entry of the time index; null if it has none. */
+    public @Nullable TimestampedOffset lastTimeEntry() throws IOException {
+        TimeIndex times = leased().indexes().times();
+        return handles()
+                .find(() -> times.entries() == 0
+                        ? null
+                        : new TimestampedOffset(times.lastTimestamp(), times.lastOffset(), -1));
+    }
+
+    /** The batches of that version have been read, and this is their largest timestamp. */
+    public void confirmLargestTimestamp(SegmentVersion read, long timestampMs) {
+        segment.timestamps().confirmLargest(read.truncations(), timestampMs);
+    }
+
+    /** Closes the files until they are needed again, unless they are in use. */
+    public void closeFiles() {
+        handles().closeIfUnused();
+    }
+
+    /** Whether its files are open. */
+    public boolean isOpen() {
+        return handles().isOpen();
+    }
+
     /** See {@link Segment#lastUsedMs}. */
     public long lastUsedMs() throws IOException {
         return leased().lastUsedMs();
@@ -182,7 +211,12 @@ public final class SegmentLease implements AutoCloseable {
      * segment is one.
      */
     public long offsetBehind(LogSlice slice) throws IOException {
-        return indexedOffsetFrom((long) slice.position() + slice.sizeBytes());
+        return handles().get(() -> segment.positions().offsetFrom((long) slice.position() + slice.sizeBytes()));
+    }
+
+    /** For reads that must not use the offset index. */
+    public Landmarks landmarks() {
+        return segment.positions().landmarks();
     }
 
     /** An offset of the first batch at or behind {@code position} that has an index entry; -1 if none has one. */
@@ -202,12 +236,22 @@ public final class SegmentLease implements AutoCloseable {
 
     /**
      * Adds the aborted transactions that overlap [fetchOffset, upperBound) to {@code found}.
-     *
      * @return whether no later segment can hold more of them
+     * @throws org.apache.kafka.common.errors.CorruptRecordException if something else has changed the index
      */
     public boolean collectAborted(long fetchOffset, long upperBound, List<AbortedTxn> found) throws IOException {
         AbortedTxnIndex index = leased().indexes().txns();
-        return index.entries() > 0 && handles().get(() -> index.collect(fetchOffset, upperBound, found));
+        return index.mayAnswer() && handles().get(() -> index.collect(fetchOffset, upperBound, found));
+    }
+
+    /** See {@link SegmentCondition#hasAborted}. */
+    public boolean hasAborted() {
+        return segment.condition().hasAborted();
+    }
+
+    /** A repair has found that the transaction index may be wrong: {@link #collectAborted} fails from now on. */
+    public void distrustAborted() {
+        segment.indexes().txns().distrust();
     }
 
     /** See {@link Segment#trimIndexes}. */

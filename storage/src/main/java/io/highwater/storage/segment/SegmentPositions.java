@@ -3,7 +3,6 @@ package io.highwater.storage.segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.errors.CorruptRecordException;
-import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +22,9 @@ final class SegmentPositions {
 
     /** The last upper bound of a read. Mostly the high watermark, from which the reader will continue. */
     private volatile @Nullable Boundary recent;
+
+    /** Null until it is needed. Guarded by this. */
+    private @Nullable Landmarks landmarks;
 
     private record Boundary(long offset, int position, int truncations) {}
 
@@ -50,6 +52,16 @@ final class SegmentPositions {
         tail = newTail;
         int version = truncations + 1; // one writer
         truncations = version;
+        synchronized (this) {
+            landmarks = null;
+        }
+    }
+
+    synchronized Landmarks landmarks() {
+        if (landmarks == null) {
+            landmarks = new Landmarks();
+        }
+        return landmarks;
     }
 
     /**
@@ -90,6 +102,7 @@ final class SegmentPositions {
     int cutFor(long offset) throws IOException {
         SegmentTail t = tail;
         int position = positionOf(offset, t);
+
         if (position == BatchScan.DAMAGED) {
             throw new IOException(damage(offset));
         }
@@ -172,17 +185,32 @@ final class SegmentPositions {
         if (known != null && known.offset == offset && known.truncations == truncations) {
             return known.position;
         }
-        int from = index.floorPosition(offset);
-        if (from >= t.endPosition()) {
+        long entry = index.floorEntry(offset);
+        if (OffsetIndex.positionOf(entry) >= t.endPosition() && offset >= t.endOffset()) {
+            return BatchScan.NONE; // an append indexes its batches before it publishes them
+        }
+        if (t.endPosition() == 0) {
             return BatchScan.NONE;
         }
         ByteBuffer bytes = bytes(t);
-        int found = BatchScan.firstEndingFrom(bytes, from, t.endPosition(), offset);
-        boolean indexSkipsRecords = from > 0
-                && found == from
-                && BatchHeader.baseOffset(bytes, from) > offset
-                && BatchHeader.magic(bytes, from) >= RecordBatch.MAGIC_VALUE_V2;
-        return indexSkipsRecords ? BatchScan.DAMAGED : found;
+        int from = OffsetIndex.positionOf(entry) == 0 ? 0 : batchOf(entry, bytes, t);
+        return from < 0 ? BatchScan.DAMAGED : BatchScan.firstEndingFrom(bytes, from, t.endPosition(), offset);
+    }
+
+    /** An offset above all batches before a position, from the index; -1 if it has none that a batch confirms. */
+    long offsetFrom(long position) throws IOException {
+        SegmentTail t = tail;
+        long entry = index.ceilingEntry(position);
+        return OffsetIndex.positionOf(entry) >= position && batchOf(entry, bytes(t), t) >= 0
+                ? index.offsetOf(entry)
+                : -1;
+    }
+
+    /** The position of the batch with an entry's offset; negative if the entry leads to none, and so is wrong. */
+    private int batchOf(long entry, ByteBuffer bytes, SegmentTail t) {
+        long offset = index.offsetOf(entry);
+        int found = BatchScan.firstEndingFrom(bytes, OffsetIndex.positionOf(entry), t.endPosition(), offset);
+        return found >= 0 && BatchHeader.mayContain(bytes, found, offset) ? found : BatchScan.DAMAGED;
     }
 
     private String damage(long offset) {

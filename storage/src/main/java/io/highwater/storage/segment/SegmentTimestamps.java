@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentTimestamps {
     private final SegmentPositions positions;
+    private final LogFile logFile;
     private final SegmentIndexes indexes;
     private final SegmentHandles handles;
 
@@ -21,12 +22,20 @@ final class SegmentTimestamps {
     private volatile @Nullable Remembered first;
     private volatile @Nullable Remembered largest;
 
+    /** Null as long as only the time index tells the largest timestamp. */
+    private volatile @Nullable Confirmed confirmed;
+
+    /** What the batches have shown. Later appends raise the timestamp of the tail, and a truncation outdates it. */
+    private record Confirmed(int truncations, long timestampMs) {}
+
     private record Remembered(SegmentTail tail, long timestampMs) {}
 
-    SegmentTimestamps(SegmentPositions positions, SegmentIndexes indexes, SegmentHandles handles) {
+    SegmentTimestamps(SegmentPositions positions, LogFile logFile, SegmentIndexes indexes, SegmentHandles handles) {
         this.positions = positions;
         this.indexes = indexes;
         this.handles = handles;
+        this.logFile = logFile;
+        this.confirmed = positions.tail().endPosition() == 0 ? new Confirmed(logFile.truncations(), -1) : null;
     }
 
     /** Largest timestamp of the first batch, -1 if there is none. Needs no pin. */
@@ -42,6 +51,25 @@ final class SegmentTimestamps {
 
     /** Largest timestamp of a record, -1 if there is none. Needs no pin. */
     long largestMs() throws IOException {
+        Confirmed read = currentConfirmed();
+        return Math.max(indexedLargestMs(), read == null ? -1 : read.timestampMs);
+    }
+
+    boolean isLargestConfirmed() {
+        return currentConfirmed() != null;
+    }
+
+    /** @param truncations of the file, before its batches were read */
+    void confirmLargest(int truncations, long timestampMs) {
+        confirmed = new Confirmed(truncations, timestampMs);
+    }
+
+    private @Nullable Confirmed currentConfirmed() {
+        Confirmed read = confirmed;
+        return read != null && read.truncations == logFile.truncations() ? read : null;
+    }
+
+    private long indexedLargestMs() throws IOException {
         SegmentTail t = positions.tail();
         if (t.maxTimestampMs() != SegmentTail.UNKNOWN) {
             return t.maxTimestampMs();

@@ -99,7 +99,7 @@ class ChangesDuringCompactionTest {
             bytes[at] ^= 2;
 
             assertThatThrownBy(() -> clean(log, step, () -> Files.write(damaged, bytes, StandardOpenOption.WRITE)))
-                    .hasMessageContaining("the log has [damaged");
+                    .hasMessageMatching("the log has \\[damaged.*|entry 0 of .*txnindex has changed");
 
             assertThat(log.log().sizeBytes()).isEqualTo(sizeBytes);
             log.close();

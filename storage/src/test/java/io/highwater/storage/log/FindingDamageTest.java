@@ -128,7 +128,7 @@ class FindingDamageTest {
     }
 
     @ParameterizedTest(name = "byte {0}")
-    @ValueSource(ints = {1, 9, 17, 25, 33})
+    @ValueSource(ints = {1, 9, 17, 25})
     void eachFieldOfATransactionIndexIsChecked(int at) throws IOException {
         abortAcrossSegments();
 
@@ -137,13 +137,17 @@ class FindingDamageTest {
         assertThat(damaged.scrub()).containsExactly("INDEX 80-82");
     }
 
-    @Test
-    void anAbortedTransactionThatBeginsTooEarlyIsFound() throws IOException {
+    /** The entry begins too early, or its last stable offset lies behind the marker. No reader would be misled. */
+    @ParameterizedTest(name = "byte {0}")
+    @ValueSource(ints = {17, 33})
+    void aHarmlessChangeOfATransactionIndexIsFoundOnlyInAnOpenLog(int at) throws IOException {
         abortAcrossSegments();
 
-        DamagedLog.flip(damaged.file(81, ".txnindex"), 17, 0x10);
+        DamagedLog.flip(damaged.file(81, ".txnindex"), at, at == 17 ? 0x10 : 0x20);
 
-        assertThat(damaged.scrub()).containsExactly("INDEX 80-82");
+        assertThat(damaged.scrub()).containsExactly("INDEX 81-82");
+        assertThat(damaged.verify(SegmentReader.throughCache(SegmentReader.Pace.FREE)))
+                .isEmpty();
     }
 
     @Test

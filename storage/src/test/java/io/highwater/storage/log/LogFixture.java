@@ -28,7 +28,7 @@ final class LogFixture implements BackgroundTasks {
     static final long NOW = 1_700_000_000_000L;
 
     /** So small that files are closed and opened all the time. */
-    final OpenSegments openSegments = new OpenSegments(2);
+    OpenSegments openSegments = new OpenSegments(2);
 
     final Path directory;
     final Map<String, String> config = new HashMap<>();

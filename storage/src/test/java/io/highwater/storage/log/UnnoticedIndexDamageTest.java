@@ -81,7 +81,7 @@ class UnnoticedIndexDamageTest {
                 .isEmpty();
     }
 
-    /** Both for a log that is opened afterwards, and for one that is open. That one notices a cut by the file's length. */
+    /** Both for a log that is opened afterwards, and for one that is open. That one notices a cut by the file's length, and any change of a transaction index. */
     private static boolean isHarmless(LogFixture fixture, Path file, byte[] whole, byte[] damaged, List<String> right)
             throws IOException {
         try (PartitionLog log = fixture.openClean()) {
@@ -93,7 +93,7 @@ class UnnoticedIndexDamageTest {
         try (PartitionLog log = fixture.openClean()) {
             assertThat(answers(log)).isEqualTo(right);
             Files.write(file, damaged, StandardOpenOption.WRITE);
-            return answers(log).equals(right);
+            return !DamagedLog.scrub(log).isEmpty() || answers(log).equals(right);
         }
     }
 

@@ -52,7 +52,7 @@ record Aborts(List<AbortedTxn> list) implements RemoteCache.Value {
                 if (txn.firstOffset() < end) {
                     found.add(txn);
                 }
-                if (txn.lastStableOffset() >= end) {
+                if (txn.allEndedBelow() >= end) {
                     return true;
                 }
             }

@@ -206,7 +206,7 @@ final class FetchOperation {
                 // Java's consumer asks again without a pause, and damage or an outage of the store lasts.
                 boolean isDamaged = outcome.error() == Errors.KAFKA_STORAGE_ERROR
                         && partition != null
-                        && partition.reads().isDamagedAt(wanted.get(i).fetchOffset());
+                        && partition.reads().isDamagedAt(wanted.get(i).fetchOffset(), isolation);
                 boolean lasts = isDamaged || (remote != null && remote.isWaiting(i));
                 urgent |= (outcome.error() != Errors.NONE && !lasts)
                         || outcome.diverging() != null

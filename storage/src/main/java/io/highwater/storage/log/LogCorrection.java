@@ -1,0 +1,115 @@
+package io.highwater.storage.log;
+
+import io.highwater.storage.damage.Damage;
+import io.highwater.storage.dir.DurableFiles;
+import io.highwater.storage.producer.MissedBatches;
+import io.highwater.storage.producer.TransactionWatch;
+import io.highwater.storage.segment.Segment;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Corrects what a running log has derived from its batches, when a repair finds that they say something else: the
+ * producers' state, its snapshots, and the transaction indexes. A wrong index becomes known damage, and so gets a repair
+ * of its own. For one repair, on its thread. <em>Owner</em> is meant as in {@link PartitionLog}.
+ */
+public final class LogCorrection implements AutoCloseable {
+    private final LogState state;
+    private final List<Damage> added = new ArrayList<>();
+    private final Set<Long> wrongSnapshots = new HashSet<>();
+
+    LogCorrection(LogState state) {
+        this.state = state;
+    }
+
+    /** Owner. Lasts until {@link #close}. */
+    public TransactionWatch beginWatch() {
+        return state.producers.beginWatch();
+    }
+
+    /** The offsets of the producers' snapshots, ascending. */
+    public List<Long> snapshotOffsets() {
+        return state.producers.snapshotOffsets();
+    }
+
+    /** Compaction may have removed offsets below it. */
+    public long gapsBelow() {
+        return state.checks.gapsBelow();
+    }
+
+    /** Owner. The transaction index of a segment may mislead readers from an offset on. */
+    public void distrustIndex(long baseOffset, long firstOffset, String cause) {
+        Segment segment = state.segments.floor(baseOffset);
+        Damage harm = segment == null
+                ? null
+                : new Damage(
+                                Damage.Kind.INDEX,
+                                segment.baseOffset(),
+                                Math.min(firstOffset, segment.baseOffset()),
+                                segment.endOffset(),
+                                cause)
+                        .within(state.localStartOffset, Long.MAX_VALUE);
+        if (harm != null) {
+            added.addAll(state.damage.widen(harm));
+        }
+    }
+
+    /** It is deleted by {@link #store}. */
+    public void distrustSnapshot(long offset) {
+        wrongSnapshots.add(offset);
+    }
+
+    /**
+     * Owner. See {@link ProducerStates#correct}. What has been derived from the wrong state since is distrusted.
+     *
+     * @param firstMisled no offset below it belongs to one of these transactions, by either account
+     */
+    public void correctTransactions(TransactionWatch since, Map<Long, Long> firstOffsets, long firstMisled) {
+        if (since.hasAborts()) {
+            for (Segment segment : state.segments.from(since.offset())) {
+                distrustIndex(
+                        segment.baseOffset(), firstMisled, "its .txnindex was written while batches were missing");
+            }
+        }
+        state.producers.correct(since, firstOffsets);
+        distrustSnapshotsAbove(since.offset() - 1);
+    }
+
+    /** Owner. See {@link ProducerStates#catchUp}. If they are news, the snapshots above an offset lack them too. */
+    public void catchUp(MissedBatches missed, long baseOffset, long nowMs) {
+        if (state.producers.catchUp(missed, nowMs)) {
+            distrustSnapshotsAbove(baseOffset);
+        }
+    }
+
+    /** Waits until a start would not believe what is distrusted. */
+    public void store() throws IOException {
+        for (long offset : wrongSnapshots) {
+            state.producers.deleteSnapshot(offset);
+        }
+        if (!wrongSnapshots.isEmpty()) {
+            DurableFiles.syncDirectory(state.files.directory());
+        }
+        state.damage.store();
+    }
+
+    /** Owner. After {@link #store}. */
+    public void onStored() {
+        state.producers.onSnapshotsDeleted();
+    }
+
+    /** Ends the watch, and reports the new damage. */
+    @Override
+    public void close() {
+        state.producers.endWatch();
+        added.forEach(state.checks.watcher()::onFound);
+    }
+
+    private void distrustSnapshotsAbove(long offset) {
+        snapshotOffsets().stream().filter(snapshot -> snapshot > offset).forEach(wrongSnapshots::add);
+    }
+}
