@@ -185,7 +185,7 @@ final class SegmentPositions {
         if (known != null && known.offset == offset && known.truncations == truncations) {
             return known.position;
         }
-        long entry = index.floorEntry(offset);
+        long entry = offset <= index.baseOffset() ? 0 : index.floorEntry(offset);
         if (OffsetIndex.positionOf(entry) >= t.endPosition() && offset >= t.endOffset()) {
             return BatchScan.NONE; // an append indexes its batches before it publishes them
         }
