@@ -42,7 +42,8 @@ public record StateCounts(
         };
     }
 
-    long bytes() {
+    /** Of all kinds. */
+    public long bytes() {
         return Stream.of(StateKind.values()).mapToLong(this::bytes).sum();
     }
 

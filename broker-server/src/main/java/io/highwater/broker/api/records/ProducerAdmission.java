@@ -4,9 +4,13 @@ import io.highwater.broker.limits.StateKind;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.partition.Partition;
 import io.highwater.coordination.txn.TransactionCoordination;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
@@ -18,13 +22,26 @@ import org.jspecify.annotations.Nullable;
 final class ProducerAdmission {
     private static final int MAX_WRITING = 10_000;
 
-    private final StateLimit limit;
+    /** Searches for a producer may ask so many replicas in a second. Beyond that, it counts as new. */
+    static final int MAX_ASKED_PER_SECOND = 1_000_000;
 
-    /** Known producers that have written at the limit, latest last. They may use more partitions. Guarded by this. */
+    private final StateLimit limit;
+    private final Supplier<Collection<Partition>> replicas;
+    private final LongSupplier clockMs;
+
+    /** Known producers that have written at the limit, latest last. They need no search. Guarded by this. */
     private final Set<Long> writing = new LinkedHashSet<>();
 
-    ProducerAdmission(StateLimit limit) {
+    // The searches of the current second. Guarded by this.
+    private long second;
+    private long askedReplicas;
+    private long lastNotFound = -1;
+
+    /** @param replicas all of this broker */
+    ProducerAdmission(StateLimit limit, Supplier<Collection<Partition>> replicas, LongSupplier clockMs) {
         this.limit = limit;
+        this.replicas = replicas;
+        this.clockMs = clockMs;
     }
 
     /** Why the batch is refused, or null. A transaction is never refused halfway. */
@@ -36,7 +53,11 @@ final class ProducerAdmission {
             return null;
         }
         long id = ProducedBatch.producerId(batch);
-        return admit(id, partition.knowsProducer(id)) || !partition.role().leading()
+        if (partition.knowsProducer(id)) {
+            remember(id);
+            return null;
+        }
+        return !partition.role().leading() || (limit.mayExistingGrow() && isRunning(id))
                 ? null
                 : limit.refuse(StateKind.PRODUCERS);
     }
@@ -56,15 +77,46 @@ final class ProducerAdmission {
         };
     }
 
-    private synchronized boolean admit(long id, boolean isKnown) {
-        if (!isKnown) {
-            return writing.contains(id) && limit.mayExistingGrow();
+    /** Whether a replica of this broker knows the producer. */
+    private boolean isRunning(long id) {
+        Collection<Partition> all = replicas.get();
+        synchronized (this) {
+            if (writing.contains(id)) {
+                return true;
+            }
+            if (!maySearch(id, all.size())) {
+                return false;
+            }
         }
+        if (all.stream().anyMatch(replica -> replica.knowsProducer(id))) {
+            remember(id);
+            return true;
+        }
+        synchronized (this) {
+            lastNotFound = id;
+        }
+        return false;
+    }
+
+    private boolean maySearch(long id, int replicaCount) {
+        long now = TimeUnit.MILLISECONDS.toSeconds(clockMs.getAsLong());
+        if (now != second) {
+            second = now;
+            askedReplicas = 0;
+            lastNotFound = -1;
+        }
+        if (id == lastNotFound || askedReplicas >= MAX_ASKED_PER_SECOND) {
+            return false;
+        }
+        askedReplicas += replicaCount;
+        return true;
+    }
+
+    private synchronized void remember(long id) {
         writing.remove(id);
         writing.add(id);
         if (writing.size() > MAX_WRITING) {
             writing.remove(writing.iterator().next());
         }
-        return true;
     }
 }

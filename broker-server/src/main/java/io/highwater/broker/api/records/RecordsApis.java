@@ -5,6 +5,7 @@ import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.replicas.Partitions;
+import io.highwater.broker.time.Clock;
 import io.highwater.broker.txn.TransactionVerifier;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.access.Access;
@@ -66,7 +67,7 @@ public final class RecordsApis {
             StateLimit limit,
             TransactionServices transactions) {
         PartitionsPerRequest named = new PartitionsPerRequest(image);
-        ProducerAdmission admission = new ProducerAdmission(limit);
+        ProducerAdmission admission = new ProducerAdmission(limit, partitions::hosted, Clock.SYSTEM::monotonicMs);
         router.handle(
                         ApiKeys.PRODUCE,
                         ProduceRequestData.class,

@@ -75,7 +75,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RecordHandlersTest {
-    private final ProducerAdmission admission = new ProducerAdmission(new StateLimit(1, () -> 0));
+    private final ProducerAdmission admission = new ProducerAdmission(new StateLimit(1, () -> 0), List::of, () -> 0);
     private Errors verdict = Errors.NONE;
 
     private static final short ALL = -1;

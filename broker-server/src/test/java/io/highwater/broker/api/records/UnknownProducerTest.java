@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Idempotent producers that a log does not know: they may go on with any sequence, and keep their order. */
 class UnknownProducerTest {
     private static final long PRODUCER = 7;
-    private final ProducerAdmission admission = new ProducerAdmission(new StateLimit(1, () -> 0));
+    private final ProducerAdmission admission = new ProducerAdmission(new StateLimit(1, () -> 0), List::of, () -> 0);
 
     private TestNode node;
     private ProduceHandler handler;
