@@ -137,9 +137,10 @@ public final class TestBroker {
         return directory;
     }
 
-    /** Whether it runs, paused or not. */
+    /** Whether it runs, paused or not. It stops by itself if an event loop ends or a mapped file fails. */
     public boolean isRunning() {
-        return running != null;
+        Broker broker = running;
+        return broker != null && !broker.isBroken();
     }
 
     /** Whether it is paused. */
@@ -169,9 +170,10 @@ public final class TestBroker {
     }
 
     private void start(StopRequest stopRequest, Duration atMost) {
-        if (running != null) {
+        if (isRunning()) {
             return;
         }
+        kill(); // waits for the end of one that has broken down
         ScheduledFuture<?> timeout =
                 network.clock().schedule(stopRequest::bySignal, atMost.toMillis(), TimeUnit.MILLISECONDS);
         network.relays().onUp(id);
@@ -279,9 +281,10 @@ public final class TestBroker {
      * @throws IllegalStateException if it runs
      */
     public void wipe() {
-        if (running != null) {
+        if (isRunning()) {
             throw new IllegalStateException("broker " + id + " runs");
         }
+        kill();
         events.record(id, "wiped");
         diskIsNew = true;
         if (Files.exists(directory)) {

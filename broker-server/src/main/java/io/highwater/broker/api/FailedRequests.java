@@ -1,5 +1,6 @@
 package io.highwater.broker.api;
 
+import io.highwater.broker.disk.FatalErrors;
 import io.highwater.controlplane.access.ErrorAnswers;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -39,6 +40,7 @@ final class FailedRequests {
      * @throws UnanswerableException if there is no response, so that the connection must be closed
      */
     ApiMessage answer(ApiRequest request, Throwable failure) throws UnanswerableException {
+        FatalErrors.check(failure);
         Throwable cause = ErrorAnswers.unwrap(failure);
         if (cause instanceof UnanswerableException known) {
             throw known;

@@ -10,6 +10,7 @@ import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.config.PluginSettings;
+import io.highwater.broker.disk.FatalErrors;
 import io.highwater.broker.fencing.EarlyFencing;
 import io.highwater.broker.fencing.FencingSettings;
 import io.highwater.broker.http.HttpEndpoint;
@@ -102,7 +103,7 @@ public final class Broker {
      * Starts a node and returns when it is ready.
      *
      * @param origin describes where the settings come from
-     * @param stopRequest checked during the start; afterwards the caller has to stop the node
+     * @param stopRequest checked during the start; afterwards the caller has to stop the node. Only after a breakdown it stops by itself
      * @throws StartRefusedException if it cannot start, or if a stop is requested during the start; then everything has
      *     been stopped again
      */
@@ -128,9 +129,11 @@ public final class Broker {
 
     private static Broker started(Broker broker) {
         boolean started = false;
+        Runnable unbind = FatalErrors.bindThread(broker.stopRequest::byBreakdown);
         try {
             broker.start();
             started = true;
+            var unused = broker.stopRequest.breakdown().thenRunAsync(broker::kill, StartSteps::runAside);
             return broker;
         } catch (ControlPlaneException | InvalidSettingException | DirectoryRefusedException | IOException e) {
             throw StartRefusedException.of(e);
@@ -140,6 +143,7 @@ public final class Broker {
             }
             throw e;
         } finally {
+            unbind.run();
             if (!started) {
                 broker.readiness.setNotReady("it is stopping");
                 broker.steps.undoQuietly();
@@ -166,6 +170,11 @@ public final class Broker {
     /** The ports by listener name, and the HTTP port with the name {@code highwater.http.port}. */
     public Map<String, Integer> ports() {
         return ports;
+    }
+
+    /** Whether the node has broken down, and stops or has stopped by itself. */
+    public boolean isBroken() {
+        return stopRequest.isBroken();
     }
 
     /** Stops the node. Failures are logged. Blocks. Idempotent. */
@@ -367,12 +376,21 @@ public final class Broker {
     private Vertx startVertx() {
         Vertx vertx = EventLoops.start();
         steps.done("the event loops", () -> awaitClosed("the event loops", vertx.close()));
+        steps.done("the watch of the event loops", new EventLoops(vertx).watch(stopRequest::byBreakdown)::run);
+        vertx.exceptionHandler(failure -> {
+            FatalErrors.check(failure, stopRequest::byBreakdown);
+            LOG.error("a task of an event loop has failed", failure);
+        });
+        if (LoggerFactory.getILoggerFactory().getClass().getName().endsWith("logback.classic.LoggerContext")) {
+            steps.done("the watch of logged errors", LoggedErrors.watch()::run);
+        }
         return vertx;
     }
 
     private void startHttp(StatusAssembly status, ReservedPorts held) throws IOException {
         if (config.http().port() >= 0) {
             HttpEndpoint http = status.http(readiness::reasonNotReady);
+            http.failHealthWhile(stopRequest::fault);
             if (isDryRun) {
                 http.dryRun();
                 return;

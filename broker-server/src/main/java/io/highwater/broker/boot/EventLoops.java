@@ -1,5 +1,6 @@
 package io.highwater.broker.boot;
 
+import io.highwater.broker.disk.FatalErrors;
 import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +46,25 @@ final class EventLoops {
             }
         }
         return loops.get(ThreadLocalRandom.current().nextInt(loops.size()));
+    }
+
+    /**
+     * Tells the node if a loop ends or meets a fatal error, until the result is run. Netty does not replace a loop, so its
+     * connections would never be served again.
+     */
+    Runnable watch(FatalErrors.Listener node) {
+        AtomicBoolean watching = new AtomicBoolean(true);
+        for (EventExecutor loop : loops) {
+            loop.execute(() -> {
+                var unused = FatalErrors.bindThread(node);
+            });
+            var unused = loop.terminationFuture().addListener(ended -> {
+                if (watching.get()) {
+                    node.onFatalError("an event loop has ended", ended.cause());
+                }
+            });
+        }
+        return () -> watching.set(false);
     }
 
     /** Netty's native epoll if it can be loaded, or else Java NIO. */

@@ -7,8 +7,11 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -22,6 +25,9 @@ final class StartSteps {
 
     /** Max time for undoing all steps. It ends a stop that hangs, in a plug-in for example. */
     static final long MAX_STOP_MS = 1_800_000;
+
+    /** Max time for one step after a breakdown. It may wait for a thread that has ended, and the others must follow. */
+    static final long MAX_BROKEN_STEP_MS = 2_000;
 
     private final Deque<Step> done = new ArrayDeque<>();
     private final long startNanos = System.nanoTime();
@@ -90,11 +96,8 @@ final class StartSteps {
         List<Step> steps = List.copyOf(done);
         done.clear();
         // On another thread, so that this one can report a step that takes long.
-        CompletableFuture<Void> undone = CompletableFuture.runAsync(() -> undo(steps, level, way), work -> {
-            Thread thread = new Thread(work, "highwater-stop");
-            thread.setDaemon(true);
-            thread.start();
-        });
+        CompletableFuture<Void> undone =
+                CompletableFuture.runAsync(() -> undo(steps, level, way), StartSteps::runAside);
         boolean interrupted = Thread.interrupted(); // an interrupted start must be undone too
         try {
             waits.stopping(() -> stopping + " to stop", undone, MAX_STOP_MS);
@@ -114,7 +117,7 @@ final class StartSteps {
             stopping = step.name;
             long startNanos = System.nanoTime();
             try {
-                way.apply(step).run();
+                undo(step, way);
                 long tookMs = millisSince(startNanos);
                 LOG.debug("stopped {} ({} ms)", step.name, tookMs);
                 if (tookMs >= SLOW_MS) {
@@ -129,6 +132,32 @@ final class StartSteps {
                         "stopped after {} ms{}",
                         millisSince(beginNanos),
                         slow.isEmpty() ? "" : ": " + String.join(", ", slow));
+    }
+
+    /** After a breakdown, even one during this step, nothing more is written and no step is awaited for long. */
+    private void undo(Step step, Function<Step, Undo> way) throws Exception {
+        FutureTask<@Nullable Void> task = new FutureTask<>(() -> {
+            (stopRequest.isBroken() ? step.abandon : way.apply(step)).run();
+            return null;
+        });
+        runAside(task);
+        while (true) {
+            try {
+                task.get(MAX_BROKEN_STEP_MS, TimeUnit.MILLISECONDS);
+                return;
+            } catch (TimeoutException e) {
+                if (stopRequest.isBroken()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Runs work on a thread of its own, which does not keep the JVM alive. */
+    static void runAside(Runnable work) {
+        Thread thread = new Thread(work, "highwater-stop");
+        thread.setDaemon(true);
+        thread.start();
     }
 
     private static long millisSince(long nanos) {

@@ -1,7 +1,11 @@
 package io.highwater.broker.boot;
 
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -10,10 +14,16 @@ import org.slf4j.LoggerFactory;
 public final class StopRequest {
     private static final Logger LOG = LoggerFactory.getLogger(StopRequest.class);
 
+    /** Max time between a breakdown and the stop, for writing its cause. */
+    private static final long LOG_WAIT_MS = 2_000;
+
     private final CountDownLatch asked = new CountDownLatch(1);
 
     /** Why the broker cannot continue; null if it can, or if a signal came first. */
     private volatile @Nullable String fault;
+
+    private final AtomicBoolean broken = new AtomicBoolean();
+    private final CompletableFuture<Void> breakdown = new CompletableFuture<>();
 
     /** A signal requested the stop. */
     public synchronized void bySignal() {
@@ -30,6 +40,47 @@ public final class StopRequest {
             fault = cause == null ? sentence : sentence + ": " + cause;
             asked.countDown();
         }
+    }
+
+    /**
+     * The broker cannot trust its own state, so it must end like a crash. This also overrides an orderly stop that has
+     * begun.
+     */
+    void byBreakdown(String sentence, @Nullable Throwable cause) {
+        if (!broken.compareAndSet(false, true)) {
+            return;
+        }
+        fault = cause == null ? sentence : sentence + ": " + cause;
+        // This thread may hold locks, so another one logs and stops. The timeout is for a log that blocks.
+        var unused = breakdown.completeOnTimeout(null, LOG_WAIT_MS, TimeUnit.MILLISECONDS);
+        asked.countDown();
+        Thread thread = new Thread(
+                () -> {
+                    LOG.error(
+                            "fatal: {}; the node stops at once, and recovers its logs at the next start",
+                            sentence,
+                            cause);
+                    breakdown.complete(null);
+                },
+                "highwater-breakdown");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Whether the broker has broken down. */
+    public boolean isBroken() {
+        return broken.get();
+    }
+
+    /** Completes when the broker has broken down and the cause is in the log. */
+    public CompletionStage<Void> breakdown() {
+        return breakdown.minimalCompletionStage();
+    }
+
+    /** Why the broker cannot continue; null if it can. */
+    @Nullable
+    String fault() {
+        return fault;
     }
 
     /** Whether a stop was requested. */
@@ -49,7 +100,7 @@ public final class StopRequest {
     }
 
     /** 1 after a fatal error, otherwise 0. */
-    public synchronized int exitCode() {
+    public int exitCode() {
         return fault == null ? 0 : 1;
     }
 

@@ -3,6 +3,7 @@ package io.highwater.broker.cleaner;
 import io.highwater.broker.cleaner.DirtyLogs.DirtyLog;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
+import io.highwater.broker.disk.FatalErrors;
 import io.highwater.broker.metrics.CleanerMetrics;
 import io.highwater.broker.metrics.CleanerMetrics.Pass;
 import io.highwater.broker.metrics.CleanerMetrics.Uncleanable;
@@ -122,7 +123,8 @@ public final class LogCleaner implements AutoCloseable {
                     skipped.clear();
                 }
             }
-        } catch (RuntimeException | OutOfMemoryError e) {
+        } catch (RuntimeException | OutOfMemoryError | InternalError e) {
+            FatalErrors.check(e);
             LOG.error("The log cleaner has failed, and tries again after log.cleaner.backoff.ms", e);
         }
     }

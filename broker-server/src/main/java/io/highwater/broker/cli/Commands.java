@@ -3,6 +3,7 @@ package io.highwater.broker.cli;
 import io.highwater.broker.api.CompatibilityStatement;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.cli.Arguments.WrongUsageException;
+import io.highwater.broker.disk.FatalErrors;
 import java.io.PrintStream;
 import java.util.List;
 
@@ -77,6 +78,7 @@ public final class Commands {
     public static void main(String[] words) {
 
         if (words.length > 0 && words[0].equals("start")) {
+            Thread.setDefaultUncaughtExceptionHandler(FatalErrors::onUncaught);
             Thread loader = new Thread(Commands::initializeSlowClasses, "highwater-class-loader");
             loader.setDaemon(true);
             loader.start();

@@ -15,6 +15,8 @@ final class StartCommand implements Command {
     public int run(Arguments arguments) throws InterruptedException {
         StopRequest stop = new StopRequest();
         StopSignals.install(stop::bySignal);
+        // No step of an orderly stop is needed after a breakdown, and each could hang. Closed sockets tell the others.
+        var unused = stop.breakdown().thenRun(() -> Runtime.getRuntime().halt(stop.exitCode()));
         BrokerConfig config = arguments.config();
         if (arguments.format()) {
             Broker.format(config);
@@ -23,6 +25,7 @@ final class StartCommand implements Command {
         try {
             broker = Broker.start(config, arguments.origin(), stop);
         } catch (StartRefusedException e) {
+            awaitHalt(stop);
             if (stop.isAsked() && stop.exitCode() == 0) {
                 LOG.info("stopped while starting");
                 return 0;
@@ -30,7 +33,16 @@ final class StartCommand implements Command {
             throw e;
         }
         stop.await();
+        awaitHalt(stop);
         broker.stop();
+        awaitHalt(stop);
         return stop.exitCode();
+    }
+
+    /** An exit must not come before the cause of a breakdown is in the log. */
+    private static void awaitHalt(StopRequest stop) {
+        if (stop.isBroken()) {
+            stop.breakdown().toCompletableFuture().join();
+        }
     }
 }

@@ -77,7 +77,8 @@ public class DiskWorkers implements AutoCloseable {
             try {
                 promise.complete(work.call());
             } catch (Throwable e) {
-                promise.fail(e);
+                FatalErrors.check(e);
+                promise.tryFail(e);
             }
         };
         if (executor.getQueue().size() >= MAX_WAITING) {
@@ -151,6 +152,7 @@ public class DiskWorkers implements AutoCloseable {
         try {
             work.run();
         } catch (Throwable e) {
+            FatalErrors.check(e);
             LOG.error("{} failed", name, e);
         }
     }

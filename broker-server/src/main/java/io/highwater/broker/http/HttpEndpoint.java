@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code /metrics} in Prometheus' text format, {@code /healthz} (the process answers) and {@code /readyz} (it serves
+ * {@code /metrics} in Prometheus' text format, {@code /healthz} (no fatal error) and {@code /readyz} (it serves
  * clients).
  */
 public final class HttpEndpoint {
@@ -46,6 +46,7 @@ public final class HttpEndpoint {
     private final Scrapes scrapes = new Scrapes();
     private final @Nullable HttpRights rights;
     private @Nullable HttpServer server;
+    private volatile Supplier<@Nullable String> fault = () -> null;
 
     /**
      * With nothing but metrics and health, for everybody; see
@@ -248,14 +249,27 @@ public final class HttpEndpoint {
         }
         switch (request.path()) {
             case "/metrics" -> scrape(request);
-            case "/healthz" -> answer(request, OK, TEXT, "ok\n");
+            case "/healthz" -> healthy(request);
             case "/readyz" -> ready(request);
             default -> answer(request, NOT_FOUND, TEXT, "there are /metrics, /healthz, /readyz and /api/\n");
         }
     }
 
+    /** @param fault why the node cannot continue, or null if it can; asked on event loops */
+    public void failHealthWhile(Supplier<@Nullable String> fault) {
+        this.fault = fault;
+    }
+
+    private void healthy(HttpServerRequest request) {
+        if (fault.get() == null) {
+            answer(request, OK, TEXT, "ok\n");
+        } else {
+            answer(request, UNAVAILABLE, TEXT, "stopping after a fatal error; the log has the cause\n");
+        }
+    }
+
     private void ready(HttpServerRequest request) {
-        String reason = notReadyBecause.get();
+        String reason = fault.get() == null ? notReadyBecause.get() : "it is stopping";
         if (reason == null) {
             answer(request, OK, TEXT, "ready\n");
         } else {

@@ -4,6 +4,7 @@ import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.Client;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.UnanswerableException;
+import io.highwater.broker.disk.FatalErrors;
 import io.highwater.broker.metrics.NetworkMetrics;
 import io.highwater.broker.quota.ConnectionQuota;
 import io.highwater.broker.security.LogText;
@@ -358,6 +359,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable thrown) {
+        FatalErrors.check(thrown);
         // This is how the TLS handler wraps its exceptions.
         Throwable cause = thrown instanceof DecoderException && thrown.getCause() != null ? thrown.getCause() : thrown;
         if (cause instanceof FrameException || cause instanceof SSLException) {

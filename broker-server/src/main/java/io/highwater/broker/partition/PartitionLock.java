@@ -1,5 +1,6 @@
 package io.highwater.broker.partition;
 
+import io.highwater.broker.disk.FatalErrors;
 import io.highwater.broker.time.Deadlines;
 import io.highwater.broker.watch.WatchedLock;
 import io.highwater.controlplane.ControlPlaneException;
@@ -61,6 +62,9 @@ final class PartitionLock {
             left = transition.apply(role, services.clock().monotonicMs());
         } catch (RuntimeException e) {
             left = transition.onBug(e);
+        } catch (InternalError e) {
+            FatalErrors.check(e);
+            left = transition.onBug(new IllegalStateException("a change of " + topicPartition + " broke off", e));
         } finally {
             lock.unlock();
         }

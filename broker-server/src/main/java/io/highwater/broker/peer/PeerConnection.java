@@ -1,5 +1,6 @@
 package io.highwater.broker.peer;
 
+import io.highwater.broker.disk.FatalErrors;
 import io.highwater.broker.watch.ThreadActivity;
 import io.highwater.wire.frame.FrameDecoder;
 import io.highwater.wire.frame.FrameReceiveAllocator;
@@ -157,6 +158,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        FatalErrors.check(cause);
         fail(cause instanceof IOException io ? io : new IOException(cause.getMessage(), cause));
     }
 

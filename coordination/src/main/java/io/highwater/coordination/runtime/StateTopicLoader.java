@@ -22,6 +22,7 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.Deserializer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Loads the state of a partition from its log: all records and transaction markers, up to the log end. Has its own
@@ -127,7 +128,9 @@ final class StateTopicLoader implements CoordinatorLoader<CoordinatorRecord> {
             LoadSummary summary = replay.run();
             terms.onLoadEnded(partition.partition(), load, () -> loaded.complete(summary));
         } catch (Throwable e) {
-            LOG.debug("Loading {} ended at offset {}", partition, replay.offset, e);
+            LOG.atLevel(e instanceof Error ? Level.ERROR : Level.DEBUG)
+                    .setCause(e)
+                    .log("Loading {} ended at offset {}", partition, replay.offset);
             terms.onLoadEnded(partition.partition(), load, () -> {
                 LOG.warn("Cannot load {}, failed at offset {}: {}", partition, replay.offset, e.toString());
                 loaded.completeExceptionally(e);

@@ -65,7 +65,10 @@ final class LogReader {
                     return slice;
                 }
                 checked.checkMaySkip(segment, fetchOffset, bound);
-            } catch (CorruptRecordException | InternalError e) { // the second if a mapped file has been cut
+            } catch (CorruptRecordException | InternalError e) {
+                if (e instanceof InternalError && !segment.hasLostPages()) {
+                    throw e; // it may come from any other file that this thread has read
+                }
                 if (truncations != state.truncations()) {
                     break;
                 }

@@ -105,6 +105,12 @@ final class IndexFile {
         return wasFoundShort || (long) entries * entrySize > path().toFile().length();
     }
 
+    /** Whether the file is shorter than its mapping. Unless it was trimmed, something else has cut it. */
+    boolean endsBeforeMapping() {
+        MappedRegion current = region;
+        return current != null && path().toFile().length() < current.sizeBytes();
+    }
+
     /** Number of entries; maps the file if necessary. */
     int entries() throws IOException {
         if (region == null) {

@@ -63,6 +63,9 @@ final class LogFile implements Closeable {
     /** Length of the file in bytes, at or above {@link #end}. Guarded by this. */
     private int length;
 
+    /** For {@link #takeBack}. Guarded by this. */
+    private int lengthBeforeAppend;
+
     /**
      * Whether the file is longer than its data, because it was truncated while there were readers; see {@link #trim}.
      */
@@ -186,6 +189,18 @@ final class LogFile implements Closeable {
             throw e;
         }
         appended(size);
+    }
+
+    /** Removes the bytes of the last append, which no reader has seen. */
+    synchronized void takeBack(int oldEnd) throws IOException {
+        end = oldEnd;
+        if (lengthBeforeAppend > end) {
+            zero(end, length); // readers from before a truncation may still use these pages
+            mark();
+            hasZeros = true;
+        } else {
+            cut();
+        }
     }
 
     /** Memory that covers at least the first {@code end} bytes; those must have been written. */
@@ -351,6 +366,7 @@ final class LogFile implements Closeable {
 
     private void appended(int size) throws IOException {
         modifiedMs = System.currentTimeMillis();
+        lengthBeforeAppend = length;
         end += size;
         if (end >= length) {
             length = end;

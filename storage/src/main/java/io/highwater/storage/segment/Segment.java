@@ -134,18 +134,54 @@ public final class Segment {
      * Appends complete batches, which become visible together. Their offsets must be assigned, ascend, and
      * {@link #fits fit}.
      *
-     * @throws IOException if they could not be written; the segment is then unchanged
+     * @throws IOException if they could not be written, or an index was cut; the segment then has none of their bytes
      */
     public void append(ByteBuffer batches) throws IOException {
         handles.run(() -> {
-            SegmentTail before = timestamps.withLargest();
-            int start = batches.position();
-            space.reserve(batches.remaining());
-            logFile.append(batches);
-            batches.position(start);
-            positions.publish(indexer.add(batches, before));
-            hotTail.appended(BatchHeader.baseOffset(batches, start), before.endPosition());
+            try {
+                write(batches);
+            } catch (IOException | RuntimeException | Error e) {
+                takeBackUnpublished(e);
+                if (e instanceof InternalError) {
+                    requireWholeIndexes();
+                }
+                throw e;
+            }
         });
+    }
+
+    private void write(ByteBuffer batches) throws IOException {
+        SegmentTail before = timestamps.withLargest();
+        int start = batches.position();
+        long firstOffset = BatchHeader.baseOffset(batches, start);
+        space.reserve(batches.remaining());
+        logFile.append(batches);
+        batches.position(start);
+        positions.publish(indexer.add(batches, before));
+        hotTail.appended(firstOffset, before.endPosition());
+    }
+
+    /** Otherwise the next append would write the same offsets behind these bytes. */
+    private void takeBackUnpublished(Throwable cause) {
+        try {
+            if (logFile.end() > sizeBytes()) {
+                logFile.takeBack(sizeBytes());
+                if (!(cause instanceof InternalError)) { // then the log is not written again before its recovery
+                    indexer.truncateTo(endOffset());
+                }
+            }
+        } catch (IOException e) {
+            cause.addSuppressed(e);
+        }
+    }
+
+    /** A fault in a mapped page concerns only this log if one of the files that an append uses was cut. */
+    private void requireWholeIndexes() throws IOException {
+        for (IndexFile index : List.of(indexes.offsets().file(), indexes.times().file())) {
+            if (!space.isSealed() && index.endsBeforeMapping()) {
+                throw new IOException(index.path() + " was cut while it was open");
+            }
+        }
     }
 
     /**

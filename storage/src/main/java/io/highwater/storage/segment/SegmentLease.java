@@ -115,6 +115,11 @@ public final class SegmentLease implements AutoCloseable {
                 && handles().get(() -> segment.logFile().channel().size() < sizeBytes);
     }
 
+    /** Whether one of its files was cut, which explains an {@link InternalError} during a read. */
+    public boolean hasLostPages() throws IOException {
+        return isCut() || segment.condition().shortenedIndex() != null;
+    }
+
     /** Reads from a position until the buffer is full or the file ends, which something else may have cut. */
     public void readExisting(ByteBuffer buffer, int position) throws IOException {
         handles().run(() -> {

@@ -64,6 +64,22 @@ class SegmentTest {
         assertThatThrownBy(() -> lease.positionBefore(1)).isInstanceOf(IllegalStateException.class);
     }
 
+    @Test
+    void anAppendThatFailsAfterItsWriteLeavesNoBytesForTheRetryToRepeat() throws IOException {
+        Segment segment =
+                SegmentFactory.create(directory, 0, new SegmentConfig(1 << 20, 4096, 4096, 0, new OpenSegments(1)), 0);
+        append(segment, 0);
+        append(segment, 1);
+        int sizeOfTwo = segment.sizeBytes();
+
+        assertThatThrownBy(() -> append(segment, 0)).as("the index refuses it").isInstanceOf(RuntimeException.class);
+
+        assertThat(segment.path()).hasSize(sizeOfTwo);
+        append(segment, 2);
+        assertThat(segment.path()).hasSize(sizeOfTwo / 2 * 3L).hasSize(segment.sizeBytes());
+        segment.discard();
+    }
+
     private static void append(Segment segment, long offset) throws IOException {
         segment.append(MemoryRecords.withRecords(
                         RecordBatch.CURRENT_MAGIC_VALUE,

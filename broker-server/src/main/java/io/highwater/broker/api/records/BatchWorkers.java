@@ -1,5 +1,6 @@
 package io.highwater.broker.api.records;
 
+import io.highwater.broker.disk.FatalErrors;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -23,6 +24,7 @@ public final class BatchWorkers implements Executor, AutoCloseable {
                 count, count, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
                     Thread thread = new Thread(task, "highwater-batches-" + number.incrementAndGet());
                     thread.setDaemon(true);
+                    thread.setUncaughtExceptionHandler(FatalErrors::onUncaught);
                     return thread;
                 });
         threads.allowCoreThreadTimeOut(true);

@@ -112,7 +112,7 @@ final class ShareFetchOperation {
                 if (!read.acquire(rest, maxBytes - bytes, bytes == 0, plaintext, mayBlock)) {
                     return false;
                 }
-            } catch (IOException | RuntimeException | InternalError e) { // the last if a mapped file has been cut
+            } catch (IOException | RuntimeException e) {
                 LOG.warn(
                         "Share group {} cannot read {}",
                         read.id().group(),

@@ -73,7 +73,7 @@ final class SliceBatches implements LogBatches {
             passed.add(current);
             isDeliverable = !batch.isControlBatch() && !Objects.equals(batch.countOrNull(), 0) && !isAborted(batch);
             return true;
-        } catch (KafkaException | InternalError damaged) { // the second if the mapped file has been cut
+        } catch (KafkaException damaged) {
             return false;
         }
     }
