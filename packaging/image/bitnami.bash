@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # `run` sources this file, and sets kafka_home, file and format_options
+# shellcheck shell=bash disable=SC2154 # `run` sources this file, and sets kafka_home, file and the options of format
 # The conventions of the image bitnami/kafka: its defaults, and the variables that are not settings. They only add
 # settings that the user has not given.
 declare -A settings
@@ -94,7 +94,7 @@ apply_bitnami_conventions() {
         say "/docker-entrypoint-initdb.d is ignored: run its scripts in the container's command, before $0"
     fi
     name_ignored 'no settings files for clients are written' KAFKA_CLIENT_{LISTENER_NAME,SASL_MECHANISM}
-    if [ -n "${KAFKA_INITIAL_CONTROLLERS:-}" ]; then format_options+=(--initial-controllers "$KAFKA_INITIAL_CONTROLLERS"); fi
+    if [ -n "${KAFKA_INITIAL_CONTROLLERS:-}" ]; then voter_options=(--initial-controllers "$KAFKA_INITIAL_CONTROLLERS"); fi
     if [ -n "$file" ]; then
         name_ignored "the settings are in $file" "${!KAFKA_TLS_@}" KAFKA_CERTIFICATE_PASSWORD \
             KAFKA_CLIENT_{USERS,PASSWORDS} KAFKA_{INTER_BROKER,CONTROLLER}_{USER,PASSWORD}
@@ -111,5 +111,5 @@ apply_bitnami_conventions() {
     default_quorum
     secure_listeners
     # Voters and first users belong to the metadata, which only controllers format.
-    if [[ ${settings[process.roles]:-controller} != *controller* ]]; then format_options=(); fi
+    if [[ ${settings[process.roles]:-controller} != *controller* ]]; then format_options=() voter_options=(); fi
 }

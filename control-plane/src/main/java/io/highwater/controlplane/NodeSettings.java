@@ -1,5 +1,6 @@
 package io.highwater.controlplane;
 
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -46,6 +47,8 @@ public record NodeSettings(
         ConfigDef brokerDefinition,
         BiConsumer<String, String> groupSettingCheck) {
 
+    private static final Set<String> LOOPBACK_NAMES = Set.of("localhost", "127.0.0.1", "::1");
+
     public NodeSettings {
         roles = Set.copyOf(roles);
         logDirectories = logDirectories.stream().map(NodeSettings::absolute).toList();
@@ -84,6 +87,22 @@ public record NodeSettings(
         return controllerEndpoints.stream()
                 .filter(endpoint -> endpoint.listener().equals(controllerListenerNames.get(0)))
                 .findFirst();
+    }
+
+    /** Whether this address is that of this node's controller, by its text. */
+    public boolean isOwnController(InetSocketAddress server) {
+        return quorumEndpoint()
+                .filter(own -> own.port() == server.getPort()
+                        && (own.host().equals(server.getHostString())
+                                || LOOPBACK_NAMES.contains(server.getHostString())))
+                .isPresent();
+    }
+
+    /** Whether other machines may be able to call this node's controller. */
+    public boolean hasReachableController() {
+        return quorumEndpoint()
+                .filter(own -> !LOOPBACK_NAMES.contains(own.host()))
+                .isPresent();
     }
 
     /** Every directory with a {@code meta.properties}: the log directories and the one of the metadata log. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.controlplane.format.NodeFormat;
+import io.highwater.controlplane.format.OtherControllers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,7 +61,12 @@ class CredentialsTest {
                 .brokerEndpoint(TestNode.endpoint("PLAINTEXT", 9093))
                 .controllerEndpoint(TestNode.endpoint("CONTROLLER", 9094))
                 .build();
-        NodeFormat.format(settings, null, null, List.of("SCRAM-SHA-512=[name=alice,password=secret]"));
+        NodeFormat.format(
+                settings,
+                null,
+                null,
+                List.of("SCRAM-SHA-512=[name=alice,password=secret]"),
+                OtherControllers.NOT_ASKED);
 
         TestNode node = start().registered();
 

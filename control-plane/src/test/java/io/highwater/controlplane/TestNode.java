@@ -3,7 +3,10 @@ package io.highwater.controlplane;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
 import io.highwater.controlplane.boot.KRaftControlPlane;
+import io.highwater.controlplane.format.InitialVoters;
 import io.highwater.controlplane.format.NodeFormat;
+import io.highwater.controlplane.format.OtherControllers;
+import io.highwater.controlplane.quorum.StaticConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -103,9 +106,16 @@ public final class TestNode implements AutoCloseable {
      * As the first start of a new cluster does it: a controller among others has to be told that its directory is new.
      */
     private static NodeIdentity formatted(NodeSettings settings, @Nullable String clusterId) {
-        return NodeFormat.isFormatted(settings)
-                ? NodeFormat.readOrFormat(settings, clusterId)
-                : NodeFormat.format(settings, clusterId);
+        if (NodeFormat.isFormatted(settings)) {
+            return NodeFormat.readOrFormat(settings, clusterId);
+        }
+        boolean begins = new StaticConfig(settings.properties())
+                .quorumBootstrapServers().stream().allMatch(settings::isOwnController);
+        return NodeFormat.formatForStart(
+                settings,
+                clusterId,
+                begins && settings.isController() ? InitialVoters.standalone() : InitialVoters.joining(),
+                OtherControllers.NOT_ASKED);
     }
 
     public static Endpoint endpoint(String name, int port) {

@@ -31,9 +31,12 @@ import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.NodeSettings;
+import io.highwater.controlplane.PeerAddresses;
 import io.highwater.controlplane.SupportedFeatures;
+import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.PluginFailure;
 import io.highwater.controlplane.boot.KRaftControlPlane;
+import io.highwater.controlplane.format.InitialVoters;
 import io.highwater.controlplane.format.NodeFormat;
 import io.highwater.controlplane.monitoring.TelemetryExporters;
 import io.highwater.storage.dir.DirectoryRefusedException;
@@ -48,6 +51,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -127,6 +133,33 @@ public final class Broker {
                 .undoQuietly();
     }
 
+    /** Opens only the controller's listeners for a moment, and writes nothing. See {@link QuorumCallers}. */
+    static Optional<String> listenForCallers(BrokerConfig config) {
+        QuorumCallers callers = new QuorumCallers();
+        TestHooks hooks =
+                new TestHooks(callers, PeerAddresses.NONE, Authorizer.ALLOWS_EVERYTHING, UnaryOperator.identity(), 0);
+        Broker broker = new Broker(config, "a wait for callers", new StopRequest(), hooks, false);
+        try {
+            NodeIdentity nobody = new NodeIdentity(
+                    Objects.requireNonNullElse(config.getString(CLUSTER_ID), ""),
+                    config.nodeId(),
+                    List.of(),
+                    List.of(),
+                    true);
+            NodeParts node = broker.buildNode(Node.settings(config), nobody);
+            try (ReservedPorts held = ReservedPorts.of(config.controllerListeners())) {
+                broker.openControllerListeners(node, held);
+            }
+            return callers.await();
+        } catch (IOException | RuntimeException e) {
+            // A directory can be formatted where the node cannot run.
+            LOG.warn("cannot listen for other controllers, which would show that the quorum exists: {}", Reason.of(e));
+            return Optional.empty();
+        } finally {
+            broker.steps.undoQuietly();
+        }
+    }
+
     private static Broker started(Broker broker) {
         boolean started = false;
         Runnable unbind = FatalErrors.bindThread(broker.stopRequest::byBreakdown);
@@ -153,14 +186,25 @@ public final class Broker {
 
     /**
      * Formats the log directories of a new node, like {@code highwater format}. Formatted directories stay as they are.
+     * The caller vouches for static voters: the others are not asked.
      *
      * @throws StartRefusedException if this fails
      */
     public static void format(BrokerConfig config) {
+        format(config, config.quorumVoters().isEmpty() ? null : InitialVoters.joining());
+    }
+
+    /**
+     * The same with the first voters of a dynamic quorum.
+     *
+     * @param voters null if the user has named none
+     */
+    public static void format(BrokerConfig config, @Nullable InitialVoters voters) {
         NodeSettings settings = Node.settings(config);
         try {
             if (!NodeFormat.isFormatted(settings)) {
-                var unused = NodeFormat.format(settings, config.getString(CLUSTER_ID));
+                var unused = NodeFormat.formatForStart(
+                        settings, config.getString(CLUSTER_ID), voters, new AskedControllers(config));
             }
         } catch (ControlPlaneException e) {
             throw new StartRefusedException(Reason.of(e), e);
@@ -217,7 +261,11 @@ public final class Broker {
             DiskRoom.check(settings.allDirectories(), DiskRoom.LEAST_BYTES);
             StartChecks.requireDirectories(config, settings);
             List<LogDirectory> directories = openDirectories();
-            NodeParts node = buildNode(settings, directories);
+            NodeIdentity identity = NodeFormat.readOrFormat(settings, config.getString(CLUSTER_ID));
+            for (LogDirectory directory : directories) {
+                directory.refreshIdentity();
+            }
+            NodeParts node = buildNode(settings, identity);
             StatusAssembly status = new StatusAssembly(node, steps);
             startHttp(status, held);
 
@@ -271,12 +319,7 @@ public final class Broker {
         return fencing;
     }
 
-    private NodeParts buildNode(NodeSettings settings, List<LogDirectory> directories)
-            throws DirectoryRefusedException {
-        NodeIdentity identity = NodeFormat.readOrFormat(settings, config.getString(CLUSTER_ID));
-        for (LogDirectory directory : directories) {
-            directory.refreshIdentity();
-        }
+    private NodeParts buildNode(NodeSettings settings, NodeIdentity identity) {
         Metrics metrics = new Metrics(config.nodeId(), Dialects.of(config.getList("highwater.metrics.dialects")));
         Vertx vertx = startVertx();
         steps.done("metrics", metrics::close);

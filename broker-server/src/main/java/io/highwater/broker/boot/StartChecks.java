@@ -4,6 +4,7 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.replicas.DiskReserve;
 import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.controlplane.NodeSettings;
+import io.highwater.controlplane.format.InitialVoters;
 import io.highwater.controlplane.format.NodeFormat;
 import io.highwater.storage.dir.DirectoryRefusedException;
 import io.highwater.storage.dir.LogDirectory;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
 
 /** Finds what would stop a start, with the start's own code. Changes nothing in the node's directories. */
 public final class StartChecks {
@@ -30,18 +32,18 @@ public final class StartChecks {
 
     /** Returns one sentence for each problem. */
     public static List<String> run(BrokerConfig config) {
-        return run(config, false);
+        return run(config, false, null);
     }
 
     /** The same for a start that may format empty directories first. */
-    public static List<String> run(BrokerConfig config, boolean formats) {
+    public static List<String> run(BrokerConfig config, boolean formats, @Nullable InitialVoters voters) {
         List<String> findings = new ArrayList<>();
         try (ReservedPorts ports = ReservedPorts.of(config)) {
             assert !ports.byListener().isEmpty();
         } catch (StartRefusedException e) {
             findings.add(Reason.of(e));
         }
-        findings.addAll(ofDirectories(config, Node.settings(config), formats));
+        findings.addAll(ofDirectories(config, Node.settings(config), formats, voters));
         try {
             dryRun(config);
         } catch (IOException e) {
@@ -54,13 +56,14 @@ public final class StartChecks {
 
     /** @throws StartRefusedException with the first problem */
     static void requireDirectories(BrokerConfig config, NodeSettings settings) {
-        List<String> findings = ofDirectories(config, settings, false);
+        List<String> findings = ofDirectories(config, settings, false, null);
         if (!findings.isEmpty()) {
             throw new StartRefusedException(findings.get(0));
         }
     }
 
-    private static List<String> ofDirectories(BrokerConfig config, NodeSettings settings, boolean formats) {
+    private static List<String> ofDirectories(
+            BrokerConfig config, NodeSettings settings, boolean formats, @Nullable InitialVoters voters) {
         List<String> findings = new ArrayList<>();
         for (Path directory : settings.allDirectories()) {
             checkDirectory(directory, findings);
@@ -71,7 +74,7 @@ public final class StartChecks {
         }
         try {
             if (formats) {
-                NodeFormat.checkWithFormat(settings, config.getString(CLUSTER_ID));
+                NodeFormat.checkWithFormat(settings, config.getString(CLUSTER_ID), voters);
             } else {
                 NodeFormat.check(settings, config.getString(CLUSTER_ID));
             }
@@ -96,7 +99,7 @@ public final class StartChecks {
             settings.put("log.dirs", scratch.toString());
             settings.putIfAbsent(CLUSTER_ID, Uuid.randomUuid().toString());
             BrokerConfig moved = BrokerConfig.of(settings);
-            Broker.format(moved);
+            Broker.format(moved, InitialVoters.joining());
             Broker.dryRun(moved);
         } finally {
             Utils.delete(scratch.toFile());

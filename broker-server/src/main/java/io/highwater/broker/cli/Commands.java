@@ -54,7 +54,8 @@ public final class Commands {
             "",
             "with start, and with doctor to check such a start:",
             "  --format                     format empty log directories first. Only for a node's first start:",
-            "                               later, an empty directory may be a disk that is not mounted");
+            "                               later, an empty directory may be a disk that is not mounted.",
+            "                               Takes --standalone, --initial-controllers or --no-initial-controllers");
 
     /**
      * Classes of libraries that take long to initialize, in the order in which a start needs them. Most of a start is
@@ -120,8 +121,9 @@ public final class Commands {
                 throw new WrongUsageException(
                         words[0] + " takes no cluster id: it is for format, or --set highwater.cluster.id=ID");
             }
-            if (arguments.voters() != null && !words[0].equals("format")) {
-                throw new WrongUsageException(words[0] + " takes no initial controllers: they are for format");
+            if (arguments.voters() != null && !words[0].equals("format") && !arguments.format()) {
+                throw new WrongUsageException(
+                        words[0] + " takes no initial controllers: they are for format, or need --format");
             }
             if (!arguments.scramUsers().isEmpty() && !words[0].equals("format")) {
                 throw new WrongUsageException(words[0] + " takes no SCRAM users: they are for format");

@@ -24,7 +24,7 @@ final class DoctorCommand implements Command {
     @Override
     public int run(Arguments arguments) {
         BrokerConfig config = arguments.config();
-        List<String> findings = StartChecks.run(config, arguments.format());
+        List<String> findings = StartChecks.run(config, arguments.format(), arguments.voters());
         config.warnings().forEach(warning -> out.println("warning: " + warning));
         SecurityWarnings.of(config, Instant.now()).forEach(warning -> out.println("warning: " + warning));
         findings.forEach(finding -> out.println("error: " + finding));

@@ -1,5 +1,6 @@
 package io.highwater.broker.cli;
 
+import io.highwater.broker.boot.AskedControllers;
 import io.highwater.broker.boot.Node;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
@@ -34,7 +35,8 @@ final class FormatCommand implements Command {
                 out.println("All log directories are formatted already.");
                 return 0;
             }
-            NodeIdentity identity = NodeFormat.format(settings, clusterId, arguments.voters(), arguments.scramUsers());
+            NodeIdentity identity = NodeFormat.format(
+                    settings, clusterId, arguments.voters(), arguments.scramUsers(), new AskedControllers(config));
             out.println("Formatted for node " + identity.nodeId() + " of cluster " + identity.clusterId() + ":");
             for (LogDirectoryIdentity directory : identity.directories()) {
                 out.println("  " + directory.path() + " (directory id " + directory.id() + ")");

@@ -19,7 +19,7 @@ final class StartCommand implements Command {
         var unused = stop.breakdown().thenRun(() -> Runtime.getRuntime().halt(stop.exitCode()));
         BrokerConfig config = arguments.config();
         if (arguments.format()) {
-            Broker.format(config);
+            Broker.format(config, arguments.voters());
         }
         Broker broker;
         try {

@@ -117,7 +117,7 @@ class CommandsTest {
         };
 
         assertThat(run(with(voter, "doctor")).out).contains("highwater format -c FILE -t", "It would not start.");
-        assertThat(run(with(voter, "format", "-t", "AAAAAAAAAAAAAAAAAAAAAQ")).exitCode)
+        assertThat(run(with(voter, "format", "-t", "AAAAAAAAAAAAAAAAAAAAAQ", "--no-initial-controllers")).exitCode)
                 .isZero();
         assertThat(run(with(voter, "doctor")).out).contains("It would start.");
     }

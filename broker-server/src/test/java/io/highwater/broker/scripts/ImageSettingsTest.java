@@ -51,6 +51,7 @@ class ImageSettingsTest {
                 "KAFKA_HIGHWATER_CLUSTER_ID=mine | highwater.cluster.id=mine",
                 "CLUSTER_ID= | highwater.cluster.id=5L6g3nShT-eMCtK--X86sw",
                 "KAFKA_NODE_ID_COMMAND=echo 7 | node.id=7",
+                "HIGHWATER_FIRST_VOTER=0 | highwater: HIGHWATER_FIRST_VOTER is ignored: the voters are listed",
                 "KAFKA_INITIAL_CONTROLLERS=0@a:1:x,1@b:2:y | controller.quorum.bootstrap.servers=a:1,b:2",
                 "KAFKA_LISTENER_NAME_A_SCRAM-SHA-256_X=1 | listener.name.a.scram-sha-256.x=1",
                 "KAFKA_TLS_TYPE=PEM | highwater: KAFKA_TLS_TYPE is ignored: no listener uses TLS"
@@ -72,6 +73,15 @@ class ImageSettingsTest {
         assertThat(run().endsWith(0))
                 .contains("broker.rack=a", "node.id=0", "highwater.cluster.id=stored")
                 .doesNotContain("/var/lib/kafka");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, --standalone", "1, --no-initial-controllers", "none, --no-initial-controllers"})
+    void oneVariableSaysWhoBeginsADynamicQuorum(String firstVoter, String option) throws Exception {
+        assertThat(run("KAFKA_CFG_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=a:1,b:2", "HIGHWATER_FIRST_VOTER=" + firstVoter)
+                        .endsWith(0)
+                        .lines())
+                .contains("start", "--format", option);
     }
 
     @Test

@@ -32,6 +32,11 @@ final class DirectoryContent {
         return list(directory).stream().anyMatch(DirectoryContent::isData);
     }
 
+    /** Whether a node has run with a metadata log here. */
+    static boolean holdsMetadata(Path directory) {
+        return isData(directory.resolve(METADATA_LOG));
+    }
+
     /** Whether the metadata log is here. */
     static boolean holdsMetadataLog(Path directory) {
         return Files.isDirectory(directory.resolve(METADATA_LOG));

@@ -37,13 +37,15 @@ final class FormattedDirectories {
     private final NodeSettings settings;
     private final StaticConfig config;
     private final MetaPropertiesEnsemble found;
+    private final FirstVoters firstVoters;
     private final StartRules rules;
 
     private FormattedDirectories(NodeSettings settings, StaticConfig config, MetaPropertiesEnsemble found) {
         this.settings = settings;
         this.config = config;
         this.found = found;
-        this.rules = new StartRules(settings, config);
+        this.firstVoters = new FirstVoters(settings, config, FirstVoters.Wording.ofProcess());
+        this.rules = new StartRules(settings, config, firstVoters);
     }
 
     static FormattedDirectories load(NodeSettings settings) {
@@ -113,25 +115,33 @@ final class FormattedDirectories {
         return found.emptyLogDirs().isEmpty();
     }
 
-    /** The first voters if the node was not formatted with the command. */
-    InitialVoters likelyVoters() {
-        return rules.likelyVoters();
-    }
-
     /** Nodes that format themselves would each invent another cluster id. */
-    void requireClusterIdUnlessAlone(@Nullable String wished) {
-        if (lacksClusterId(wished) && settings.isController() && !rules.isOnlyVoter()) {
+    void requireClusterIdUnlessAlone(@Nullable String wished, @Nullable InitialVoters named) {
+        boolean isAlone = named == null || !config.staticVoters().isEmpty()
+                ? rules.isOnlyVoter()
+                : named.kind() == InitialVoters.Kind.STANDALONE;
+        if (lacksClusterId(wished) && !(settings.isController() && isAlone)) {
             throw rules.unknownCluster();
         }
     }
 
     /** Checks, without writing, whether a start that formats first would get that far. */
-    void requireFormattable(@Nullable String wished) {
+    void requireFormattable(@Nullable String wished, @Nullable InitialVoters named) {
         rules.checkPlaceOfMetadataLog();
         requireCluster(wished);
-        if (lacksClusterId(wished) && !(settings.isController() && rules.isOnlyVoter())) {
-            throw rules.unknownCluster();
+        requireClusterIdUnlessAlone(wished, named);
+        var unused = voters(named, OtherControllers.NOT_ASKED);
+    }
+
+    /** They matter only for a controller whose metadata log begins now. */
+    private InitialVoters voters(@Nullable InitialVoters named, OtherControllers others) {
+        Path metadata = settings.metadataLogDirectory();
+        if (settings.isController()
+                && found.emptyLogDirs().contains(metadata.toString())
+                && !DirectoryContent.holdsMetadata(metadata)) {
+            return firstVoters.choose(named, others);
         }
+        return named == null ? InitialVoters.joining() : named;
     }
 
     private boolean lacksClusterId(@Nullable String wished) {
@@ -174,7 +184,11 @@ final class FormattedDirectories {
      * @param scramUsers the first users, as {@code SCRAM-SHA-512=[name=alice,password=secret]}
      * @throws ControlPlaneException if nothing is missing, or it cannot be found out whose data there is
      */
-    NodeIdentity format(@Nullable String wishedClusterId, InitialVoters voters, List<String> scramUsers) {
+    NodeIdentity format(
+            @Nullable String wishedClusterId,
+            @Nullable InitialVoters named,
+            List<String> scramUsers,
+            OtherControllers others) {
         if (!scramUsers.isEmpty() && !settings.isController()) {
             throw new ControlPlaneException(
                     Reason.BAD_SETTING, "only a controller can be formatted with SCRAM users; this node is none");
@@ -186,6 +200,7 @@ final class FormattedDirectories {
         }
         rules.checkPlaceOfMetadataLog();
         requireCluster(wishedClusterId);
+        InitialVoters voters = voters(named, others);
         Set<Path> withData = paths(found.emptyLogDirs()).stream()
                 .filter(DirectoryContent::holdsData)
                 .collect(Collectors.toCollection(TreeSet::new));

@@ -26,13 +26,14 @@ public final class NodeFormat {
         }
     }
 
-    /** Like {@link #check}, for a start after {@link #format(NodeSettings, String)}. */
-    public static void checkWithFormat(NodeSettings settings, @Nullable String clusterId) {
+    /** Like {@link #check}, for a start after {@link #formatForStart}. Asks no other controller. */
+    public static void checkWithFormat(
+            NodeSettings settings, @Nullable String clusterId, @Nullable InitialVoters voters) {
         FormattedDirectories directories = FormattedDirectories.load(settings);
         if (directories.complete()) {
             check(settings, clusterId);
         } else {
-            directories.requireFormattable(clusterId);
+            directories.requireFormattable(clusterId, voters);
         }
     }
 
@@ -50,31 +51,38 @@ public final class NodeFormat {
      * @throws ControlPlaneException if all are formatted already, or one cannot be written
      */
     public static NodeIdentity format(NodeSettings settings, @Nullable String clusterId, InitialVoters voters) {
-        return format(settings, clusterId, voters, List.of());
+        return format(settings, clusterId, voters, List.of(), OtherControllers.NOT_ASKED);
     }
 
     /**
      * The same with the first users, for clusters whose brokers log in as one of them.
      *
-     * @param voters null for those that {@link #readOrFormat} would assume
+     * @param voters null if the user has named none; see {@link FirstVoters}
      * @param scramUsers for example {@code SCRAM-SHA-512=[name=alice,password=secret]}, as for Kafka's storage tool
      */
     public static NodeIdentity format(
             NodeSettings settings,
             @Nullable String clusterId,
             @Nullable InitialVoters voters,
-            List<String> scramUsers) {
-        FormattedDirectories directories = FormattedDirectories.load(settings);
-        return directories.format(clusterId, voters == null ? directories.likelyVoters() : voters, scramUsers);
+            List<String> scramUsers,
+            OtherControllers others) {
+        return FormattedDirectories.load(settings).format(clusterId, voters, scramUsers, others);
     }
 
-    /**
-     * As {@link #format(NodeSettings, String, InitialVoters)}, with the voters that {@link #readOrFormat} would assume. Only the single voter of a quorum gets a new cluster id.
-     */
+    /** As {@link #formatForStart}, without named voters and without asking other controllers. */
     public static NodeIdentity format(NodeSettings settings, @Nullable String clusterId) {
+        return formatForStart(settings, clusterId, null, OtherControllers.NOT_ASKED);
+    }
+
+    /** As the command's format, but only the single voter of a quorum gets a new cluster id. */
+    public static NodeIdentity formatForStart(
+            NodeSettings settings,
+            @Nullable String clusterId,
+            @Nullable InitialVoters voters,
+            OtherControllers others) {
         FormattedDirectories directories = FormattedDirectories.load(settings);
-        directories.requireClusterIdUnlessAlone(clusterId);
-        return directories.format(clusterId, directories.likelyVoters(), List.of());
+        directories.requireClusterIdUnlessAlone(clusterId, voters);
+        return directories.format(clusterId, voters, List.of(), others);
     }
 
     /**
@@ -90,6 +98,6 @@ public final class NodeFormat {
         directories.requireStartable(clusterId);
         return directories.complete()
                 ? directories.identity(false)
-                : directories.format(clusterId, directories.likelyVoters(), List.of());
+                : directories.format(clusterId, null, List.of(), OtherControllers.NOT_ASKED);
     }
 }

@@ -4,7 +4,6 @@ import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.controlplane.ControlPlaneException.Reason;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.quorum.StaticConfig;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -18,17 +17,18 @@ import org.jspecify.annotations.Nullable;
  * directories without data, and only if the node is the only voter of its quorum or no controller. Otherwise a voter
  * whose disk is missing would vote with an empty log, and metadata could be lost. Other controllers can join a quorum
  * without a change of settings here. So a node counts as the only voter only if that is impossible: the voters are
- * static, or its address is on loopback. Each refusal says what is wrong and how to repair it, on one line.
+ * static, or its address is on loopback and it does not expect others. Each refusal says what is wrong and how to repair it, on one line.
  */
 final class StartRules {
     private static final String FORMAT = "highwater format -c FILE";
-    private static final Set<String> LOOPBACK_NAMES = Set.of("localhost", "127.0.0.1", "::1");
 
     private final NodeSettings settings;
     private final StaticConfig config;
+    private final FirstVoters firstVoters;
     private final Path metadataDirectory;
 
-    StartRules(NodeSettings settings, StaticConfig config) {
+    StartRules(NodeSettings settings, StaticConfig config, FirstVoters firstVoters) {
+        this.firstVoters = firstVoters;
         this.settings = settings;
         this.config = config;
         this.metadataDirectory = settings.metadataLogDirectory();
@@ -103,19 +103,25 @@ final class StartRules {
         if (!isOnlyVoter()) {
             throw refused(list(unformatted) + " is empty, and " + otherControllers()
                     + ": without its data this one could outvote them" + mend + "if the node or the disk is new, run "
-                    + formatCommand);
+                    + formatCommand + (unformatted.contains(metadataDirectory) ? voterFlags() : ""));
         }
         if (!formatted.isEmpty() && unformatted.contains(metadataDirectory)) {
             throw refused("the metadata log's directory " + metadataDirectory
                     + " is empty although other directories of this node are formatted" + mend
                     + "if it is lost, " + formatCommand + " begins an empty metadata log, without any topic");
         }
-        if (unformatted.contains(metadataDirectory) && othersCanJoin()) {
+        if (unformatted.contains(metadataDirectory) && firstVoters.othersCanJoin()) {
             throw refused(
                     list(unformatted) + " is empty, and other controllers may have joined this one since its first"
                             + " start: without its data it would begin a second, empty cluster" + mend
-                            + "if the cluster is new, run " + FORMAT);
+                            + "otherwise run " + FORMAT + voterFlags());
         }
+    }
+
+    private String voterFlags() {
+        return config.staticVoters().isEmpty()
+                ? ", with --standalone on the controller that begins a new cluster, or else with --no-initial-controllers"
+                : "";
     }
 
     /** Whether this node is among the first voters. Any other one joins a cluster, which has its id already. */
@@ -130,36 +136,10 @@ final class StartRules {
                 + FORMAT + " -t CLUSTER_ID, or set highwater.cluster.id");
     }
 
-    /** The first voters if none were given. */
-    InitialVoters likelyVoters() {
-        return settings.isController() && isAloneByAddress() ? InitialVoters.standalone() : InitialVoters.joining();
-    }
-
     boolean isOnlyVoter() {
         return config.staticVoters().isEmpty()
-                ? isAloneByAddress()
+                ? firstVoters.isAloneByAddress()
                 : config.staticVoters().keySet().equals(Set.of(settings.nodeId()));
-    }
-
-    /** Whether other controllers can have joined without a change of the settings here. */
-    private boolean othersCanJoin() {
-        return config.staticVoters().isEmpty()
-                && settings.quorumEndpoint()
-                        .filter(own -> !LOOPBACK_NAMES.contains(own.host()))
-                        .isPresent();
-    }
-
-    private boolean isAloneByAddress() {
-        List<InetSocketAddress> servers = config.quorumBootstrapServers();
-        return servers.isEmpty() || (servers.size() == 1 && isOwn(servers.get(0)));
-    }
-
-    private boolean isOwn(InetSocketAddress server) {
-        return settings.quorumEndpoint()
-                .filter(own -> own.port() == server.getPort()
-                        && (own.host().equals(server.getHostString())
-                                || LOOPBACK_NAMES.contains(server.getHostString())))
-                .isPresent();
     }
 
     private String otherControllers() {

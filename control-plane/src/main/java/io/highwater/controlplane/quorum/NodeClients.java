@@ -21,6 +21,7 @@ import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.security.JaasContext;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
+import org.slf4j.event.Level;
 
 /** Creates the clients that send requests to controllers. */
 public final class NodeClients {
@@ -54,6 +55,15 @@ public final class NodeClients {
      * @param inFlight how many requests may be on one connection at once; they are answered in order
      */
     public NodeClient client(String purpose, int inFlight, int requestTimeoutMs) {
+        return client(purpose, inFlight, requestTimeoutMs, unreachable);
+    }
+
+    /** A client for controllers that need not run. */
+    NodeClient quietClient(String purpose, int requestTimeoutMs) {
+        return client(purpose, 1, requestTimeoutMs, new UnreachableControllers(Level.DEBUG));
+    }
+
+    private NodeClient client(String purpose, int inFlight, int requestTimeoutMs, UnreachableControllers unreachable) {
         String name = "highwater-" + settings.nodeId() + "-" + purpose;
         LogContext logContext = new LogContext("[" + name + "] ");
         ChannelBuilder channels = ChannelBuilders.clientChannelBuilder(

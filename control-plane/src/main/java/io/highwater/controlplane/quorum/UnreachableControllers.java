@@ -5,6 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Node;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Controllers that could not be reached at the last attempt. Logs once that a controller cannot be reached, and once
@@ -16,11 +17,23 @@ final class UnreachableControllers {
 
     private final Set<String> addresses = ConcurrentHashMap.newKeySet();
 
+    private final Level level;
+
+    UnreachableControllers() {
+        this(Level.WARN);
+    }
+
+    /** @param level of the line about a controller that cannot be reached */
+    UnreachableControllers(Level level) {
+        this.level = level;
+    }
+
     /** It could not be reached. Returns whether that is new. */
     boolean missed(Node node) {
         boolean news = addresses.add(address(node));
         if (news) {
-            LOG.warn("the controller at {} cannot be reached; it is called again until it can", address(node));
+            LOG.atLevel(level)
+                    .log("the controller at {} cannot be reached; it is called again until it can", address(node));
         }
         return news;
     }

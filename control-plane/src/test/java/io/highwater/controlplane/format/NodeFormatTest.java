@@ -129,11 +129,11 @@ class NodeFormatTest {
     }
 
     @Test
-    void aControllerJoinsWhenTheBootstrapServersAreOthers() {
+    void aControllerThatJoinsHasNoVotersYet() {
         Map<String, String> others = Map.of("controller.quorum.bootstrap.servers", "localhost:9093,other:9093");
 
         NodeFormat.format(
-                node(1, "a").properties(others).build(), Uuid.randomUuid().toString());
+                node(1, "a").properties(others).build(), Uuid.randomUuid().toString(), InitialVoters.joining());
 
         assertThat(root.resolve("a").resolve(SNAPSHOT)).exists();
         assertThat(sizeOf(SNAPSHOT)).isLessThan(sizeOfStandalone());

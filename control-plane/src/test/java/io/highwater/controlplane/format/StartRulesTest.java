@@ -309,7 +309,7 @@ class StartRulesTest {
 
     @Test
     void theCommandGivesTheFirstOfSeveralVotersANewClusterId() {
-        assertThat(NodeFormat.format(controller(THREE, a), null, null, List.of())
+        assertThat(NodeFormat.format(controller(THREE, a), null, null, List.of(), OtherControllers.NOT_ASKED)
                         .clusterId())
                 .hasSize(22);
     }
