@@ -24,13 +24,11 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** Does not wait until it serves. */
-    public void startHighwater(Path settings) {
-        run(
-                System.getProperty("java.class.path"),
-                "io.highwater.broker.boot.HighwaterMain",
-                "start",
-                "-c",
-                settings.toString());
+    public void startHighwater(Path settings, String... options) {
+        List<String> words =
+                new ArrayList<>(List.of("io.highwater.broker.boot.HighwaterMain", "start", "-c", settings.toString()));
+        words.addAll(List.of(options));
+        run(System.getProperty("java.class.path"), words.toArray(String[]::new));
     }
 
     /** Does not wait until it serves. */

@@ -2,6 +2,7 @@ package io.highwater.controlplane.quorum;
 
 import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.controlplane.ControlPlaneException.Reason;
+import io.highwater.controlplane.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.raft.MetadataLogConfig;
+import org.apache.kafka.raft.RaftLog;
 import org.apache.kafka.raft.internals.KafkaRaftLog;
 import org.apache.kafka.server.util.KafkaScheduler;
 import org.slf4j.Logger;
@@ -19,15 +21,17 @@ final class MetadataLog {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataLog.class);
 
     private final KafkaScheduler scheduler;
-    private final KafkaRaftLog log;
+    private final RaftLog log;
 
-    /** Opens and recovers the log in {@code directory}. Blocks on the disk. */
-    MetadataLog(int nodeId, Path directory, StaticConfig config) {
+    /** Checks, repairs and opens the log in {@code directory}. Blocks on the disk, and for a repair on other nodes. */
+    MetadataLog(NodeSettings settings, Path directory, StaticConfig config, MetadataLogRepair repair) {
+        int nodeId = settings.nodeId();
         this.scheduler = new KafkaScheduler(1, true, "highwater-" + nodeId + "-metadata-log-");
         scheduler.startup();
         try {
             Files.createDirectories(directory);
-            this.log = KafkaRaftLog.createLog(
+            repair.run();
+            RaftLog opened = KafkaRaftLog.createLog(
                     Topic.CLUSTER_METADATA_TOPIC_PARTITION,
                     Uuid.METADATA_TOPIC_ID,
                     directory.toFile(),
@@ -35,6 +39,10 @@ final class MetadataLog {
                     scheduler,
                     new MetadataLogConfig(config.values()),
                     nodeId);
+            this.log = settings.isController() ? new ControllerLog(opened, directory) : opened;
+        } catch (ControlPlaneException refused) {
+            stopScheduler();
+            throw refused;
         } catch (IOException | RuntimeException failed) {
             stopScheduler();
             throw new ControlPlaneException(
@@ -42,8 +50,13 @@ final class MetadataLog {
         }
     }
 
-    KafkaRaftLog log() {
+    RaftLog log() {
         return log;
+    }
+
+    /** See {@link ControllerLog#mayVoteFor}. Any thread. */
+    boolean mayVoteFor(LogEnd candidate) {
+        return !(log instanceof ControllerLog own) || own.mayVoteFor(candidate);
     }
 
     /**

@@ -58,6 +58,10 @@ public final class NodeClients {
         return client(purpose, inFlight, requestTimeoutMs, unreachable);
     }
 
+    QuorumInquiry inquiry() {
+        return new QuorumInquiry(settings, peerAddresses);
+    }
+
     /** A client for controllers that need not run. */
     NodeClient quietClient(String purpose, int requestTimeoutMs) {
         return client(purpose, 1, requestTimeoutMs, new UnreachableControllers(Level.DEBUG));

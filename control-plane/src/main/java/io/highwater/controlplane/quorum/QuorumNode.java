@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +28,7 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.EndQuorumEpochRequestData;
 import org.apache.kafka.common.message.EndQuorumEpochRequestData.ReplicaInfo;
 import org.apache.kafka.common.message.VoteRequestData;
+import org.apache.kafka.common.message.VoteResponseData;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -101,7 +103,16 @@ public final class QuorumNode {
         this.faults = faults;
         this.listenerName = new ListenerName(settings.controllerListenerNames().get(0));
         Path directory = settings.metadataLogDirectory().resolve(Topic.CLUSTER_METADATA_TOPIC_NAME + "-0");
-        this.log = new MetadataLog(settings.nodeId(), directory, config);
+        QuorumInquiry others = clients.inquiry();
+        this.log = new MetadataLog(
+                settings,
+                directory,
+                config,
+                new MetadataLogRepair(
+                        directory,
+                        settings.isController(),
+                        others.knowsOthers(),
+                        () -> others.awaitLeader(identity.clusterId())));
         this.clusterId = identity.clusterId();
         this.replica = ReplicaKey.of(settings.nodeId(), directoryId(identity));
         this.earlyElection = new EarlyElection(
@@ -277,6 +288,10 @@ public final class QuorumNode {
      */
     public CompletionStage<ApiMessage> answer(String onListener, RequestHeader header, ApiMessage request) {
         checks.check(request);
+        if (request instanceof VoteRequestData vote && !mayVoteFor(vote)) {
+            return CompletableFuture.completedFuture(
+                    new VoteResponseData().setErrorCode(Errors.BROKER_NOT_AVAILABLE.code()));
+        }
         CompletionStage<ApiMessage> answer = handle(onListener, header, request);
         if (request instanceof VoteRequestData vote) {
             return answer.thenCompose(response -> rivals.whenDue(vote, response));
@@ -287,6 +302,12 @@ public final class QuorumNode {
                     return taken;
                 })
                 : answer;
+    }
+
+    private boolean mayVoteFor(VoteRequestData vote) {
+        return vote.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .allMatch(candidate -> log.mayVoteFor(new LogEnd(candidate.lastOffsetEpoch(), candidate.lastOffset())));
     }
 
     private void onResigned(EndQuorumEpochRequestData resignation) {

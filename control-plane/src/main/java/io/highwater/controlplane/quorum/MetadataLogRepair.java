@@ -1,0 +1,158 @@
+package io.highwater.controlplane.quorum;
+
+import io.highwater.controlplane.ControlPlaneException;
+import io.highwater.controlplane.ControlPlaneException.Reason;
+import io.highwater.controlplane.quorum.QuorumInquiry.Leader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.raft.ElectionState;
+import org.apache.kafka.server.common.KRaftVersion;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes a metadata log fit for the library, or refuses the start. A damaged log is kept aside and copied again, but only
+ * when another controller leads, and so has all committed records. Blocks.
+ */
+final class MetadataLogRepair {
+    /** In the log's directory, where Kafka ignores it. The next repair replaces files of the same names. */
+    static final String ASIDE = "damaged";
+
+    private static final Logger LOG = LoggerFactory.getLogger(MetadataLogRepair.class);
+    private static final String EPOCHS = "leader-epoch-checkpoint";
+    private static final Pattern EPOCH_ENTRY = Pattern.compile("\\d+ (\\d{1,18})");
+    private static final String TOPIC_ID = "partition.metadata";
+
+    private final Path directory;
+    private final boolean isController;
+    private final boolean knowsOthers;
+    private final Supplier<Optional<Leader>> leader;
+
+    /** @param leader waits for another controller to lead */
+    MetadataLogRepair(Path directory, boolean isController, boolean knowsOthers, Supplier<Optional<Leader>> leader) {
+        this.directory = directory;
+        this.isController = isController;
+        this.knowsOthers = knowsOthers;
+        this.leader = leader;
+    }
+
+    /** @throws ControlPlaneException with the damage and the next step; then the log is unchanged */
+    void run() throws IOException {
+        MetadataLogCheck check = new MetadataLogCheck(directory);
+        Optional<String> damage = check.findDamage(isController && knowsOthers);
+        if (damage.isEmpty()) {
+            removeWrongDerivedFiles(check);
+            return;
+        }
+        String finding = "the metadata log in " + directory + " is damaged: " + damage.get();
+        if (knowsOthers) {
+            LOG.warn("{}; looking for a controller that leads", finding);
+        }
+        Leader source = leader.get()
+                .orElseThrow(() -> new ControlPlaneException(
+                        Reason.DISK,
+                        finding + "; "
+                                + (knowsOthers
+                                        ? "no other controller leads: start the others, then this node again"
+                                        : "the settings name no other controller to copy it from")
+                                + "; see \"When the metadata log is damaged\" in docs/operations.md"));
+        if (isController) {
+            rememberPromises(source);
+        }
+        moveAside();
+        LOG.warn(
+                "the metadata log is copied again from controller {}; the old files are in {}",
+                source.id(),
+                directory.resolve(ASIDE));
+    }
+
+    /** What this controller has acknowledged and whom it has voted for must outlast its log, also if it crashes now. */
+    private void rememberPromises(Leader source) throws IOException {
+        LogEnd committed = new LogEnd(source.epoch(), Math.max(1, source.highWatermark()));
+        LogEnd owed = FlushedEnd.read(directory).filter(committed::isBefore).orElse(committed);
+        try (FlushedEnd flushed = new FlushedEnd(directory)) {
+            flushed.write(owed);
+            flushed.force();
+        }
+        QuorumStateFile state = new QuorumStateFile(directory);
+        if (storedEpoch(state) <= source.epoch()) {
+            // With a known leader it gives no vote in this epoch.
+            state.writeElectionState(
+                    ElectionState.withElectedLeader(source.epoch(), source.id(), Optional.empty(), Set.of()),
+                    KRaftVersion.KRAFT_VERSION_1);
+        }
+    }
+
+    private static int storedEpoch(QuorumStateFile state) {
+        try {
+            return state.readElectionState().map(ElectionState::epoch).orElse(0);
+        } catch (RuntimeException unreadable) {
+            return 0;
+        }
+    }
+
+    private void moveAside() throws IOException {
+        Path aside = directory.resolve(ASIDE);
+        Set<Path> staying = isController
+                ? Set.of(aside, directory.resolve(FlushedEnd.FILE), new QuorumStateFile(directory).path())
+                : Set.of(aside);
+        Files.createDirectories(aside);
+        List<Path> files;
+        try (Stream<Path> all = Files.list(directory)) {
+            // The newest first: what a crash leaves here is a log that ends early.
+            files = all.filter(file -> !staying.contains(file))
+                    .sorted(Comparator.reverseOrder())
+                    .toList();
+        }
+        for (Path file : files) {
+            Files.move(file, aside.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+        }
+        Utils.flushDir(aside);
+        Utils.flushDir(directory);
+    }
+
+    /** The library writes them again, as it does all indexes at each start. */
+    private void removeWrongDerivedFiles(MetadataLogCheck check) throws IOException {
+        removeUnless(TOPIC_ID, lines -> lines.equals(List.of("version: 0", "topic_id: " + Uuid.METADATA_TOPIC_ID)));
+        removeUnless(EPOCHS, lines -> matches(lines, check.epochsByStart(), check.snapshotOffset()));
+    }
+
+    /** The file begins at the log's start, which may lie within its first segment. */
+    private static boolean matches(List<String> lines, NavigableMap<Long, Integer> epochsByStart, long snapshotOffset) {
+        List<String> entries = new ArrayList<>();
+        if (!epochsByStart.isEmpty()) {
+            Matcher first = EPOCH_ENTRY.matcher(lines.size() > 2 ? lines.get(2) : "");
+            long start = Math.max(
+                    epochsByStart.firstKey(),
+                    first.matches() ? Math.min(snapshotOffset, Long.parseLong(first.group(1))) : 0);
+            entries.add(epochsByStart.floorEntry(start).getValue() + " " + start);
+            epochsByStart.tailMap(start, false).forEach((offset, epoch) -> entries.add(epoch + " " + offset));
+        }
+        entries.addAll(0, List.of("0", Integer.toString(entries.size())));
+        return lines.equals(entries);
+    }
+
+    private void removeUnless(String name, Predicate<List<String>> isRight) throws IOException {
+        Path file = directory.resolve(name);
+        if (Files.exists(file) && !isRight.test(Files.readAllLines(file, StandardCharsets.ISO_8859_1))) {
+            LOG.info("{} does not match the metadata log, and is written again", file);
+            Files.delete(file);
+        }
+    }
+}

@@ -1,0 +1,233 @@
+package io.highwater.controlplane.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.highwater.controlplane.NodeSettings;
+import io.highwater.controlplane.Role;
+import io.highwater.controlplane.TestNode;
+import io.highwater.controlplane.quorum.QuorumInquiry.Leader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.LeaderChangeMessage;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.metadata.MetadataRecordSerde;
+import org.apache.kafka.raft.ElectionState;
+import org.apache.kafka.raft.LogOffsetMetadata;
+import org.apache.kafka.raft.RaftLog;
+import org.apache.kafka.server.common.KRaftVersion;
+import org.apache.kafka.server.common.OffsetAndEpoch;
+import org.apache.kafka.snapshot.RecordsSnapshotWriter;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A metadata log of the library with three epochs, several segments and a snapshot, and every damage of its files. */
+class MetadataLogRepairTest {
+    private static final LogEnd END = new LogEnd(3, 12);
+    private static final Optional<Leader> NO_LEADER = Optional.empty();
+
+    @TempDir
+    Path root;
+
+    private Path directory;
+
+    @BeforeEach
+    void write() throws IOException {
+        directory = root.resolve("__cluster_metadata-0");
+        withLog(NO_LEADER, opened -> {
+            RaftLog log = opened.log();
+            for (int epoch = 1; epoch <= END.epoch(); epoch++) {
+                appendEpoch(log, epoch);
+            }
+            log.updateHighWatermark(new LogOffsetMetadata(6));
+            try (var snapshot = new RecordsSnapshotWriter.Builder()
+                    .setRawSnapshotWriter(
+                            log.createNewSnapshot(new OffsetAndEpoch(6, 2)).orElseThrow())
+                    .build(MetadataRecordSerde.INSTANCE)) {
+                snapshot.freeze();
+            }
+        });
+        new QuorumStateFile(directory)
+                .writeElectionState(
+                        ElectionState.withUnknownLeader(END.epoch(), Set.of()), KRaftVersion.KRAFT_VERSION_1);
+        assertThat(files(".log")).hasSizeGreaterThan(2);
+        assertThat(damage()).isEmpty();
+    }
+
+    @Test
+    void eachFlippedBitOfASegmentIsFound() throws IOException {
+        for (Path file : files(".log")) {
+            byte[] good = Files.readAllBytes(file);
+            for (int bit = 0; bit < good.length * Byte.SIZE; bit++) {
+                byte[] bad = good.clone();
+                bad[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
+                Files.write(file, bad);
+                assertThat(damage()).as("bit %d of %s", bit, file).isPresent();
+            }
+            Files.write(file, good);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".log", ".checkpoint", "quorum-state"})
+    void eachCutAndEachZeroedEndIsFound(String suffix) throws IOException {
+        for (Path file : files(suffix)) {
+            byte[] good = Files.readAllBytes(file);
+            for (int size = 0; size < good.length; size++) {
+                Files.write(file, Arrays.copyOf(good, size));
+                assertThat(damage()).as("%s cut to %d", file, size).isPresent();
+                byte[] zeroed = Arrays.copyOf(Arrays.copyOf(good, size), good.length);
+                Files.write(file, zeroed);
+                assertThat(damage().isPresent())
+                        .as("%s zeroed from %d", file, size)
+                        .isNotEqualTo(Arrays.equals(zeroed, good));
+            }
+            Files.write(file, good);
+        }
+    }
+
+    @Test
+    void aMissingFileIsFoundUnlessTheSnapshotHasItsRecords() throws IOException {
+        List<Path> needed = new ArrayList<>(files(".log"));
+        needed.remove(0);
+        needed.addAll(files("quorum-state"));
+        for (Path file : needed) {
+            Path away = Files.move(file, root.resolve("away"));
+            assertThat(damage()).as("without %s", file).isPresent();
+            Files.move(away, file);
+        }
+
+        Files.delete(files(".log").get(0));
+        assertThat(damage()).isEmpty();
+        Files.delete(files(".checkpoint").get(0));
+        assertThat(damage()).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aWriteThatACrashHasInterruptedIsNoDamage(boolean knowsFlushedEnd) throws IOException {
+        if (!knowsFlushedEnd) {
+            Files.delete(directory.resolve(FlushedEnd.FILE));
+        }
+        Path last = files(".log").get(files(".log").size() - 1);
+        Files.write(last, Arrays.copyOf(Files.readAllBytes(last), 65), StandardOpenOption.APPEND);
+
+        withLog(
+                NO_LEADER,
+                opened -> assertThat(opened.log().endOffset().offset()).isEqualTo(END.offset()));
+    }
+
+    @Test
+    void aTruncationIsNoDamage() throws IOException {
+        withLog(NO_LEADER, opened -> opened.log().truncateTo(8));
+
+        assertThat(damage()).isEmpty();
+        assertThat(FlushedEnd.read(directory)).contains(new LogEnd(2, 8));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"leader-epoch-checkpoint, 2 4, 2 5", "leader-epoch-checkpoint, 3 8, x", "partition.metadata, AQ, AA"})
+    void aWrongDerivedFileIsWrittenAgain(String name, String good, String bad) throws IOException {
+        Path file = directory.resolve(name);
+        String before = Files.readString(file);
+        assertThat(before).contains(good);
+        Files.writeString(file, before.replace(good, bad));
+
+        withLog(
+                NO_LEADER,
+                opened -> assertThat(opened.log().endOffsetForEpoch(1).offset()).isEqualTo(4));
+
+        assertThat(file).hasContent(before);
+    }
+
+    @Test
+    void withoutALeaderTheStartIsRefusedAndNothingChanges() throws IOException {
+        Files.write(files(".log").get(1), new byte[0]);
+        List<Path> before = files("");
+
+        assertThatThrownBy(() -> withLog(NO_LEADER, opened -> {}))
+                .hasMessageContainingAll("is damaged", "start the others", "docs/operations.md");
+
+        assertThat(files("")).isEqualTo(before);
+    }
+
+    @Test
+    void aControllerThatCopiesItsLogAgainVotesAsBeforeAndDoesNotLead() throws IOException {
+        Files.write(files(".log").get(1), new byte[0]);
+
+        withLog(Optional.of(new Leader(2, END.epoch(), 10)), opened -> {
+            appendEpoch(opened.log(), 1);
+            assertThat(opened.mayVoteFor(new LogEnd(3, 11))).isFalse();
+            assertThat(opened.mayVoteFor(END)).isTrue();
+            assertThatThrownBy(() -> opened.log().initializeLeaderEpoch(4))
+                    .hasMessageContaining("before it had copied");
+        });
+
+        assertThat(directory.resolve(MetadataLogRepair.ASIDE)).isDirectoryContaining("glob:**.log");
+        assertThat(damage()).as("after a restart in between").isPresent();
+        withLog(Optional.of(new Leader(2, END.epoch(), 10)), opened -> {
+            for (int epoch = 1; epoch <= END.epoch(); epoch++) {
+                appendEpoch(opened.log(), epoch);
+            }
+            opened.log().initializeLeaderEpoch(4);
+        });
+        assertThat(damage()).isEmpty();
+    }
+
+    /** Four batches of one record. */
+    private static void appendEpoch(RaftLog log, int epoch) {
+        long offset = log.endOffset().offset();
+        log.appendAsFollower(
+                MemoryRecords.withLeaderChangeMessage(
+                        offset, 0, epoch, ByteBuffer.allocate(256), new LeaderChangeMessage()),
+                epoch);
+        for (int i = 1; i < 4; i++) {
+            log.appendAsFollower(
+                    MemoryRecords.withRecords(offset + i, Compression.NONE, epoch, new SimpleRecord(0, new byte[] {1})),
+                    epoch);
+        }
+        log.flush(false);
+    }
+
+    private Optional<String> damage() throws IOException {
+        return new MetadataLogCheck(directory).findDamage(true);
+    }
+
+    private void withLog(Optional<Leader> leader, Consumer<MetadataLog> use) {
+        NodeSettings settings = NodeSettings.node(1, Role.CONTROLLER)
+                .logDirectories(root)
+                .controllerEndpoint(TestNode.endpoint("CONTROLLER", 9093))
+                .build();
+        StaticConfig config = new StaticConfig(Map.of("internal.metadata.log.segment.bytes", "230"));
+        MetadataLog log = new MetadataLog(
+                settings, directory, config, new MetadataLogRepair(directory, true, true, () -> leader));
+        try {
+            use.accept(log);
+        } finally {
+            log.close(() -> {});
+        }
+    }
+
+    private List<Path> files(String suffix) throws IOException {
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
+        }
+    }
+}
