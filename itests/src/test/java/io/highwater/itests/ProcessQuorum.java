@@ -97,6 +97,20 @@ final class ProcessQuorum implements AutoCloseable {
         process(id).startHighwater(settings(id), options);
     }
 
+    void format(int id, String option) {
+        process(id)
+                .run(
+                        System.getProperty("java.class.path"),
+                        "io.highwater.broker.boot.HighwaterMain",
+                        "format",
+                        "-c",
+                        settings(id).toString(),
+                        option);
+        if (process(id).awaitExitCode() != 0) {
+            throw new AssertionError(console(id));
+        }
+    }
+
     /** The output since its last start. */
     String console(int id) {
         return process(id).console().substring(consoleAtStart.getOrDefault(id, 0));
@@ -121,7 +135,7 @@ final class ProcessQuorum implements AutoCloseable {
         return directory.resolve("node-" + id).resolve("server.properties");
     }
 
-    private String controller(int id) {
+    String controller(int id) {
         return "127.0.0.1:" + ports.get(2 * id - 1);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +40,20 @@ class RestartTest {
 
         broker.start();
 
+        assertThat(cluster.isFenced(broker.id())).isFalse();
+    }
+
+    @Test
+    void aBrokerThatBreaksDownStopsAloneAndStartsAgain() {
+        TestBroker broker = standby();
+
+        Objects.requireNonNull(broker.inside()).eventLoops().get(0).execute(() -> {
+            throw new InternalError("a fault occurred in an unsafe memory access operation");
+        });
+
+        cluster.awaitFenced(broker.id(), true);
+        assertThat(cluster.brokers()).filteredOn(each -> !each.isRunning()).containsExactly(broker);
+        broker.start();
         assertThat(cluster.isFenced(broker.id())).isFalse();
     }
 

@@ -36,8 +36,10 @@ import io.highwater.controlplane.SupportedFeatures;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.PluginFailure;
 import io.highwater.controlplane.boot.KRaftControlPlane;
+import io.highwater.controlplane.format.AskedControllers;
 import io.highwater.controlplane.format.InitialVoters;
 import io.highwater.controlplane.format.NodeFormat;
+import io.highwater.controlplane.format.OtherControllers;
 import io.highwater.controlplane.monitoring.TelemetryExporters;
 import io.highwater.storage.dir.DirectoryRefusedException;
 import io.highwater.storage.dir.LogDirectory;
@@ -133,8 +135,13 @@ public final class Broker {
                 .undoQuietly();
     }
 
+    /** What a node with these settings can find out about other controllers before it is formatted. */
+    public static OtherControllers otherControllers(BrokerConfig config) {
+        return new AskedControllers(Node.settings(config), () -> listenForCallers(config));
+    }
+
     /** Opens only the controller's listeners for a moment, and writes nothing. See {@link QuorumCallers}. */
-    static Optional<String> listenForCallers(BrokerConfig config) {
+    private static Optional<String> listenForCallers(BrokerConfig config) {
         QuorumCallers callers = new QuorumCallers();
         TestHooks hooks =
                 new TestHooks(callers, PeerAddresses.NONE, Authorizer.ALLOWS_EVERYTHING, UnaryOperator.identity(), 0);
@@ -204,7 +211,7 @@ public final class Broker {
         try {
             if (!NodeFormat.isFormatted(settings)) {
                 var unused = NodeFormat.formatForStart(
-                        settings, config.getString(CLUSTER_ID), voters, new AskedControllers(config));
+                        settings, config.getString(CLUSTER_ID), voters, otherControllers(config));
             }
         } catch (ControlPlaneException e) {
             throw new StartRefusedException(Reason.of(e), e);

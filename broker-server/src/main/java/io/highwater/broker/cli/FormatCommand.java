@@ -1,6 +1,6 @@
 package io.highwater.broker.cli;
 
-import io.highwater.broker.boot.AskedControllers;
+import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.Node;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
@@ -36,7 +36,7 @@ final class FormatCommand implements Command {
                 return 0;
             }
             NodeIdentity identity = NodeFormat.format(
-                    settings, clusterId, arguments.voters(), arguments.scramUsers(), new AskedControllers(config));
+                    settings, clusterId, arguments.voters(), arguments.scramUsers(), Broker.otherControllers(config));
             out.println("Formatted for node " + identity.nodeId() + " of cluster " + identity.clusterId() + ":");
             for (LogDirectoryIdentity directory : identity.directories()) {
                 out.println("  " + directory.path() + " (directory id " + directory.id() + ")");

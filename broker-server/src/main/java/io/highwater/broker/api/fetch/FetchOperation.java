@@ -1,6 +1,7 @@
 package io.highwater.broker.api.fetch;
 
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.disk.FatalErrors;
 import io.highwater.broker.journal.MissedRead;
 import io.highwater.broker.partition.DelayedFetch;
 import io.highwater.broker.partition.FetchOutcome;
@@ -126,7 +127,8 @@ final class FetchOperation {
     private void turn(boolean again) {
         try {
             look(again);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | InternalError e) {
+            FatalErrors.check(e);
             fail(e);
         }
     }
@@ -167,7 +169,8 @@ final class FetchOperation {
     private void afterDisk(Runnable next) {
         try {
             next.run();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | InternalError e) {
+            FatalErrors.check(e);
             fail(e);
         }
     }

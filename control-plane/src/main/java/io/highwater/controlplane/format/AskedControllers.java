@@ -1,19 +1,20 @@
-package io.highwater.broker.boot;
+package io.highwater.controlplane.format;
 
-import io.highwater.broker.config.BrokerConfig;
+import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.PeerAddresses;
-import io.highwater.controlplane.format.OtherControllers;
 import io.highwater.controlplane.quorum.QuorumInquiry;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Finds out over the network whether the quorum of a controller with an empty directory exists already. */
 public final class AskedControllers implements OtherControllers {
-    private final BrokerConfig config;
     private final QuorumInquiry inquiry;
+    private final Supplier<Optional<String>> listener;
 
-    public AskedControllers(BrokerConfig config) {
-        this.config = config;
-        this.inquiry = new QuorumInquiry(Node.settings(config), PeerAddresses.NONE);
+    /** @param listener does {@link #findCaller}, which needs the node's listeners */
+    public AskedControllers(NodeSettings settings, Supplier<Optional<String>> listener) {
+        this.inquiry = new QuorumInquiry(settings, PeerAddresses.NONE);
+        this.listener = listener;
     }
 
     @Override
@@ -28,6 +29,6 @@ public final class AskedControllers implements OtherControllers {
 
     @Override
     public Optional<String> findCaller() {
-        return Broker.listenForCallers(config);
+        return listener.get();
     }
 }
