@@ -115,9 +115,9 @@ public final class SegmentLease implements AutoCloseable {
                 && handles().get(() -> segment.logFile().channel().size() < sizeBytes);
     }
 
-    /** Whether one of its files was cut, which explains an {@link InternalError} during a read. */
+    /** Whether a cut file, which a check would find too, explains an {@link InternalError} during a read. */
     public boolean hasLostPages() throws IOException {
-        return isCut() || segment.condition().shortenedIndex() != null;
+        return isCut() || segment.condition().changedIndex(!segment.space().isSealed()) != null;
     }
 
     /** Reads from a position until the buffer is full or the file ends, which something else may have cut. */
