@@ -1,0 +1,321 @@
+package io.highwater.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.highwater.replication.CopyRules.Obstacle;
+import io.highwater.replication.CopyRules.Verdict;
+import io.highwater.replication.RecoveryAction.Kind;
+import io.highwater.replication.RepairRules.Outcome;
+import io.highwater.replication.ReplicaMetadata.Directory;
+import io.highwater.replication.ReplicaRecovery.State;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Replica 2 of three, with 400 committed records and {@code min.insync.replicas=2}. */
+class ReplicaRecoveryTest {
+    private static final List<Integer> ALL = List.of(1, 2, 3);
+    private static final long WAIT_MS = 30_000;
+    private static final LogExtent OWN = new LogExtent(0, 400, 1, 0, 400);
+
+    private final Set<Integer> active = new HashSet<>(ALL);
+    private final ReplicaRecovery machine = new ReplicaRecovery(new Membership() {
+        @Override
+        public boolean isActive(int brokerId) {
+            return active.contains(brokerId);
+        }
+
+        @Override
+        public long brokerEpoch(int brokerId) {
+            return 1;
+        }
+    });
+
+    private int leaderId = 1;
+    private int epoch = 1;
+    private List<Integer> inSync = ALL;
+    private List<Integer> handedOver = List.of();
+    private boolean isCurrent = true;
+    private long damageEnd = -1;
+    private long nowMs;
+
+    @Test
+    void aWholeReplicaDoesNothingButReportItsDirectory() {
+        machine.onOpened(false, false);
+
+        assertThat(next()).containsExactly(Kind.REPORT_DIRECTORY);
+        assertThat(decide(2, List.of(2))).isEmpty();
+        assertThat(machine.state()).isEqualTo(State.TRUSTED);
+        assertThat(machine.isBusy()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void metadataOfThePreviousProcessEndNoDoubt(int oldLeader) {
+        isCurrent = false;
+        leaderId = oldLeader;
+        open(true);
+        isCurrent = true;
+        active.remove(1);
+        decide(-1, List.of());
+        decide(2, List.of(2));
+        machine.onLogEnd(3, epoch, OWN);
+
+        nowMs = WAIT_MS - 1;
+        assertThat(next()).containsExactly(Kind.ASK_LOG_ENDS);
+        assertThat(machine.holdsBack()).isTrue();
+        nowMs = WAIT_MS;
+        assertThat(next()).containsExactly(Kind.ANNOUNCE_LEAD);
+        assertThat(machine.state()).isEqualTo(State.TRUSTED);
+    }
+
+    @Test
+    void catchingUpEndsTheDoubtAndARestartOfTheLogBringsItBack() {
+        open(true);
+        machine.onCaughtUp();
+        next();
+        assertThat(machine.state()).isEqualTo(State.TRUSTED);
+
+        machine.onLogRestarted();
+        machine.onClosed();
+        open(false);
+
+        assertThat(machine.state()).isEqualTo(State.IN_DOUBT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMoreCompleteLogIsTakenIntoTheIsrAndThenLeads(boolean hasHandedOver) {
+        open(true);
+        handedOver = hasHandedOver ? List.of(3) : List.of();
+        decide(2, List.of(2));
+        machine.onLogEnd(1, epoch, OWN);
+        machine.onLogEnd(3, epoch, new LogExtent(0, 401, 1, 0, 400));
+
+        assertThat(machine.next(metadata(), log(), nowMs))
+                .containsExactly(new RecoveryAction(Kind.TAKE_INTO_ISR, List.of(3)));
+        assertThat(next()).isEmpty();
+        machine.onProposalEnded();
+        inSync = List.of(2, 3);
+        assertThat(next()).containsExactly(Kind.HAND_OVER);
+        assertThat(machine.holdsBack()).isTrue();
+        decide(3, List.of(3));
+        assertThat(machine.state()).isEqualTo(State.IN_DOUBT);
+    }
+
+    @Test
+    void anAnswerFromAnEarlierElectionDoesNotCount() {
+        open(true);
+        decide(2, List.of(2));
+        decide(2, List.of(2));
+        machine.onLogEnd(1, epoch - 1, OWN);
+        machine.onLogEnd(3, epoch, OWN);
+
+        assertThat(machine.next(metadata(), log(), nowMs))
+                .containsExactly(new RecoveryAction(Kind.ASK_LOG_ENDS, List.of(1)));
+    }
+
+    @Test
+    void aDamagedLeaderHandsOverAndCannotBeElectedUntilItIsWhole() {
+        leaderId = 2;
+        open(false);
+        damageEnd = 101;
+        assertThat(next()).containsExactly(Kind.REPAIR, Kind.HAND_OVER);
+
+        handedOver = List.of(2);
+        machine.onRepairEnded(Outcome.NOTHING_MISSING);
+        assertThat(decide(1, ALL)).isEmpty();
+
+        damageEnd = -1;
+        assertThat(next()).containsExactly(Kind.REPORT_DIRECTORY);
+    }
+
+    @Test
+    void aDamagedReplicaLeadsIfNoOtherCan() {
+        open(false);
+        damageEnd = 101;
+        handedOver = List.of(2);
+
+        assertThat(decide(-1, List.of(2))).contains(Kind.REPORT_DIRECTORY);
+        handedOver = List.of();
+        assertThat(next()).containsExactly(Kind.ASK_FOR_ELECTION);
+    }
+
+    @ParameterizedTest(name = "{0}, damage up to {1}: hands over {2}")
+    @CsvSource({"NOTHING_MISSING,101,true", "WAITS,101,true", "UNFIT,101,true", "LOST,101,false", "LOST,401,true"})
+    void aLeaderThatWritesNeedTriesARepairFirst(Outcome outcome, long end, boolean handsOver) {
+        leaderId = 2;
+        inSync = List.of(1, 2);
+        open(false);
+        damageEnd = end;
+        assertThat(next()).containsExactly(Kind.REPAIR);
+
+        machine.onRepairEnded(outcome);
+
+        assertThat(next().contains(Kind.HAND_OVER)).isEqualTo(handsOver);
+    }
+
+    /** Walks the product of what decides about a copy. */
+    @Test
+    void aLogIsGivenUpOnlyForAVerifiedLeaderAndNeverBelowTheMinimum() {
+        int copies = 0;
+        for (List<Integer> isr : List.of(ALL, List.of(1, 2), List.of(2, 3), List.of(1, 3), List.of(3), List.of(2))) {
+            for (int leader : isr) {
+                for (Verdict first : Verdict.values()) {
+                    for (Verdict third : Verdict.values()) {
+                        for (boolean hasRoom : List.of(false, true)) {
+                            leaderId = leader;
+                            inSync = isr;
+                            Map<Integer, Verdict> verdicts = Map.of(1, first, 3, third);
+                            boolean isSpared = !isr.contains(2) || (isr.size() == 3 && first == Verdict.WHOLE);
+                            boolean expected =
+                                    hasRoom && leader != 2 && verdicts.get(leader) == Verdict.WHOLE && isSpared;
+
+                            assertThat(attemptCopy(verdicts, hasRoom).contains(Kind.STOP))
+                                    .as("leader %d of %s, %s, room %s", leader, isr, verdicts, hasRoom)
+                                    .isEqualTo(expected);
+                            copies += expected ? 1 : 0;
+                        }
+                    }
+                }
+            }
+        }
+        assertThat(copies).isPositive();
+    }
+
+    @Test
+    void aCopyGoesThroughItsStates() {
+        assertThat(attemptCopy(Map.of(1, Verdict.WHOLE), true)).containsExactly(Kind.STOP, Kind.HAND_OVER);
+        assertThat(machine.state()).isEqualTo(State.LEAVING);
+        handedOver = List.of(2);
+        assertThat(decide(1, List.of(1, 3))).containsExactly(Kind.REPLACE_LOG);
+
+        damageEnd = -1;
+        machine.onOldLog(true);
+        machine.onOpened(false, true);
+        assertThat(decide(1, ALL)).as("after a late fetch of the old log").isEmpty();
+        assertThat(machine.state()).isEqualTo(State.COPYING);
+
+        machine.onCaughtUp();
+        assertThat(next()).containsExactly(Kind.REPORT_DIRECTORY);
+        handedOver = List.of();
+        assertThat(next()).containsExactly(Kind.DELETE_OLD_LOG);
+        assertThat(machine.state()).isEqualTo(State.TRUSTED);
+    }
+
+    @ParameterizedTest(name = "leader {0}, in sync also {1}: {2}")
+    @CsvSource({"3,1,SOURCE_UNVERIFIED", "1,2,MIN_IN_SYNC"})
+    void theLogStaysIfTheClusterChangesDuringTheHandOver(int leader, int other, Obstacle obstacle) {
+        attemptCopy(Map.of(1, Verdict.WHOLE), true);
+
+        assertThat(decide(leader, List.of(leader, other))).containsExactly(Kind.REOPEN);
+        assertThat(machine.obstacle()).isEqualTo(obstacle);
+    }
+
+    @Test
+    void aReplicaThatCannotFollowCopiesWithoutTheRightToVerify() {
+        inSync = List.of(1, 3);
+        open(false);
+        machine.onAwayTooLong();
+        assertThat(next()).containsExactly(Kind.VERIFY);
+
+        machine.onVerified(Map.of(1, Verdict.FORBIDDEN), true);
+
+        assertThat(next()).contains(Kind.STOP);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Outcome.class)
+    void whatACrashLeftUnwrittenIsSkippedOnlyIfAllLackItForAWhile(Outcome outcome) {
+        inSync = List.of(1, 2);
+        open(false);
+        damageEnd = 101;
+        List<Long> skippedAtMs = new ArrayList<>();
+        for (; nowMs < 60_000; nowMs += 100) {
+            List<Kind> actions = next();
+            if (actions.contains(Kind.REPAIR_AND_SKIP)) {
+                skippedAtMs.add(nowMs);
+            } else if (actions.contains(Kind.REPAIR)) {
+                machine.onRepairEnded(outcome);
+            }
+        }
+
+        assertThat(skippedAtMs)
+                .hasSize(outcome == Outcome.LOST ? 1 : 0)
+                .allMatch(atMs -> atMs >= RepairAttempts.SKIP_AFTER_MS);
+    }
+
+    @ParameterizedTest(name = "{0}, leader {1}: hands over {2}")
+    @CsvSource({"FILES,1,true", "FILES,2,true", "SETTINGS,1,false", "SETTINGS,2,true", "FULL_DISK,2,false"})
+    void aFailedLogHandsOver(ReplicaRecovery.Failure failure, int leader, boolean handsOver) {
+        leaderId = leader;
+        open(false);
+
+        assertThat(machine.onFailed(failure, metadata())).hasSize(handsOver ? 1 : 0);
+        assertThat(machine.state()).isEqualTo(State.OFFLINE);
+    }
+
+    private List<Kind> attemptCopy(Map<Integer, Verdict> verdicts, boolean hasRoom) {
+        damageEnd = 101;
+        open(false);
+        machine.onRepairEnded(Outcome.UNFIT);
+        List<RecoveryAction> asked = machine.next(metadata(), log(), nowMs);
+        for (RecoveryAction action : asked) {
+            if (action.kind() == Kind.VERIFY) {
+                machine.onVerified(
+                        action.brokers().stream().collect(Collectors.toMap(id -> id, verdicts::get)), hasRoom);
+            }
+        }
+        return next();
+    }
+
+    private void open(boolean afterACrash) {
+        machine.onOpened(afterACrash, false);
+        next();
+    }
+
+    private List<Kind> decide(int leader, List<Integer> isr) {
+        leaderId = leader;
+        inSync = isr;
+        epoch++;
+        return next();
+    }
+
+    private List<Kind> next() {
+        return machine.next(metadata(), log(), nowMs).stream()
+                .map(RecoveryAction::kind)
+                .toList();
+    }
+
+    private LocalLog log() {
+        return new LocalLog(400, 400, damageEnd, damageEnd >= 0, OWN);
+    }
+
+    private ReplicaMetadata metadata() {
+        return new ReplicaMetadata(
+                2,
+                leaderId,
+                epoch,
+                epoch,
+                ALL,
+                inSync,
+                List.of(),
+                List.of(),
+                handedOver,
+                List.of(),
+                handedOver.contains(2) ? Directory.MISSING : Directory.PRESENT,
+                false,
+                isCurrent,
+                2,
+                false,
+                WAIT_MS);
+    }
+}
