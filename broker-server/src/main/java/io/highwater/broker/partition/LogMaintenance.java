@@ -5,6 +5,7 @@ import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.log.PartitionLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The maintenance of a replica's log: new settings, retention, flushes, expiry of producers, and closing. For disk
@@ -93,6 +94,11 @@ public final class LogMaintenance {
         log.flush();
         services.metrics().disk().flushed(System.nanoTime() - startNanos);
         lock.change((role, nowMs) -> role.asLeader().onFlushed(leader, endOffset, nowMs));
+    }
+
+    /** Corrects the leader epochs as a check has found necessary. Returns what has changed, or null. */
+    public @Nullable String correctEpochs() {
+        return lock.ask(role -> role.isLogLent() ? null : log.checks().correctEpochs());
     }
 
     /** {@code producer.id.expiration.ms} has changed. */

@@ -248,6 +248,17 @@ public final class Scrubber implements RoleListener, AutoCloseable {
         }
 
         @Override
+        public void onWrongEpochs() {
+            urgent.execute(() -> {
+                String change = partition.maintenance().correctEpochs();
+                if (change != null) {
+                    findings.increment();
+                    LOG.warn("[{}] {}", partition.topicPartition(), change);
+                }
+            });
+        }
+
+        @Override
         public boolean mayCheckRead() {
             return intervalMs.getAsLong() > 0 && !Context.isOnEventLoopThread() && forFetches.waitMs() == 0;
         }
