@@ -22,6 +22,7 @@ final class RepairAttempts {
     private long startedMs;
     private long pauseMs = MIN_PAUSE_MS;
     private boolean isRunning;
+    private int partitionEpoch = -1;
 
     /** Of the last repair that left damage; null before. */
     private RepairRules.@Nullable Outcome outcome;
@@ -54,6 +55,15 @@ final class RepairAttempts {
     void onNewDamage(long nowMs) {
         outcome = null;
         dueMs = nowMs;
+    }
+
+    /** Another leader, or another replica in sync, may have what was missing. */
+    void onPartitionEpoch(int epoch, long nowMs) {
+        if (epoch != partitionEpoch) {
+            partitionEpoch = epoch;
+            pauseMs = MIN_PAUSE_MS;
+            dueMs = Math.min(dueMs, nowMs + MIN_PAUSE_MS);
+        }
     }
 
     void end(long nowMs) {

@@ -280,6 +280,7 @@ public final class ReplicaRecovery {
         if (current == null || !isNeeded) {
             return;
         }
+        current.onPartitionEpoch(metadata.partitionEpoch(), nowMs);
         if (answers != null) {
             concludeVerification(current, metadata, answers, isStalled, nowMs, actions);
         } else if (outcome != null) {

@@ -64,7 +64,7 @@ final class ReplicaTier {
         List<LeaderEpoch> epochs = log.epochs();
         long logStart = log.logStartOffset();
         Lineage lineage = new Lineage(epochs, log.logEndOffset());
-        List<LeaderEpoch> whole = lineage.extendedBackTo(logStart, stored.segments());
+        List<LeaderEpoch> whole = lineage.agreedWith(stored.segments(), logStart, log.localStartOffset());
         if (!whole.equals(epochs)) {
             replica.restoreEpochs(epochs, whole);
             epochs = log.epochs();

@@ -1,5 +1,6 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.damage.Damage;
 import io.highwater.storage.producer.CompletedTransaction;
 import io.highwater.storage.producer.PendingSnapshot;
 import io.highwater.storage.producer.ProducerBatch;
@@ -62,7 +63,7 @@ final class LogWriter {
         if (header.hasProducerId()) {
             ProducerCheckResult result = check(header, origin);
             if (result.isRefused()) {
-                return AppendResult.refused(result.error(), result.message());
+                return refused(result, header.producerId());
             }
             if (result.duplicateOf() != null) {
                 return AppendResult.duplicate(
@@ -177,6 +178,16 @@ final class LogWriter {
     AppendResult diskFailed(IOException e) {
         log.warn("{}: cannot append at offset {}: {}", state.topicPartition, state.logEndOffset, e.toString());
         return AppendResult.diskFailed(e);
+    }
+
+    /** The batches that a sequence seems to skip may be damaged ones. The producer then has to try again after the repair. */
+    private AppendResult refused(ProducerCheckResult result, long producerId) {
+        Damage behind = result.error() == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER
+                ? state.damage.from(state.producers.lastOffsetOf(producerId) + 1)
+                : null;
+        return behind == null
+                ? AppendResult.refused(result.error(), result.message())
+                : AppendResult.refused(Errors.KAFKA_STORAGE_ERROR, result.message() + ", and the log has " + behind);
     }
 
     private ProducerCheckResult check(MutableRecordBatch header, AppendOrigin origin) {

@@ -292,6 +292,13 @@ public final class ProducerStates {
         return find(producerId) != null;
     }
 
+    /** The last offset of a producer's last batch; -1 if none is known. */
+    public long lastOffsetOf(long producerId) {
+        ProducerState state = find(producerId);
+        AppendedBatch last = state == null ? null : state.last();
+        return last == null ? -1 : last.lastOffset();
+    }
+
     /** Number of known producers. */
     public int producerCount() {
         return producers.size();

@@ -1,12 +1,14 @@
 package io.highwater.tiering.plan;
 
 import io.highwater.storage.epoch.LeaderEpoch;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +80,31 @@ public final class Lineage {
             }
         }
         return known.epochs;
+    }
+
+    /**
+     * As {@link #extendedBackTo}. No local batch confirms the epochs of remote records, and their file has no checksum. So
+     * if they leave records without a segment, and the segments' own epochs do not, those are taken.
+     */
+    public List<LeaderEpoch> agreedWith(
+            List<RemoteLogSegmentMetadata> segments, long logStartOffset, long localStartOffset) {
+        List<LeaderEpoch> extended = extendedBackTo(logStartOffset, segments);
+        if (localStartOffset >= logEndOffset || reaches(extended, segments, logStartOffset, localStartOffset)) {
+            return extended;
+        }
+        List<LeaderEpoch> local = within(localStartOffset, logEndOffset).entrySet().stream()
+                .map(epoch -> new LeaderEpoch(epoch.getKey(), epoch.getValue()))
+                .collect(Collectors.toCollection(ArrayList::new));
+        epochs.stream().filter(epoch -> epoch.startOffset() >= logEndOffset).forEach(local::add);
+        List<LeaderEpoch> fromStore = new Lineage(local, logEndOffset).extendedBackTo(logStartOffset, segments);
+        return reaches(fromStore, segments, logStartOffset, localStartOffset) ? fromStore : extended;
+    }
+
+    private boolean reaches(List<LeaderEpoch> history, List<RemoteLogSegmentMetadata> segments, long start, long end) {
+        return start >= end
+                || RemoteLog.of(segments, new Lineage(history, logEndOffset), start)
+                                .endFrom(start)
+                        >= end;
     }
 
     private boolean isPrecededBy(RemoteLogSegmentMetadata segment) {

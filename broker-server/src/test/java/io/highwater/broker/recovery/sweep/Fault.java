@@ -82,6 +82,10 @@ record Fault(String file, Harm harm, Field field) {
         return all;
     }
 
+    boolean hitsBatches() {
+        return file.equals(LOG) || file.equals(SEGMENTS);
+    }
+
     /** Whether it changes one batch and leaves the others. */
     boolean hitsOneBatch() {
         return file.equals(LOG) && (harm == Harm.FLIPPED || harm == Harm.ZEROED);

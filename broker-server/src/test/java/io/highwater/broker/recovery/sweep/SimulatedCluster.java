@@ -47,6 +47,7 @@ final class SimulatedCluster {
     private final List<String> notes = new ArrayList<>();
     private final long startMs;
     private long unwritableMs;
+    private boolean hasCondemnedRecords;
 
     SimulatedCluster(Path root, SimulatedController controller, SimulatedStore store, long nowMs) {
         this.root = root;
@@ -191,6 +192,16 @@ final class SimulatedCluster {
         assertThat(leader.log().damage().list())
                 .as("damage of the leader from which %d copies", node.id)
                 .noneMatch(damage -> damage.kind() == Damage.Kind.RECORDS && !damage.isEmpty());
+    }
+
+    void onFound(int id, Damage damage) {
+        note(id + " finds " + damage);
+        hasCondemnedRecords |= damage.kind() == Damage.Kind.RECORDS;
+    }
+
+    /** Whether a broker has called batches damaged. */
+    boolean hasCondemnedRecords() {
+        return hasCondemnedRecords;
     }
 
     void note(String text) {

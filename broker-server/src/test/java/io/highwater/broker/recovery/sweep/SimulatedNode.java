@@ -110,7 +110,7 @@ final class SimulatedNode implements ControllerRequests, PartitionEvents {
                 },
                 tasks.executor());
         scrubber.addListener((partition, damage) -> {
-            cluster.note(id + " finds " + damage);
+            cluster.onFound(id, damage);
             partitions.recoveries().onDamage(partition);
         });
 

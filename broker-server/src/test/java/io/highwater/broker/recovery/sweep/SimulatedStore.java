@@ -123,8 +123,8 @@ final class SimulatedStore {
 
     private RemoteLog refresh(Partition partition) {
         PartitionLog log = partition.log();
-        List<LeaderEpoch> whole =
-                new Lineage(log.epochs(), log.logEndOffset()).extendedBackTo(log.logStartOffset(), segments());
+        List<LeaderEpoch> whole = new Lineage(log.epochs(), log.logEndOffset())
+                .agreedWith(segments(), log.logStartOffset(), log.localStartOffset());
         if (!whole.equals(log.epochs())) {
             partition.remote().restoreEpochs(log.epochs(), whole);
         }

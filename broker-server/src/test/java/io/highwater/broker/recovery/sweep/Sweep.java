@@ -3,6 +3,7 @@ package io.highwater.broker.recovery.sweep;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.highwater.storage.dir.FileTree;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ import org.apache.kafka.common.utils.Utils;
 import org.slf4j.LoggerFactory;
 
 /** Runs cases by their numbers. Seen as a function, it can run in a class loader with changed rules. */
-public final class Sweep implements LongFunction<String>, AutoCloseable {
+public final class Sweep implements LongFunction<String>, Closeable {
     /** The result of a case that does not apply. */
     static final String SKIPPED = "skipped";
 

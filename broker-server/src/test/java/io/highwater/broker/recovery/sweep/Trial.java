@@ -58,6 +58,9 @@ final class Trial {
         findAndRepair();
         checkEachAsLeader();
         checkEqual();
+        assertThat(cluster.hasCondemnedRecords() && !point.fault().hitsBatches())
+                .as("good batches count as damaged")
+                .isFalse();
         return true;
     }
 
