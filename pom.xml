@@ -199,6 +199,7 @@
     <profile>
       <id>older-kafka</id>
       <modules>
+        <module>itests/kafka-reference/3.8</module>
         <module>itests/kafka-reference/3.9</module>
         <module>itests/kafka-reference/4.1</module>
       </modules>

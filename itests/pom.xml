@@ -165,6 +165,16 @@
       <dependencies>
         <dependency>
           <groupId>io.highwater.itests</groupId>
+          <artifactId>kafka-reference-3.8</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.highwater.itests</groupId>
           <artifactId>kafka-reference-3.9</artifactId>
           <version>${project.version}</version>
           <type>pom</type>
