@@ -132,19 +132,6 @@ public final class LeaderEpochHistory {
         return true;
     }
 
-    /**
-     * Removes epochs above {@code epoch}.
-     *
-     * @return whether anything changed
-     */
-    public boolean forgetAbove(int epoch) {
-        List<LeaderEpoch> kept =
-                epochs.stream().filter(known -> known.epoch() <= epoch).toList();
-        boolean changed = kept.size() < epochs.size();
-        epochs = kept;
-        return changed;
-    }
-
     /** Replaces all epochs. An entry removes earlier ones that contradict it. */
     public void replace(List<LeaderEpoch> entries) {
         epochs = rising(entries);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param producerExpirationMs {@code producer.id.expiration.ms}
  * @param openSegments of all logs of the broker
  * @param progress notified during a recovery
- * @param aside gets what the opening or a truncation cuts off, if that may still be of use
+ * @param aside gets what the opening cuts off, if that may still be of use
  */
 public record LogOpenOptions(
         Path directory,

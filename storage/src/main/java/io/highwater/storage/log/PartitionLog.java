@@ -375,7 +375,7 @@ public final class PartitionLog implements AutoCloseable {
 
     /**
      * Owner. Removes the batch that contains {@code offset} and everything behind it; the log then ends where that
-     * batch began. May have to read a whole segment, so a disk worker may do it for the owner; readers do not wait.
+     * batch began, or before a gap that no compaction explains. Damage before that becomes known. May have to read a whole segment, so a disk worker may do it for the owner; readers do not wait.
      *
      * @return false if the log ended there or earlier
      * @throws IOException if the disk failed; the log is then unusable until it has been recovered

@@ -202,21 +202,11 @@ public final class Segment {
         }
     }
 
-    /** Base offset of the batch that contains {@code offset}; {@code offset} itself if none does. */
-    public long batchStartFor(long offset) throws IOException {
-        return handles.get(() -> positions.batchStartFor(offset));
-    }
-
     /**
-     * Removes the batch that contains {@code offset} and everything behind it. Accepts appends from that offset on.
+     * Removes the bytes from a position on, and accepts appends from an offset on.
      *
      * @return number of removed bytes
      */
-    public int truncateTo(long offset, long nowMs) throws IOException {
-        return truncateAt(handles.get(() -> positions.cutFor(offset)), offset, nowMs);
-    }
-
-    /** As {@link #truncateTo}, if the position of that batch is known. */
     public int truncateAt(int position, long offset, long nowMs) throws IOException {
         return handles.get(() -> {
             int end = sizeBytes();

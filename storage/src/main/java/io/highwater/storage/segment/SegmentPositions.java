@@ -95,27 +95,6 @@ final class SegmentPositions {
         return (int) found;
     }
 
-    /**
-     * For the owner: position of the first batch that ends at or behind {@code offset}; the end of the segment if there
-     * is none.
-     */
-    int cutFor(long offset) throws IOException {
-        SegmentTail t = tail;
-        int position = positionOf(offset, t);
-
-        if (position == BatchScan.DAMAGED) {
-            throw new IOException(damage(offset));
-        }
-        return position == BatchScan.NONE ? t.endPosition() : position;
-    }
-
-    /** For the owner: base offset of the batch that contains {@code offset}; {@code offset} itself if none does. */
-    long batchStartFor(long offset) throws IOException {
-        SegmentTail t = tail;
-        int position = cutFor(offset);
-        return position == t.endPosition() ? offset : Math.min(offset, BatchHeader.baseOffset(bytes(t), position));
-    }
-
     /** For the owner: the offset behind the last batch, which must exist; searched from the last index entry on. */
     long findEndOffset() throws IOException {
         SegmentTail t = tail;
