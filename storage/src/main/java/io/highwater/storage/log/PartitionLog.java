@@ -477,8 +477,12 @@ public final class PartitionLog implements AutoCloseable {
         LogLifecycle.close(state, flush, segmentsToDelete);
     }
 
-    /** Owner. Closes without writing, because the directory will be deleted or its disk has failed. Idempotent. */
+    /**
+     * Owner. Closes without flushing records, because the directory will be deleted or its disk has failed. Only tries to
+     * store a raised log start, which the next opening would not believe otherwise. Idempotent.
+     */
     public void abandon() {
+        flush.flushStartOfEpochs();
         LogLifecycle.abandon(state, segmentsToDelete);
     }
 }

@@ -113,11 +113,25 @@ class GoodLogTest {
 
         log.raiseLogStartOffset(35);
         stopped.logStart = log.logStartToStore();
+        assertThat(LeaderEpochHistory.open(stopped.directory).entries().get(0).startOffset())
+                .isEqualTo(35);
         log.abandon();
         stopped.clean = false;
 
         assertThat(stopped.verify()).isEmpty();
         try (PartitionLog reopened = stopped.open()) {
+            assertThat(reopened.logStartOffset()).isEqualTo(35);
+        }
+    }
+
+    @Test
+    void deletedRecordsStayDeletedIfTheLogIsAbandonedAndOpenedAgain() throws IOException {
+        StoppedLog stopped = closed();
+        PartitionLog log = stopped.open();
+        log.raiseLogStartOffset(35);
+        log.abandon();
+
+        try (PartitionLog reopened = stopped.fixture.open(35, 80, false)) {
             assertThat(reopened.logStartOffset()).isEqualTo(35);
         }
     }
