@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param clean whether it was closed cleanly
  * @param lost a segment or the directory, if something else has removed it. Then this process does not open the log
  *     again: it could not tell when files that are being copied back are complete
+ * @param wasOpen whether the offsets are from memory, not from checkpoints that may be wrong
  */
 record ClosedLog(
         long recoveryPoint,
@@ -22,7 +23,19 @@ record ClosedLog(
         long highWatermark,
         long firstDirtyOffset,
         boolean clean,
-        @Nullable Path lost) {
+        @Nullable Path lost,
+        boolean wasOpen) {
+    /** Of a log that this process has not had open. */
+    ClosedLog(
+            long recoveryPoint,
+            long logStart,
+            long highWatermark,
+            long firstDirtyOffset,
+            boolean clean,
+            @Nullable Path lost) {
+        this(recoveryPoint, logStart, highWatermark, firstDirtyOffset, clean, lost, false);
+    }
+
     /** Of a log that is new. */
     static final ClosedLog NOTHING = new ClosedLog(0, 0, 0, 0, true, null);
 
@@ -34,12 +47,13 @@ record ClosedLog(
                 closed.highWatermark(),
                 closed.log().firstDirtyOffset(),
                 clean,
-                null);
+                null,
+                true);
     }
 
     /** The same, with something that is lost, or with nothing. */
     ClosedLog withLost(@Nullable Path path) {
-        return new ClosedLog(recoveryPoint, logStart, highWatermark, firstDirtyOffset, clean, path);
+        return new ClosedLog(recoveryPoint, logStart, highWatermark, firstDirtyOffset, clean, path, wasOpen);
     }
 
     OpeningRules.Found found() {

@@ -140,6 +140,9 @@ final class ReplicaStore {
         PartitionMetadata.confirm(options.directory(), replica.topicId());
         DirectoryTasks tasks = new DirectoryTasks(services.disk(), directory);
         PartitionLog log = PartitionLog.open(options, tasks, services.clock().wallMs());
+        if (known.wasOpen()) { // a full disk may have kept the start from the file that has to confirm it
+            log.raiseLogStartOffset(Math.min(known.logStart(), log.logEndOffset()));
+        }
         return new Partition(replica.topicId(), log, known.highWatermark(), settings.lagLimits(), services, tasks);
     }
 
