@@ -35,6 +35,7 @@ final class PeerCopies implements BatchSource {
     private final Set<Integer> sources = new TreeSet<>();
     private boolean usedAside;
     private final List<Hole> givenUp = new ArrayList<>();
+    private final List<Hole> skipped = new ArrayList<>();
     private final Set<RepairRules.Shortfall> shortfalls = EnumSet.noneOf(RepairRules.Shortfall.class);
     private final Set<String> reasons = new TreeSet<>();
 
@@ -79,10 +80,12 @@ final class PeerCopies implements BatchSource {
             long next = copyStart(rest, target);
             if (next < 0) {
                 Hole part = new Hole(startOf(rest), nextAvailable(rest));
-                if (isAccepted.test(part)
-                        || (mayBeSkipped.test(part) && RepairRules.outcome(shortfalls) == RepairRules.Outcome.LOST)) {
+                if (isAccepted.test(part)) {
                     target.onLoss(part);
                     givenUp.add(part);
+                } else if (mayBeSkipped.test(part) && RepairRules.outcome(shortfalls) == RepairRules.Outcome.LOST) {
+                    target.onLoss(part);
+                    skipped.add(part);
                 } else {
                     target.onMissing(part);
                 }
@@ -266,7 +269,12 @@ final class PeerCopies implements BatchSource {
         return sources;
     }
 
-    /** What {@link #fill} has given up. */
+    /** What {@link #fill} has given up without an operator. */
+    List<Hole> skipped() {
+        return skipped;
+    }
+
+    /** What {@link #fill} has given up for an operator. */
     List<Hole> givenUp() {
         return givenUp;
     }

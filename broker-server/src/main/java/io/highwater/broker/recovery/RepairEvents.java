@@ -31,8 +31,14 @@ public final class RepairEvents {
                 + (copies.usedAside() ? " and from files that were kept aside" : "")
                 + (copies.givenUp().isEmpty()
                         ? ""
-                        : "; the loss of offsets " + copies.givenUp()
-                                + " was accepted or is the work of a crash, and readers skip them");
+                        : "; the loss of offsets " + copies.givenUp() + " was accepted, and readers skip them");
+        if (!copies.skipped().isEmpty()) {
+            events.onUnrepaired(
+                    partition.topicPartition(),
+                    "Offsets " + copies.skipped()
+                            + " were not flushed before a crash, and no replica has them. Readers skip them",
+                    true);
+        }
         events.onRepaired(partition.topicPartition(), text);
     }
 
