@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.storage.damage.DamagedReadException;
+import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.SegmentFiles;
 import io.highwater.storage.segment.TimestampedOffset;
 import java.io.IOException;
@@ -203,6 +204,9 @@ class DerivedTransactionsTest {
             log.restart(() -> Files.write(file, ofKafka));
 
             log.assertWhole();
+            assertThat(log.log.tiering().abortedTransactions(0, 5))
+                    .extracting(AbortedTxn::firstOffset)
+                    .containsExactly(0L, 2L);
             assertThat(file).hasBinaryContent(ofKafka);
         }
     }
