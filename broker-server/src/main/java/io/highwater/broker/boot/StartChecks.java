@@ -44,6 +44,9 @@ public final class StartChecks {
             findings.add(Reason.of(e));
         }
         findings.addAll(ofDirectories(config, Node.settings(config), formats, voters));
+        if (findings.isEmpty()) { // otherwise a node may be writing it
+            NodeFormat.findMetadataDamage(Node.settings(config)).ifPresent(findings::add);
+        }
         try {
             dryRun(config);
         } catch (IOException e) {

@@ -2,7 +2,11 @@ package io.highwater.controlplane.format;
 
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.NodeSettings;
+import io.highwater.controlplane.quorum.MetadataLogRepair;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +38,16 @@ public final class NodeFormat {
             check(settings, clusterId);
         } else {
             directories.requireFormattable(clusterId, voters);
+        }
+    }
+
+    /** Damage of the metadata log that a start could not repair. Reads all of it, and writes nothing. */
+    public static Optional<String> findMetadataDamage(NodeSettings settings) {
+        Path directory = settings.metadataLogDirectory().resolve(DirectoryContent.METADATA_LOG);
+        try {
+            return MetadataLogRepair.findRefusal(settings, directory);
+        } catch (IOException failed) {
+            return Optional.of("cannot read the metadata log in " + directory + ": " + failed);
         }
     }
 

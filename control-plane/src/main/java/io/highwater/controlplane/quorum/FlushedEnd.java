@@ -28,6 +28,7 @@ final class FlushedEnd implements Closeable {
 
     FlushedEnd(Path directory) throws IOException {
         this.file = FileChannel.open(directory.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        file.truncate(SIZE_BYTES);
     }
 
     /** Empty if it is not known. */
@@ -43,7 +44,7 @@ final class FlushedEnd implements Closeable {
             }
         }
         LOG.warn("{} is damaged, so a metadata log that has lost its end cannot be recognized at this start", path);
-        Files.delete(path);
+
         return Optional.empty();
     }
 

@@ -2,6 +2,8 @@ package io.highwater.controlplane.quorum;
 
 import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.controlplane.ControlPlaneException.Reason;
+import io.highwater.controlplane.NodeSettings;
+import io.highwater.controlplane.PeerAddresses;
 import io.highwater.controlplane.quorum.QuorumInquiry.Leader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Makes a metadata log fit for the library, or refuses the start. A damaged log is kept aside and copied again, but only
  * when another controller leads, and so has all committed records. Blocks.
  */
-final class MetadataLogRepair {
+public final class MetadataLogRepair {
     /** In the log's directory, where Kafka ignores it. The next repair replaces files of the same names. */
     static final String ASIDE = "damaged";
 
@@ -52,6 +54,15 @@ final class MetadataLogRepair {
         this.leader = leader;
     }
 
+    /** Why a start would be refused whatever other nodes do. Changes nothing. */
+    public static Optional<String> findRefusal(NodeSettings settings, Path directory) throws IOException {
+        return !Files.isDirectory(directory) || new QuorumInquiry(settings, PeerAddresses.NONE).knowsOthers()
+                ? Optional.empty()
+                : new MetadataLogCheck(directory)
+                        .findDamage(false)
+                        .map(damage -> refusal(finding(directory, damage), false));
+    }
+
     /** @throws ControlPlaneException with the damage and the next step; then the log is unchanged */
     void run() throws IOException {
         MetadataLogCheck check = new MetadataLogCheck(directory);
@@ -60,18 +71,12 @@ final class MetadataLogRepair {
             removeWrongDerivedFiles(check);
             return;
         }
-        String finding = "the metadata log in " + directory + " is damaged: " + damage.get();
+        String finding = finding(directory, damage.get());
         if (knowsOthers) {
             LOG.warn("{}; looking for a controller that leads", finding);
         }
-        Leader source = leader.get()
-                .orElseThrow(() -> new ControlPlaneException(
-                        Reason.DISK,
-                        finding + "; "
-                                + (knowsOthers
-                                        ? "no other controller leads: start the others, then this node again"
-                                        : "the settings name no other controller to copy it from")
-                                + "; see \"When the metadata log is damaged\" in docs/operations.md"));
+        Leader source =
+                leader.get().orElseThrow(() -> new ControlPlaneException(Reason.DISK, refusal(finding, knowsOthers)));
         if (isController) {
             rememberPromises(source);
         }
@@ -80,6 +85,18 @@ final class MetadataLogRepair {
                 "the metadata log is copied again from controller {}; the old files are in {}",
                 source.id(),
                 directory.resolve(ASIDE));
+    }
+
+    private static String finding(Path directory, String damage) {
+        return "the metadata log in " + directory + " is damaged: " + damage;
+    }
+
+    private static String refusal(String finding, boolean knowsOthers) {
+        return finding + "; "
+                + (knowsOthers
+                        ? "no other controller leads: start the others, then this node again"
+                        : "the settings name no other controller to copy it from")
+                + "; see \"When the metadata log is damaged\" in docs/operations.md";
     }
 
     /** What this controller has acknowledged and whom it has voted for must outlast its log, also if it crashes now. */
