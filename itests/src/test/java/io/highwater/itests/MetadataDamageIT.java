@@ -191,7 +191,12 @@ class MetadataDamageIT {
             case EPOCH -> flip(segment, 13);
             case SNAPSHOT -> flip(snapshots.get(snapshots.size() - 1), 65);
             case QUORUM_STATE -> flip(segment.resolveSibling("quorum-state"), 0);
-            case MISSING_SEGMENT -> Files.delete(segment);
+            case MISSING_SEGMENT -> {
+                Files.delete(segment);
+                for (Path snapshot : segment.equals(segments.get(0)) ? snapshots : List.<Path>of()) {
+                    Files.delete(snapshot); // it could replace the first segment
+                }
+            }
             case ZEROED -> Files.write(segment, new byte[(int) Files.size(segment)]);
             case CUT -> {
                 Files.delete(last);

@@ -255,7 +255,7 @@ public final class HttpEndpoint {
         }
     }
 
-    /** @param fault why the node cannot continue, or null if it can; asked on event loops */
+    /** Health and readiness fail while {@code fault} is not null. It is asked on event loops. */
     public void failHealthWhile(Supplier<@Nullable String> fault) {
         this.fault = fault;
     }

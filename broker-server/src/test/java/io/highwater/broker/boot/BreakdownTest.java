@@ -28,8 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /** A node that cannot trust its own state stops like a crash, and others in its JVM go on. */
 class BreakdownTest {
-    private static final InternalError FAULT =
-            new InternalError("a fault occurred in an unsafe memory access operation");
+    private static final String FAULT = "a fault occurred in an unsafe memory access operation";
 
     @TempDir
     private Path directory;
@@ -47,8 +46,8 @@ class BreakdownTest {
                 var unused = disk.run(BreakdownTest::fail);
             }
         })),
-        CAUSE_IN_A_LOG_LINE(loop -> loop.execute(
-                () -> LoggerFactory.getLogger("a.library").warn("went on", new CompletionException(FAULT))));
+        CAUSE_IN_A_LOG_LINE(loop -> loop.execute(() -> LoggerFactory.getLogger("a.library")
+                .warn("went on", new CompletionException(new InternalError(FAULT)))));
 
         @SuppressWarnings("ImmutableEnumChecker")
         private final Consumer<Executor> cause;
@@ -69,7 +68,7 @@ class BreakdownTest {
                 .until(() -> StartChecks.run(config("a")).isEmpty()); // it is not locked
         broker.stop();
         assertThat(stop.exitCode()).isEqualTo(1);
-        assertThat(stop.fault()).contains(place == Place.END_OF_LOOP ? "an event loop has ended" : FAULT.getMessage());
+        assertThat(stop.fault()).contains(place == Place.END_OF_LOOP ? "an event loop has ended" : FAULT);
         assertThat(directory.resolve("a/.kafka_cleanshutdown")).doesNotExist();
     }
 
@@ -122,7 +121,7 @@ class BreakdownTest {
     }
 
     private static void fail() {
-        throw FAULT;
+        throw new InternalError(FAULT);
     }
 
     private static int status(Broker broker, String path) throws IOException {

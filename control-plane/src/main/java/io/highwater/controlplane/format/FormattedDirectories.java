@@ -117,7 +117,7 @@ final class FormattedDirectories {
 
     /** Nodes that format themselves would each invent another cluster id. */
     void requireClusterIdUnlessAlone(@Nullable String wished, @Nullable InitialVoters named) {
-        boolean isAlone = named == null || !config.staticVoters().isEmpty()
+        boolean isAlone = (named == null || !config.staticVoters().isEmpty())
                 ? rules.isOnlyVoter()
                 : named.kind() == InitialVoters.Kind.STANDALONE;
         if (lacksClusterId(wished) && !(settings.isController() && isAlone)) {

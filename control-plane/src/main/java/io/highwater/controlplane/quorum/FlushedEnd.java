@@ -67,7 +67,7 @@ final class FlushedEnd implements Closeable {
 
     private static int checksum(ByteBuffer bytes) {
         CRC32C sum = new CRC32C();
-        sum.update(bytes.array(), 0, VALUE_BYTES);
+        sum.update(bytes.slice(0, VALUE_BYTES));
         return (int) sum.getValue();
     }
 }

@@ -185,7 +185,7 @@ class FirstVotersTest {
         if (one.isStatic() || one.flag == Flag.LISTED) {
             return one.others != Others.WITHOUT_LEADER;
         }
-        return one.flag == Flag.STANDALONE || one.isLone() ? one.others == Others.SILENT : one.others.answer();
+        return (one.flag == Flag.STANDALONE || one.isLone()) ? one.others == Others.SILENT : one.others.answer();
     }
 
     private static @Nullable String attempt(Case one, NodeSettings settings) {
