@@ -129,7 +129,6 @@ final class ReplicaTier {
         PartitionLog log = leader.log();
         int leaderEpoch = leader.ledEpoch();
         long lastStableOffset = leader.lastStableOffset();
-        List<LeaderEpoch> epochs = log.epochs();
         long next = remote().endFrom(log.localStartOffset());
         try (SegmentExport export = leaderEpoch < 0 ? null : log.tiering().export(next)) {
             if (export == null
@@ -145,6 +144,7 @@ final class ReplicaTier {
                     || leader.ledEpoch() != leaderEpoch) {
                 return false;
             }
+            List<LeaderEpoch> epochs = log.epochs();
             Attempt current = attempt;
             if (current == null || !current.version.equals(export.version()) || !writer.isUnfinished(current.segment)) {
                 Lineage lineage = new Lineage(epochs, log.logEndOffset());

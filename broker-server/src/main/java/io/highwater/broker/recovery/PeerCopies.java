@@ -12,12 +12,13 @@ import java.lang.annotation.Target;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +98,7 @@ final class PeerCopies implements BatchSource {
 
     /** A compacted range is taken from one replica, whole or not at all. It is read twice: first only its size counts. */
     private void fillCompacted(Hole hole, Target target) throws IOException {
-        Map<Integer, PeerLog.Read> useless = new HashMap<>();
+        Map<PeerLog, PeerLog.Read> useless = new LinkedHashMap<>();
         for (PeerLog peer : peers) {
             PeerLog.Read unfit = copySameSize(peer, hole, new Discarding());
             if (unfit == null) {
@@ -107,9 +108,9 @@ final class PeerCopies implements BatchSource {
                 sources.add(peer.brokerId());
                 return;
             }
-            useless.put(peer.brokerId(), unfit);
+            useless.put(peer, unfit);
         }
-        note(useless);
+        note(useless, hole.firstOffset());
         target.onMissing(hole);
     }
 
@@ -135,7 +136,7 @@ final class PeerCopies implements BatchSource {
 
     /** Copies the first batches of a hole from any source. Returns their end, or -1 if none has them. */
     private long copyStart(Hole hole, Target target) throws IOException {
-        Map<Integer, PeerLog.Read> useless = new HashMap<>();
+        Map<PeerLog, PeerLog.Read> useless = new LinkedHashMap<>();
         for (PeerLog peer : peers) {
             PeerLog.Read read = peer.read(startOf(hole), PeerLog.READ_BYTES);
             long end = copyStart(read, hole, target);
@@ -143,7 +144,7 @@ final class PeerCopies implements BatchSource {
                 sources.add(peer.brokerId());
                 return end;
             }
-            useless.put(peer.brokerId(), read);
+            useless.put(peer, read);
         }
         long end = aside == null
                 ? -1
@@ -154,7 +155,7 @@ final class PeerCopies implements BatchSource {
                         target);
         usedAside |= end >= 0;
         if (end < 0) {
-            note(useless);
+            note(useless, startOf(hole));
         }
         return end;
     }
@@ -190,11 +191,19 @@ final class PeerCopies implements BatchSource {
         return sizeBytes;
     }
 
-    private void note(Map<Integer, PeerLog.Read> useless) {
-        useless.forEach((brokerId, read) -> {
+    /** Notes why the replicas have not given an offset. One whose high watermark is behind may yet have it. */
+    private void note(Map<PeerLog, PeerLog.Read> useless, long offset) throws IOException {
+        for (Map.Entry<PeerLog, PeerLog.Read> each : useless.entrySet()) {
+            PeerLog peer = each.getKey();
+            PeerLog.Read read = each.getValue();
+            if (read.error() == Errors.NONE
+                    && read.highWatermark() <= offset
+                    && peer.read(offset + 1, 1).error() != Errors.OFFSET_OUT_OF_RANGE) {
+                read = PeerLog.Read.refused(Errors.OFFSET_NOT_AVAILABLE);
+            }
             shortfalls.add(read.shortfall());
-            reasons.add("broker " + brokerId + " " + read.reason());
-        });
+            reasons.add("broker " + peer.brokerId() + " " + read.reason());
+        }
     }
 
     /** The first offset behind the start of a hole for which a replica has a batch; the hole's end if there is none. */

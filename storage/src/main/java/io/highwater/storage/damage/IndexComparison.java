@@ -69,11 +69,20 @@ abstract class IndexComparison {
         return segment.baseOffset();
     }
 
-    /** Whether the last entry is for one of the segment's offsets from this one on. */
-    final boolean endsFrom(long offset) {
-        long last = isEmpty() ? -1 : offsetAt(entries.limit() - entryBytes);
-        return last >= offset && last < segment.endOffset();
+    /**
+     * Whether the segment had more batches than were compared. One wrong field must not say so: the last entry has to lie
+     * behind them by its offset and by its other field.
+     */
+    final boolean showsBatchesBehind(long offset, int position) {
+        if (isEmpty()) {
+            return false;
+        }
+        int last = entries.limit() - entryBytes;
+        return offsetAt(last) >= offset && offsetAt(last) < segment.endOffset() && isBehindBatches(last, position);
     }
+
+    /** Whether the entry at a position of {@link #entries} lies behind batches that end at this byte, by other than its offset. */
+    abstract boolean isBehindBatches(int entry, int endPosition);
 
     final boolean exists() {
         return exists;

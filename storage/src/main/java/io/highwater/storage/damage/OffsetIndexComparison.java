@@ -22,6 +22,11 @@ final class OffsetIndexComparison extends IndexComparison {
     }
 
     @Override
+    boolean isBehindBatches(int entry, int endPosition) {
+        return entries.getInt(entry + Integer.BYTES) >= endPosition;
+    }
+
+    @Override
     void compare(StoredBatch batch) {
         if (!exists()) {
             wrongEntry();

@@ -80,8 +80,7 @@ public final class SegmentCheck {
         Batches batches;
         try (FileChannel channel = reader.open(segment.file(SegmentFiles.LOG))) {
             int size = segment.active() ? segment.sizeBytes() : Math.max(segment.sizeBytes(), sizeOf(channel));
-            batches = new Batches(
-                    reader.bytesOf(channel, size), segment.baseOffset(), judgesIndexes ? indexes : List.of());
+            batches = new Batches(reader.bytesOf(channel, size), segment.baseOffset(), indexes);
             new SegmentWalk(batches.bytes, segment.baseOffset(), segment.endOffset(), segment.witnesses()).run(batches);
             batches.endDamageAt(size, BadBytes.Behind.NOTHING);
         } catch (NoSuchFileException e) {
@@ -101,7 +100,9 @@ public final class SegmentCheck {
         boolean showsCompaction =
                 batches.isThinned || (batches.hasGap && !(isWhole && offsets.exists() && offsets.result() != null));
         if (batches.offset < segment.endOffset() && segment.endOffset() != SegmentWalk.UNKNOWN_END) {
-            boolean isIndexed = !segment.active() && indexes.stream().anyMatch(index -> index.endsFrom(batches.offset));
+            boolean isIndexed = !segment.active()
+                    && indexes.stream()
+                            .anyMatch(index -> index.showsBatchesBehind(batches.offset, batches.endPosition));
             boolean mayEnd = segment.mayEndAt(batches.offset);
             if (!isIndexed && !mayEnd && !showsCompaction) {
                 // A replica of a topic that once was compacted may have copied gaps, and know nothing of that

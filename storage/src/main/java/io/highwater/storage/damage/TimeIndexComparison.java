@@ -29,6 +29,11 @@ final class TimeIndexComparison extends IndexComparison {
     }
 
     @Override
+    boolean isBehindBatches(int entry, int endPosition) {
+        return entries.getLong(entry) > largestMs;
+    }
+
+    @Override
     void compare(StoredBatch batch) {
         hasLegacyBatches |= batch.type() == StoredBatch.Type.LEGACY;
         boolean isFirst = batch.maxTimestampMs() > largestMs;

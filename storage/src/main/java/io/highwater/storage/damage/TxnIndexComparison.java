@@ -45,6 +45,11 @@ final class TxnIndexComparison extends IndexComparison {
     }
 
     @Override
+    boolean isBehindBatches(int entry, int endPosition) {
+        return open.containsKey(entries.getLong(entry + PRODUCER_ID));
+    }
+
+    @Override
     void compare(StoredBatch batch) throws IOException {
         boolean isIndexed = hasEntry() && entryOffset() < batch.endOffset();
         if (batch.type() == StoredBatch.Type.ABORT) {

@@ -80,14 +80,27 @@ final class CheckedReads {
     }
 
     /** The segment has nothing from an offset on: refuses to go on with the next one if that skips records. Any thread. */
-    void checkMaySkip(SegmentLease segment, long fetchOffset, long upperBound) {
+    void checkMaySkip(SegmentLease segment, long fetchOffset, long upperBound) throws IOException {
         long from = Math.max(fetchOffset, segment.baseOffset());
         if (from < upperBound
-                && !state.checks
-                        .facts(segment.baseOffset(), segment.endOffset(), segment.sizeBytes(), false)
-                        .mayEndAt(from)) {
+                && (!state.checks
+                                .facts(segment.baseOffset(), segment.endOffset(), segment.sizeBytes(), false)
+                                .mayEndAt(from)
+                        || isIndexedFrom(segment, from))) {
             throw new CorruptRecordException("the offsets up to " + (segment.endOffset() - 1) + " are missing");
         }
+    }
+
+    /** Compaction explains a gap, but not one in which the indexes have entries. A check then finds which file is wrong. */
+    private boolean isIndexedFrom(SegmentLease segment, long offset) throws IOException {
+        if (offset >= segment.endOffset()
+                || segment.isOf(state.segments.active())
+                || state.hasWrongIndex(segment.baseOffset())
+                || segment.isDamaged()) {
+            return false;
+        }
+        TimestampedOffset last = segment.lastTimeEntry();
+        return (last != null && last.offset() >= offset) || segment.indexedOffsetFrom(segment.sizeBytes()) >= offset;
     }
 
     /** As {@link SegmentLease#find}, among the good batches of a damaged segment. */

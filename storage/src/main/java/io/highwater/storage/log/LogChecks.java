@@ -76,6 +76,11 @@ public final class LogChecks {
         return gaps.doubt(fetched, leaderHighWatermark, nowMs);
     }
 
+    /** Whether {@link #correctEpochs} has something to do. */
+    boolean hasWrongEpochs() {
+        return wrongEpochs.get() != null;
+    }
+
     /** Owner. Corrects the history of leader epochs as checks have found necessary; returns what has changed, or null. */
     public @Nullable String correctEpochs() {
         WrongEpochs wrong = wrongEpochs.getAndSet(null);

@@ -3,6 +3,8 @@ package io.highwater.storage.log;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.SegmentReader;
 import io.highwater.storage.dir.FileTree;
+import io.highwater.storage.epoch.LeaderEpoch;
+import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.producer.ProducerStates;
 import io.highwater.storage.producer.SnapshotCheck;
 import io.highwater.storage.segment.Segment;
@@ -24,6 +26,7 @@ public final class SegmentExport implements AutoCloseable {
     private final SegmentLease lease;
     private final long endOffset;
     private final SegmentVersion version;
+    private final List<LeaderEpoch> epochs;
 
     /** A temporary directory for files that the log does not have. */
     private @Nullable Path scratch;
@@ -33,6 +36,7 @@ public final class SegmentExport implements AutoCloseable {
         this.lease = lease;
         this.endOffset = endOffset;
         this.version = lease.version();
+        this.epochs = epochsOfSegment();
     }
 
     /** Base offset, size and identity of the segment. */
@@ -58,8 +62,16 @@ public final class SegmentExport implements AutoCloseable {
         state.checks.check(version.baseOffset(), SegmentReader.throughCache(SegmentReader.Pace.FREE));
     }
 
-    /** Known damage of this segment; null if there is none. */
+    /** Known damage of this segment, also wrong leader epochs that have been or will be corrected; null if there is none. */
     public @Nullable Damage damage() {
+        if (state.checks.hasWrongEpochs() || !epochs.equals(epochsOfSegment())) {
+            return new Damage(
+                    Damage.Kind.INDEX,
+                    version.baseOffset(),
+                    version.baseOffset(),
+                    endOffset,
+                    "its leader epochs are wrong");
+        }
         return state.damage.list().stream()
                 .filter(damage -> !damage.isEmpty()
                         && damage.endOffset() > version.baseOffset()
@@ -114,6 +126,15 @@ public final class SegmentExport implements AutoCloseable {
         if (scratch != null) {
             FileTree.delete(scratch);
         }
+    }
+
+    private List<LeaderEpoch> epochsOfSegment() {
+        List<LeaderEpoch> history = state.epochs.entries();
+        int first = LeaderEpochHistory.epochAt(history, Math.max(version.baseOffset(), state.logStartOffset));
+        return history.stream()
+                .filter(epoch -> epoch.epoch() >= first && epoch.startOffset() < endOffset)
+                .map(epoch -> epoch.epoch() == first ? new LeaderEpoch(first, 0) : epoch)
+                .toList();
     }
 
     private static Path snapshotIn(Path directory, long offset) {

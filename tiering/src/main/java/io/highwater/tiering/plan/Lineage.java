@@ -84,12 +84,13 @@ public final class Lineage {
 
     /**
      * As {@link #extendedBackTo}. No local batch confirms the epochs of remote records, and their file has no checksum. So
-     * if they leave records without a segment, and the segments' own epochs do not, those are taken.
+     * if they leave records without a segment, and the segments' own epochs leave fewer, those are taken.
      */
     public List<LeaderEpoch> agreedWith(
             List<RemoteLogSegmentMetadata> segments, long logStartOffset, long localStartOffset) {
         List<LeaderEpoch> extended = extendedBackTo(logStartOffset, segments);
-        if (localStartOffset >= logEndOffset || reaches(extended, segments, logStartOffset, localStartOffset)) {
+        long missing = missingOffsets(extended, segments, logStartOffset, localStartOffset);
+        if (localStartOffset >= logEndOffset || missing == 0) {
             return extended;
         }
         List<LeaderEpoch> local = within(localStartOffset, logEndOffset).entrySet().stream()
@@ -97,14 +98,20 @@ public final class Lineage {
                 .collect(Collectors.toCollection(ArrayList::new));
         epochs.stream().filter(epoch -> epoch.startOffset() >= logEndOffset).forEach(local::add);
         List<LeaderEpoch> fromStore = new Lineage(local, logEndOffset).extendedBackTo(logStartOffset, segments);
-        return reaches(fromStore, segments, logStartOffset, localStartOffset) ? fromStore : extended;
+        return missingOffsets(fromStore, segments, logStartOffset, localStartOffset) < missing ? fromStore : extended;
     }
 
-    private boolean reaches(List<LeaderEpoch> history, List<RemoteLogSegmentMetadata> segments, long start, long end) {
-        return start >= end
-                || RemoteLog.of(segments, new Lineage(history, logEndOffset), start)
-                                .endFrom(start)
-                        >= end;
+    private long missingOffsets(
+            List<LeaderEpoch> history, List<RemoteLogSegmentMetadata> segments, long start, long end) {
+        if (start >= end) {
+            return 0;
+        }
+        return end
+                - start
+                - RemoteLog.of(segments, new Lineage(history, logEndOffset), start).spans().stream()
+                        .mapToLong(span ->
+                                Math.max(0, Math.min(span.endOffset(), end) - Math.max(span.startOffset(), start)))
+                        .sum();
     }
 
     private boolean isPrecededBy(RemoteLogSegmentMetadata segment) {

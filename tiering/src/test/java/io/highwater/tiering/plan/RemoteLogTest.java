@@ -8,6 +8,7 @@ import io.highwater.storage.epoch.LeaderEpoch;
 import io.highwater.storage.log.LogSettings;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.junit.jupiter.api.Test;
 
@@ -67,6 +68,18 @@ class RemoteLogTest {
 
         assertThat(local.extendedBackTo(0, List.of(first, finished(100, 200, Map.of(2, 100L, 5, 120L)))))
                 .isEqualTo(EPOCHS);
+    }
+
+    @Test
+    void aWrongEpochOfRemoteRecordsIsTakenFromTheSegments() {
+        List<RemoteLogSegmentMetadata> all = List.of(first, finished(100, 200, Map.of(2, 100L, 5, 120L)));
+        List<LeaderEpoch> wrong = EPOCHS.stream()
+                .map(epoch -> epoch.epoch() == 5 ? new LeaderEpoch(4, epoch.startOffset()) : epoch)
+                .collect(Collectors.toList());
+        wrong.add(new LeaderEpoch(5, 200));
+
+        assertThat(new Lineage(EPOCHS, 300).agreedWith(all, 0, 200)).isEqualTo(EPOCHS);
+        assertThat(new Lineage(wrong, 300).agreedWith(all, 0, 200)).isEqualTo(EPOCHS);
     }
 
     @Test

@@ -23,6 +23,16 @@ class DamageSweepTest {
         sweep(Long.getLong("highwater.sweep.from", 0), Integer.getInteger("highwater.sweep.cases", 150));
     }
 
+    /** Rare cases that have found a fault. */
+    @Test
+    void casesThatOnceFailed() throws IOException {
+        try (Sweep sweep = new Sweep()) {
+            for (long number : List.of(2338L, 3481L, 10862L, 12681L, 20253L, 24099L, 24598L, 33870L)) {
+                assertThat(sweep.apply(number)).isEmpty();
+            }
+        }
+    }
+
     @Test
     @Tag("long")
     void laterOnesToo() throws IOException {

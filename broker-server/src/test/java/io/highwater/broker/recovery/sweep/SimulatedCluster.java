@@ -183,7 +183,7 @@ final class SimulatedCluster {
 
     /** A replica has given up its log, which is right only if the leader's can replace it. */
     void onCopyBegun(SimulatedNode node) {
-        Partition leader = leader();
+        Partition leader = partition(controller.view().leader());
         try {
             node(controller.view().leader()).scrub();
         } catch (IOException e) {

@@ -140,9 +140,9 @@ final class SimulatedStore {
             if (export == null || export.endOffset() > leader.reads().lastStableOffset()) {
                 return false;
             }
-            export.check();
             long start = export.version().baseOffset();
             Map<Integer, Long> epochs = new Lineage(log.epochs(), log.logEndOffset()).within(start, export.endOffset());
+            export.check();
             if (export.damage() != null || epochs.isEmpty()) {
                 return false;
             }

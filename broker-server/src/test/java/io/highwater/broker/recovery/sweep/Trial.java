@@ -58,10 +58,17 @@ final class Trial {
         findAndRepair();
         checkEachAsLeader();
         checkEqual();
-        assertThat(cluster.hasCondemnedRecords() && !point.fault().hitsBatches())
+        assertThat(cluster.hasCondemnedRecords() && !point.fault().hitsBatches() && !looksLikeACut())
                 .as("good batches count as damaged")
                 .isFalse();
         return true;
+    }
+
+    /** An index from before a compaction names batches behind the end of its segment. */
+    private boolean looksLikeACut() {
+        return point.kind() == LogKind.COMPACTED
+                && point.fault().harm() == Fault.Harm.OLDER
+                && point.fault().file().endsWith("index");
     }
 
     private void prepare() throws Exception {
