@@ -162,7 +162,7 @@ public final class SegmentBytes {
             return true;
         }
         int ownZeros = Long.numberOfLeadingZeros(offset) / Byte.SIZE;
-        for (long sector = from - from % SECTOR_BYTES; sector < to; sector += SECTOR_BYTES) {
+        for (long sector = (long) from - from % SECTOR_BYTES; sector < to; sector += SECTOR_BYTES) {
             int first = (int) Math.max(from, sector);
             int last = (int) Math.min(sizeBytes, sector + SECTOR_BYTES);
             if (last - first > ownZeros && isZero(first, last)) {

@@ -16,6 +16,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -69,7 +70,8 @@ class AsideBatchesTest {
     }
 
     private void keep(TopicIdPartition partition, long baseOffset, ByteBuffer bytes) throws IOException {
-        Path file = Files.write(SegmentFiles.file(directory, baseOffset, SegmentFiles.LOG), bytes.array());
+        Path file =
+                Files.write(SegmentFiles.file(directory, baseOffset, SegmentFiles.LOG), Utils.toArray(bytes.clear()));
         assertThat(aside().keep(partition, "a test", file)).exists();
     }
 
