@@ -105,7 +105,7 @@ class MetadataDamageIT {
         }
         createTopic(cluster);
         eventually()
-                .until(() -> cluster.files(id, LOG, ".log").size() > 1
+                .until(() -> segments(cluster, id).size() > 1
                         && cluster.files(id, LOG, ".checkpoint").stream()
                                 .anyMatch(file -> !file.getFileName().toString().startsWith("0".repeat(20))));
         if (isKilled) {
@@ -177,9 +177,7 @@ class MetadataDamageIT {
     }
 
     private static void damage(ProcessQuorum cluster, int id, Damage damage) throws IOException {
-        List<Path> segments = cluster.files(id, LOG, ".log").stream()
-                .filter(file -> file.toFile().length() > 0)
-                .toList();
+        List<Path> segments = segments(cluster, id);
         List<Path> snapshots = cluster.files(id, LOG, ".checkpoint");
         // A kill can come before the flush of the last batch, so the end is damaged from the last but one segment on.
         Path segment = segments.get(segments.size() - 2);
@@ -203,6 +201,12 @@ class MetadataDamageIT {
                 Files.write(segment, Arrays.copyOf(Files.readAllBytes(segment), 30));
             }
         }
+    }
+
+    private static List<Path> segments(ProcessQuorum cluster, int id) throws IOException {
+        return cluster.files(id, LOG, ".log").stream()
+                .filter(file -> file.toFile().length() > 0)
+                .toList();
     }
 
     private static void flip(Path file, int position) throws IOException {
