@@ -37,9 +37,10 @@ public final class OpeningRules {
 
     /** If another replica leads and this one cannot before it is in sync, or if there is no other and the topic accepts the loss. */
     private static boolean mayBeginEmpty(ReplicaMetadata metadata) {
-        return metadata.hasLeader() && !metadata.isInSync()
-                ? metadata.isHandedOver() || !metadata.isEligible()
-                : metadata.allowsLoss()
-                        && metadata.electableOthers(metadata.replicas()).isEmpty();
+        if (metadata.hasLeader() && !metadata.isInSync()) {
+            return metadata.isHandedOver() || !metadata.isEligible();
+        }
+        return metadata.allowsLoss()
+                && metadata.electableOthers(metadata.replicas()).isEmpty();
     }
 }
