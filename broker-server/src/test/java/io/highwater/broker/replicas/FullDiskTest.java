@@ -274,6 +274,7 @@ class FullDiskTest {
             produce(node, "deleted");
             assertThat(produceOnce(node, "x")).isEqualTo(1);
             hosted(node).leaderSide().deleteRecords(1, 1_000).await();
+            node.awaitWork(); // the new log start is stored while there is room
             removeWithoutRoom(
                     node, () -> node.change(TestNode.view("orders", topic, 0, 1, 1, 2, List.of(2), Uuid.ZERO_UUID)));
 
