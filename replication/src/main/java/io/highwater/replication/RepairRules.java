@@ -91,7 +91,7 @@ public final class RepairRules {
         };
     }
 
-    /** @param shortfalls of all other replicas, for the records that are still missing */
+    /** How a repair ends, by what all other replicas say about the records that are still missing. */
     public static Outcome outcome(Collection<Shortfall> shortfalls) {
         if (shortfalls.contains(Shortfall.UNFIT)) {
             return Outcome.UNFIT;

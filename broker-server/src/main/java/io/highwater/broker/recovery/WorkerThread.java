@@ -1,5 +1,6 @@
 package io.highwater.broker.recovery;
 
+import io.highwater.broker.disk.FatalErrors;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -21,6 +22,7 @@ final class WorkerThread {
                 task -> {
                     Thread thread = new Thread(task, name);
                     thread.setDaemon(true);
+                    thread.setUncaughtExceptionHandler(FatalErrors::onUncaught);
                     return thread;
                 },
                 new ThreadPoolExecutor.DiscardPolicy());
