@@ -203,7 +203,7 @@ class ArchitectureTest {
                         ROOT + "broker.net..",
                         ROOT + "broker.peer..",
                         ROOT + "broker.security..",
-                        ROOT + "broker.http..",
+                        ROOT + "broker.observe.http..",
                         ROOT + "broker.boot..",
                         ROOT + "broker.metrics..")
                 .should()
@@ -215,7 +215,8 @@ class ArchitectureTest {
     void whatIsShownIsDecidedWithoutVertx() {
         check(noClasses()
                 .that()
-                .resideInAnyPackage(ROOT + "broker.inspection..", ROOT + "broker.status..", ROOT + "broker.lint..")
+                .resideInAnyPackage(
+                        ROOT + "broker.inspection..", ROOT + "broker.observe.status..", ROOT + "broker.observe.lint..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.netty..", "io.vertx.."));

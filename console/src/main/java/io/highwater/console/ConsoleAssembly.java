@@ -1,6 +1,6 @@
 package io.highwater.console;
 
-import io.highwater.broker.http.AnswerThread;
+import io.highwater.broker.observe.http.AnswerThread;
 import io.highwater.broker.plugin.Console;
 import io.highwater.broker.plugin.ConsoleContext;
 import io.highwater.broker.plugin.ConsolePlugin;

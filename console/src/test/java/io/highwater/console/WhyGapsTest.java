@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.inspection.InspectionRequest;
 import io.highwater.broker.inspection.InspectionResponse;
-import io.highwater.broker.journal.IsrHistory;
-import io.highwater.broker.journal.Journal;
-import io.highwater.broker.status.BrokerStatus;
-import io.highwater.broker.why.Inquiry;
-import io.highwater.broker.why.WhyReport;
+import io.highwater.broker.observe.journal.IsrHistory;
+import io.highwater.broker.observe.journal.Journal;
+import io.highwater.broker.observe.status.BrokerStatus;
+import io.highwater.broker.observe.why.Inquiry;
+import io.highwater.broker.observe.why.WhyReport;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import java.util.List;

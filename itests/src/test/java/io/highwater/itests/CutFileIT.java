@@ -3,9 +3,9 @@ package io.highwater.itests;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.verify.ClusterVerifier;
-import io.highwater.broker.verify.VerifyFinding;
-import io.highwater.broker.verify.VerifyProgress;
+import io.highwater.broker.cli.verify.ClusterVerifier;
+import io.highwater.broker.cli.verify.VerifyFinding;
+import io.highwater.broker.cli.verify.VerifyProgress;
 import io.highwater.testkit.Fault;
 import io.highwater.testkit.HighwaterTestCluster;
 import java.io.OutputStream;

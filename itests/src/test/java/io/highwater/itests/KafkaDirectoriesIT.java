@@ -8,8 +8,8 @@ import static io.highwater.itests.KafkaHistory.TABLE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.verify.DirectoryVerifier;
-import io.highwater.broker.verify.VerifyProgress;
+import io.highwater.broker.cli.verify.DirectoryVerifier;
+import io.highwater.broker.cli.verify.VerifyProgress;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.DamageWatcher;
 import io.highwater.storage.damage.SegmentReader;

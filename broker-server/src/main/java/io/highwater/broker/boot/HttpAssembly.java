@@ -1,9 +1,9 @@
 package io.highwater.broker.boot;
 
 import io.highwater.broker.config.BrokerConfig;
-import io.highwater.broker.http.HttpRights;
-import io.highwater.broker.http.HttpSecurity;
-import io.highwater.broker.http.HttpSecurity.OwnLogin;
+import io.highwater.broker.observe.http.HttpRights;
+import io.highwater.broker.observe.http.HttpSecurity;
+import io.highwater.broker.observe.http.HttpSecurity.OwnLogin;
 import io.highwater.broker.security.HttpLogins;
 import io.highwater.broker.security.ListenerStores;
 import io.highwater.broker.security.TlsLimits;

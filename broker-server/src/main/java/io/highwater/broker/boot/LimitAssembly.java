@@ -6,7 +6,7 @@ import io.highwater.broker.limits.LimitWatch;
 import io.highwater.broker.limits.StateCounts;
 import io.highwater.broker.limits.StateKind;
 import io.highwater.broker.limits.StateLimit;
-import io.highwater.broker.status.StateCensus;
+import io.highwater.broker.observe.status.StateCensus;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.LogDirectoryIdentity;
 import io.vertx.core.Future;

@@ -2,9 +2,9 @@ package io.highwater.broker.cli;
 
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
-import io.highwater.broker.takeover.ClusterFacts;
-import io.highwater.broker.takeover.ClusterSurvey;
-import io.highwater.broker.takeover.TakeoverRules;
+import io.highwater.broker.cli.takeover.ClusterFacts;
+import io.highwater.broker.cli.takeover.ClusterSurvey;
+import io.highwater.broker.cli.takeover.TakeoverRules;
 import java.io.PrintStream;
 import java.util.Map;
 import java.util.Objects;

@@ -1,11 +1,11 @@
 package io.highwater.broker.cli;
 
 import io.highwater.broker.boot.StartRefusedException;
-import io.highwater.broker.http.Json;
-import io.highwater.broker.verify.ClusterVerifier;
-import io.highwater.broker.verify.DirectoryVerifier;
-import io.highwater.broker.verify.VerifyFinding;
-import io.highwater.broker.verify.VerifyProgress;
+import io.highwater.broker.cli.verify.ClusterVerifier;
+import io.highwater.broker.cli.verify.DirectoryVerifier;
+import io.highwater.broker.cli.verify.VerifyFinding;
+import io.highwater.broker.cli.verify.VerifyProgress;
+import io.highwater.broker.observe.http.Json;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;

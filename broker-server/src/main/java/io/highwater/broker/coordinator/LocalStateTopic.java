@@ -1,11 +1,11 @@
 package io.highwater.broker.coordinator;
 
+import io.highwater.broker.coordinator.txn.TransactionVerifier;
 import io.highwater.broker.partition.AppendOutcome;
 import io.highwater.broker.partition.HighWatermarkListener;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.PartitionLookup;
 import io.highwater.broker.replicas.Partitions;
-import io.highwater.broker.txn.TransactionVerifier;
 import io.highwater.coordination.runtime.StateTopic;
 import io.highwater.storage.log.AppendOrigin;
 import io.highwater.storage.producer.VerificationGuards;

@@ -1,6 +1,6 @@
 package io.highwater.broker.metrics;
 
-import io.highwater.broker.journal.MissedReads;
+import io.highwater.broker.observe.journal.MissedReads;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -2,10 +2,10 @@ package io.highwater.broker.net;
 
 import io.highwater.broker.api.Client;
 import io.highwater.broker.api.RequestRouter;
+import io.highwater.broker.observe.watch.ThreadActivity;
 import io.highwater.broker.peer.HostResolver;
 import io.highwater.broker.security.ListenerSecurity;
 import io.highwater.broker.security.RefusedClientLog;
-import io.highwater.broker.watch.ThreadActivity;
 import io.highwater.controlplane.access.Caller;
 import io.highwater.controlplane.access.ClientConnection;
 import io.highwater.controlplane.access.PluginFailure;

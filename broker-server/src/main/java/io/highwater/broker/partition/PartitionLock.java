@@ -1,8 +1,8 @@
 package io.highwater.broker.partition;
 
 import io.highwater.broker.disk.FatalErrors;
+import io.highwater.broker.observe.watch.WatchedLock;
 import io.highwater.broker.time.Deadlines;
-import io.highwater.broker.watch.WatchedLock;
 import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.replication.InSyncReplicasProposal;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.highwater.broker.plugin;
 
 import io.highwater.broker.api.RequestInterceptor;
-import io.highwater.broker.http.HttpRoutes;
-import io.highwater.broker.http.StepCommands;
+import io.highwater.broker.observe.http.HttpRoutes;
+import io.highwater.broker.observe.http.StepCommands;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.highwater.broker.plugin;
 
 import io.highwater.broker.config.BrokerConfig;
-import io.highwater.broker.http.AnswerThread;
-import io.highwater.broker.http.HttpPeers;
-import io.highwater.broker.lint.TopicSettings;
-import io.highwater.broker.status.BrokerStatus;
-import io.highwater.broker.why.Inquiry;
+import io.highwater.broker.observe.http.AnswerThread;
+import io.highwater.broker.observe.http.HttpPeers;
+import io.highwater.broker.observe.lint.TopicSettings;
+import io.highwater.broker.observe.status.BrokerStatus;
+import io.highwater.broker.observe.why.Inquiry;
 import io.highwater.controlplane.ClusterImage;
 import io.vertx.core.Vertx;
 import java.util.function.IntSupplier;

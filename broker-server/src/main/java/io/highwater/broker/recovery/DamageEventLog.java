@@ -1,7 +1,7 @@
 package io.highwater.broker.recovery;
 
-import io.highwater.broker.journal.Journal;
-import io.highwater.broker.journal.JournalEntry;
+import io.highwater.broker.observe.journal.Journal;
+import io.highwater.broker.observe.journal.JournalEntry;
 import io.highwater.broker.partition.Partition;
 import io.highwater.storage.damage.Damage;
 import org.slf4j.Logger;

@@ -1,7 +1,7 @@
 package io.highwater.broker.tier;
 
-import io.highwater.broker.journal.Journal;
-import io.highwater.broker.journal.JournalEntry;
+import io.highwater.broker.observe.journal.Journal;
+import io.highwater.broker.observe.journal.JournalEntry;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ControlPlane;

@@ -3,7 +3,7 @@ package io.highwater.broker.tier;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.inspection.RemoteState;
-import io.highwater.broker.journal.Journal;
+import io.highwater.broker.observe.journal.Journal;
 import io.highwater.broker.partition.FetchSpec;
 import io.highwater.broker.partition.Isolation;
 import io.highwater.broker.partition.OffsetOutcome;

@@ -3,7 +3,7 @@ package io.highwater.broker.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.config.BrokerConfig;
-import io.highwater.broker.http.HttpSecurity.OwnLogin;
+import io.highwater.broker.observe.http.HttpSecurity.OwnLogin;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;

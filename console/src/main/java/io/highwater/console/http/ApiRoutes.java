@@ -1,16 +1,16 @@
 package io.highwater.console.http;
 
-import io.highwater.broker.http.AnswerThread;
-import io.highwater.broker.http.Answers;
-import io.highwater.broker.http.BadRequestException;
-import io.highwater.broker.http.HttpRoutes;
-import io.highwater.broker.http.JsonAnswers;
 import io.highwater.broker.inspection.EventFilter;
 import io.highwater.broker.inspection.IsrFilter;
 import io.highwater.broker.inspection.PartitionName;
-import io.highwater.broker.journal.IsrChange;
-import io.highwater.broker.journal.JournalEntry;
-import io.highwater.broker.lint.LintFinding;
+import io.highwater.broker.observe.http.AnswerThread;
+import io.highwater.broker.observe.http.Answers;
+import io.highwater.broker.observe.http.BadRequestException;
+import io.highwater.broker.observe.http.HttpRoutes;
+import io.highwater.broker.observe.http.JsonAnswers;
+import io.highwater.broker.observe.journal.IsrChange;
+import io.highwater.broker.observe.journal.JournalEntry;
+import io.highwater.broker.observe.lint.LintFinding;
 import io.highwater.console.step.ClusterSteps;
 import io.highwater.console.step.StepCommand;
 import io.highwater.console.view.ClusterView;

@@ -1,7 +1,7 @@
 package io.highwater.console.http;
 
-import io.highwater.broker.http.Answers;
-import io.highwater.broker.http.Json;
+import io.highwater.broker.observe.http.Answers;
+import io.highwater.broker.observe.http.Json;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

@@ -1,7 +1,7 @@
 package io.highwater.console.http;
 
-import io.highwater.broker.http.Answers;
-import io.highwater.broker.http.HttpRoutes;
+import io.highwater.broker.observe.http.Answers;
+import io.highwater.broker.observe.http.HttpRoutes;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;

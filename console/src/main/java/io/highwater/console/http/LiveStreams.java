@@ -1,6 +1,6 @@
 package io.highwater.console.http;
 
-import io.highwater.broker.http.AnswerThread;
+import io.highwater.broker.observe.http.AnswerThread;
 import io.highwater.console.view.ClusterView;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Set;

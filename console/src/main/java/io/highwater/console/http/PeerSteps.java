@@ -1,6 +1,6 @@
 package io.highwater.console.http;
 
-import io.highwater.broker.http.HttpPeers;
+import io.highwater.broker.observe.http.HttpPeers;
 import io.highwater.console.step.StepCommand;
 import io.highwater.console.step.StepState;
 import io.highwater.controlplane.BrokerView;

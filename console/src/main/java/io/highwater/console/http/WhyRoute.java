@@ -1,12 +1,12 @@
 package io.highwater.console.http;
 
-import io.highwater.broker.http.AnswerThread;
-import io.highwater.broker.http.Answers;
-import io.highwater.broker.http.BadRequestException;
-import io.highwater.broker.http.HttpRoutes;
-import io.highwater.broker.http.JsonAnswers;
-import io.highwater.broker.why.Inquiry;
-import io.highwater.broker.why.WhyReport;
+import io.highwater.broker.observe.http.AnswerThread;
+import io.highwater.broker.observe.http.Answers;
+import io.highwater.broker.observe.http.BadRequestException;
+import io.highwater.broker.observe.http.HttpRoutes;
+import io.highwater.broker.observe.http.JsonAnswers;
+import io.highwater.broker.observe.why.Inquiry;
+import io.highwater.broker.observe.why.WhyReport;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.concurrent.CompletionException;

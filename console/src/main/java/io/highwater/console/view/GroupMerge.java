@@ -4,7 +4,7 @@ import io.highwater.broker.inspection.CoordinatedGroup;
 import io.highwater.broker.inspection.CoordinatedGroup.Committed;
 import io.highwater.broker.inspection.InspectionRequest;
 import io.highwater.broker.inspection.PartitionName;
-import io.highwater.broker.status.CoordinatedGroups;
+import io.highwater.broker.observe.status.CoordinatedGroups;
 import io.highwater.console.view.GroupsReport.GroupLag;
 import io.highwater.console.view.GroupsReport.GroupState;
 import java.util.ArrayList;

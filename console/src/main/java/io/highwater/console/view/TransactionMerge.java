@@ -3,7 +3,7 @@ package io.highwater.console.view;
 import io.highwater.broker.inspection.CoordinatedTransaction;
 import io.highwater.broker.inspection.InspectionResponse;
 import io.highwater.broker.inspection.PartitionName;
-import io.highwater.broker.status.CoordinatedTransactions;
+import io.highwater.broker.observe.status.CoordinatedTransactions;
 import io.highwater.console.view.TransactionsReport.ListedTransaction;
 import java.util.ArrayList;
 import java.util.Comparator;

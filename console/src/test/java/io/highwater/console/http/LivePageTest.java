@@ -2,10 +2,10 @@ package io.highwater.console.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.http.HttpEndpoint;
-import io.highwater.broker.http.HttpSecurity;
 import io.highwater.broker.metrics.Dialects;
 import io.highwater.broker.metrics.Metrics;
+import io.highwater.broker.observe.http.HttpEndpoint;
+import io.highwater.broker.observe.http.HttpSecurity;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.net.URI;

@@ -3,9 +3,9 @@ package io.highwater.console.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.config.BrokerConfig;
-import io.highwater.broker.http.AnswerThread;
-import io.highwater.broker.http.HttpPeers;
-import io.highwater.broker.http.HttpSecurity;
+import io.highwater.broker.observe.http.AnswerThread;
+import io.highwater.broker.observe.http.HttpPeers;
+import io.highwater.broker.observe.http.HttpSecurity;
 import io.highwater.console.step.StepCommand;
 import io.highwater.console.step.StepState;
 import io.highwater.controlplane.BrokerView;

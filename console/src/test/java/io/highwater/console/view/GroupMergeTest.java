@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.broker.inspection.CoordinatedGroup;
 import io.highwater.broker.inspection.CoordinatedGroup.Committed;
 import io.highwater.broker.inspection.PartitionName;
-import io.highwater.broker.status.CoordinatedGroups;
+import io.highwater.broker.observe.status.CoordinatedGroups;
 import io.highwater.console.view.GroupsReport.GroupLag;
 import java.util.List;
 import java.util.Map;

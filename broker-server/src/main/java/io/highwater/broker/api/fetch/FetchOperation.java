@@ -2,7 +2,7 @@ package io.highwater.broker.api.fetch;
 
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.disk.FatalErrors;
-import io.highwater.broker.journal.MissedRead;
+import io.highwater.broker.observe.journal.MissedRead;
 import io.highwater.broker.partition.DelayedFetch;
 import io.highwater.broker.partition.FetchOutcome;
 import io.highwater.broker.partition.FetchSpec;

@@ -2,11 +2,11 @@ package io.highwater.broker.api.records;
 
 import io.highwater.broker.api.PartitionsPerRequest;
 import io.highwater.broker.api.RequestRouter;
+import io.highwater.broker.coordinator.txn.TransactionVerifier;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.broker.time.Clock;
-import io.highwater.broker.txn.TransactionVerifier;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.AccessRule;

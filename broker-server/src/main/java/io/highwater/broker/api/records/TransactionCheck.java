@@ -1,9 +1,9 @@
 package io.highwater.broker.api.records;
 
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.coordinator.txn.TransactionVerifier;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.Partitions;
-import io.highwater.broker.txn.TransactionVerifier;
 import io.highwater.storage.producer.VerificationGuards;
 import io.vertx.core.Future;
 import java.util.ArrayList;

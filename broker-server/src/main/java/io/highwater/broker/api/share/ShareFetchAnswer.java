@@ -1,8 +1,8 @@
 package io.highwater.broker.api.share;
 
 import io.highwater.broker.api.share.ShareRequest.CurrentLeader;
+import io.highwater.broker.coordinator.share.ShareErrors;
 import io.highwater.broker.metrics.TopicTraffic;
-import io.highwater.broker.share.ShareErrors;
 import io.highwater.coordination.share.SharePartitionId;
 import java.util.HashMap;
 import java.util.List;

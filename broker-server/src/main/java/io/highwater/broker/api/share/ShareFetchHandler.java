@@ -2,10 +2,10 @@ package io.highwater.broker.api.share;
 
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.coordinator.share.SharePartition;
 import io.highwater.broker.partition.DelayedFetch;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.PartitionLookup;
-import io.highwater.broker.share.SharePartition;
 import io.highwater.coordination.delivery.AcquireRequest;
 import io.highwater.coordination.share.SharePartitionId;
 import io.vertx.core.Future;

@@ -1,8 +1,8 @@
 package io.highwater.broker.api.share;
 
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.coordinator.share.ShareSettings;
 import io.highwater.broker.partition.DelayedFetch;
-import io.highwater.broker.share.ShareSettings;
 import io.highwater.coordination.delivery.AcquireRequest;
 import io.highwater.coordination.delivery.AcquiredRange;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.highwater.broker.api.share;
 
+import io.highwater.broker.coordinator.share.SharePartitions;
+import io.highwater.broker.coordinator.share.ShareServices;
 import io.highwater.broker.replicas.Partitions;
-import io.highwater.broker.share.SharePartitions;
-import io.highwater.broker.share.ShareServices;
 import io.highwater.controlplane.ClusterImage;
 import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;

@@ -1,12 +1,12 @@
 package io.highwater.broker.api.share;
 
+import io.highwater.broker.coordinator.share.SharePartition;
+import io.highwater.broker.coordinator.share.ShareSettings;
 import io.highwater.broker.partition.FetchOutcome;
 import io.highwater.broker.partition.FetchSpec;
 import io.highwater.broker.partition.Isolation;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.RemoteRead;
-import io.highwater.broker.share.SharePartition;
-import io.highwater.broker.share.ShareSettings;
 import io.highwater.coordination.delivery.AcquireRequest;
 import io.highwater.coordination.delivery.AcquiredRange;
 import io.highwater.coordination.delivery.InFlightRecords;

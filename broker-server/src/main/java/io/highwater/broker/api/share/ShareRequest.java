@@ -2,11 +2,11 @@ package io.highwater.broker.api.share;
 
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.share.ShareSessions.Member;
+import io.highwater.broker.coordinator.share.SharePartition;
+import io.highwater.broker.coordinator.share.ShareSettings;
 import io.highwater.broker.metrics.TopicTraffic;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.PartitionLookup;
-import io.highwater.broker.share.SharePartition;
-import io.highwater.broker.share.ShareSettings;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;

@@ -1,8 +1,8 @@
 package io.highwater.broker.api.share;
 
+import io.highwater.broker.coordinator.share.SharePartition;
+import io.highwater.broker.coordinator.share.SharePartitions;
 import io.highwater.broker.partition.Partition;
-import io.highwater.broker.share.SharePartition;
-import io.highwater.broker.share.SharePartitions;
 import io.highwater.coordination.share.SharePartitionId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

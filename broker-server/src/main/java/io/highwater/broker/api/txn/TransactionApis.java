@@ -4,7 +4,7 @@ import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.PartitionsPerRequest;
 import io.highwater.broker.api.RequestRouter;
-import io.highwater.broker.txn.MarkerWriter;
+import io.highwater.broker.coordinator.txn.MarkerWriter;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.AccessRule;

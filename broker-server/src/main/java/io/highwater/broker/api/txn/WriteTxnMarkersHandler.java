@@ -2,7 +2,7 @@ package io.highwater.broker.api.txn;
 
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
-import io.highwater.broker.txn.MarkerWriter;
+import io.highwater.broker.coordinator.txn.MarkerWriter;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.HashMap;

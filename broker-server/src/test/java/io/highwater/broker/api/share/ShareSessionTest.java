@@ -2,11 +2,11 @@ package io.highwater.broker.api.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.coordinator.share.SharePartitions;
+import io.highwater.broker.coordinator.share.ShareServices;
+import io.highwater.broker.coordinator.share.ShareSettings;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionRoom;
-import io.highwater.broker.share.SharePartitions;
-import io.highwater.broker.share.ShareServices;
-import io.highwater.broker.share.ShareSettings;
 import io.highwater.coordination.delivery.DeliveryLimits;
 import io.highwater.coordination.share.SharePartitionId;
 import java.nio.file.Path;

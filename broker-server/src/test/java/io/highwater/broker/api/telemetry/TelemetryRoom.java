@@ -8,7 +8,7 @@ import io.highwater.broker.api.Requests;
 import io.highwater.broker.metrics.Dialects;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.metrics.TelemetryMetrics;
-import io.highwater.broker.telemetry.TelemetryService;
+import io.highwater.broker.observe.telemetry.TelemetryService;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageBuilder;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.groups.OneStatePartition;
+import io.highwater.broker.coordinator.txn.MarkerWriter;
 import io.highwater.broker.replicas.TestNode;
-import io.highwater.broker.txn.MarkerWriter;
 import io.highwater.coordination.group.GroupCoordination;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,0 +1,113 @@
+package io.highwater.broker.cli.verify;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.ApiVersions;
+import org.apache.kafka.clients.BootstrapConfiguration;
+import org.apache.kafka.clients.ClientRequest;
+import org.apache.kafka.clients.ClientUtils;
+import org.apache.kafka.clients.ManualMetadataUpdater;
+import org.apache.kafka.clients.MetadataRecoveryStrategy;
+import org.apache.kafka.clients.NetworkClient;
+import org.apache.kafka.clients.NetworkClientUtils;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.network.Selectable;
+import org.apache.kafka.common.network.Selector;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.utils.internals.LogContext;
+
+/** Sends requests to chosen brokers, which a consumer cannot do, and waits for each response. */
+final class BrokerConnections implements AutoCloseable {
+    private static final String CLIENT_ID = "highwater-verify";
+    private static final int ATTEMPTS = 3;
+
+    private final Metrics metrics = new Metrics();
+    private final NetworkClient client;
+    private final int timeoutMs;
+
+    /** These are not asked again, because each partition would wait for the timeout. */
+    private final Map<Node, IOException> silent = new HashMap<>();
+
+    BrokerConnections(AdminClientConfig config) {
+        timeoutMs = config.getInt(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG);
+        LogContext context = new LogContext();
+        Selector selector = new Selector(
+                Selector.NO_IDLE_TIMEOUT_MS,
+                metrics,
+                Time.SYSTEM,
+                CLIENT_ID,
+                ClientUtils.createChannelBuilder(config, Time.SYSTEM, context),
+                context);
+        client = new NetworkClient(
+                selector,
+                new ManualMetadataUpdater(),
+                CLIENT_ID,
+                1,
+                0,
+                0,
+                Selectable.USE_DEFAULT_BUFFER_SIZE,
+                Selectable.USE_DEFAULT_BUFFER_SIZE,
+                timeoutMs,
+                timeoutMs,
+                timeoutMs,
+                Time.SYSTEM,
+                true,
+                new ApiVersions(),
+                context,
+                MetadataRecoveryStrategy.NONE,
+                BootstrapConfiguration.DISABLED,
+                false);
+    }
+
+    /** A broker that cannot send one partition's file closes the connection, but may serve the others. */
+    ApiMessage send(Node broker, AbstractRequest.Builder<?> request) throws IOException {
+        for (int attempt = 1; !silent.containsKey(broker); attempt++) {
+            try {
+                return sendOnce(broker, request);
+            } catch (IOException e) {
+                if (attempt < ATTEMPTS) {
+                    continue;
+                }
+                if (answers(broker)) {
+                    throw new IOException("broker " + broker.id() + " cannot send it: " + e.getMessage(), e);
+                }
+                silent.put(broker, new IOException("broker " + broker.id() + " does not answer: " + e.getMessage()));
+            }
+        }
+        throw silent.get(broker);
+    }
+
+    private boolean answers(Node broker) {
+        try {
+            ApiMessage unused = sendOnce(broker, new MetadataRequest.Builder(List.of(), false));
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private ApiMessage sendOnce(Node broker, AbstractRequest.Builder<?> request) throws IOException {
+        Utils.sleep(client.throttleDelayMs(broker, Time.SYSTEM.milliseconds()));
+        if (!NetworkClientUtils.awaitReady(client, broker, Time.SYSTEM, timeoutMs)) {
+            throw new IOException("no connection within " + timeoutMs + " ms");
+        }
+        ClientRequest sent = client.newClientRequest(broker.idString(), request, Time.SYSTEM.milliseconds(), true);
+        return NetworkClientUtils.sendAndReceive(client, sent, Time.SYSTEM)
+                .responseBody()
+                .data();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        metrics.close();
+    }
+}

@@ -1,0 +1,17 @@
+package io.highwater.broker.coordinator.share;
+
+import io.highwater.broker.time.Deadlines;
+
+/** A deadline that runs a task, which must not wait. */
+final class Alarm extends Deadlines.Deadline {
+    private final Runnable task;
+
+    Alarm(Runnable task) {
+        this.task = task;
+    }
+
+    @Override
+    protected void onPassed() {
+        task.run();
+    }
+}

@@ -1,0 +1,145 @@
+package io.highwater.broker.coordinator.share;
+
+import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.partition.Partition;
+import io.highwater.broker.time.Clock;
+import io.highwater.broker.time.Deadlines;
+import io.highwater.controlplane.TopicView;
+import io.highwater.controlplane.access.ErrorAnswers;
+import io.highwater.coordination.delivery.DeadLetters;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes rejected and too often delivered records to the dead-letter topics of their groups, at least once. If a topic
+ * cannot be used, they are archived without it, as in Kafka, with a warning and a metric. Any thread.
+ */
+public final class DeadLetterQueue {
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterQueue.class);
+
+    /** Long enough for an election. Meanwhile the letters count as records in flight. */
+    private static final long MAX_RETRY_MS = 60_000;
+
+    private final Function<String, ShareSettings> settings;
+    private final DeadLetterTopics topics;
+    private final DeadLetterProducer producer;
+    private final DiskWorkers disk;
+    private final Retries retries;
+    private final ShareMetrics metrics;
+
+    /** A group has one batch in memory, however many of its partitions wait for a slow topic. */
+    private final Turns turns = new Turns();
+
+    /** What one attempt was about, and how it ended. */
+    private record Attempt(List<DeadLetters> letters, ApiError error) {}
+
+    public DeadLetterQueue(
+            Function<String, ShareSettings> settings,
+            DeadLetterTopics topics,
+            DeadLetterProducer producer,
+            DiskWorkers disk,
+            Deadlines deadlines,
+            ShareMetrics metrics) {
+        this.settings = settings;
+        this.topics = topics;
+        this.producer = producer;
+        this.disk = disk;
+        this.retries = new Retries(deadlines, Clock.SYSTEM, MAX_RETRY_MS);
+        this.metrics = metrics;
+    }
+
+    /**
+     * Writes the first of the letters, as many as fit into a batch. Never fails.
+     *
+     * @param isWanted false once another leader has to do it
+     * @return those that are written or given up
+     */
+    CompletableFuture<List<DeadLetters>> write(
+            String group, Partition source, List<DeadLetters> letters, BooleanSupplier isWanted) {
+        return retries.run(
+                        () -> attempt(group, source, letters),
+                        attempt -> isWanted.getAsBoolean()
+                                && attempt.error().error().exception() instanceof RetriableException)
+                .thenApply(attempt -> {
+                    if (attempt.error().isSuccess()) {
+                        metrics.deadLettersWritten(count(attempt.letters()));
+                    } else if (isWanted.getAsBoolean()) {
+                        giveUp(group, source, attempt);
+                    }
+                    return attempt.letters();
+                });
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // thenCompose uses the inner future
+    private CompletableFuture<Attempt> attempt(String group, Partition source, List<DeadLetters> letters) {
+        Callable<CompletableFuture<Attempt>> send =
+                () -> topics.usable(settings.apply(group).deadLetterTopic())
+                        .thenCompose(topic -> send(group, source, letters, topic));
+        return turns.run(
+                        group,
+                        () -> disk.submit(send)
+                                .toCompletionStage()
+                                .toCompletableFuture()
+                                .thenCompose(sent -> sent))
+                .exceptionally(failure -> new Attempt(letters, errorOf(ErrorAnswers.unwrap(failure))));
+    }
+
+    private CompletableFuture<Attempt> send(
+            String group, Partition source, List<DeadLetters> letters, TopicView topic) {
+        DeadLetterBatch batch = new DeadLetterBatch(
+                group,
+                source,
+                letters,
+                settings.apply(group).copiesDeadLetters(),
+                topics.maxBatchBytes(topic.name()),
+                Clock.SYSTEM.wallMs());
+        if (batch.withoutCopy() > 0) {
+            LOG.warn(
+                    "{} dead letters of share group {} get no key and value: their records in {}, from offset {} on,"
+                            + " are deleted or too large for {}",
+                    batch.withoutCopy(),
+                    group,
+                    source.topicPartition(),
+                    letters.get(0).firstOffset(),
+                    topic.name());
+        }
+        int index = source.topicPartition().partition() % topic.partitions().size();
+        return producer.send(group, topic, index, batch.records())
+                .thenApply(error -> new Attempt(batch.covered(), error));
+    }
+
+    private void giveUp(String group, Partition source, Attempt attempt) {
+        long count = count(attempt.letters());
+        metrics.deadLettersLost(count);
+        LOG.warn(
+                "Share group {} archives {} records of {}, from offset {} on, without writing them to its dead-letter"
+                        + " topic \"{}\": {}",
+                group,
+                count,
+                source.topicPartition(),
+                attempt.letters().get(0).firstOffset(),
+                settings.apply(group).deadLetterTopic(),
+                attempt.error().messageWithFallback());
+    }
+
+    /** Keeps the text, which {@link ApiError#fromThrowable} drops for unknown errors. */
+    private static ApiError errorOf(Throwable failure) {
+        boolean isBusy = failure instanceof RejectedExecutionException;
+        return new ApiError(isBusy ? Errors.KAFKA_STORAGE_ERROR : Errors.forException(failure), failure.getMessage());
+    }
+
+    private static long count(List<DeadLetters> letters) {
+        return letters.stream()
+                .mapToLong(range -> range.lastOffset() - range.firstOffset() + 1)
+                .sum();
+    }
+}

@@ -1,0 +1,104 @@
+package io.highwater.broker.coordinator.share;
+
+import io.highwater.broker.partition.Isolation;
+import io.highwater.broker.partition.OffsetOutcome;
+import io.highwater.broker.partition.Partition;
+import io.highwater.broker.replicas.PartitionLookup;
+import io.highwater.broker.replicas.Partitions;
+import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.PartitionView;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+
+/** Asks the leaders of partitions for their high watermarks, for the lag of share groups. Any thread. */
+public final class HighWatermarks {
+    private final int nodeId;
+    private final Supplier<ClusterImage> image;
+    private final Partitions partitions;
+    private final GroupConnections connections;
+
+    public HighWatermarks(
+            int nodeId, Supplier<ClusterImage> image, Partitions partitions, GroupConnections connections) {
+        this.nodeId = nodeId;
+        this.image = image;
+        this.partitions = partitions;
+        this.connections = connections;
+    }
+
+    /** Each future fails with one of Kafka's exceptions if its leader does not say. */
+    public Map<TopicPartition, CompletableFuture<Long>> of(Set<TopicPartition> asked) {
+        ClusterImage now = image.get();
+        Map<TopicPartition, CompletableFuture<Long>> all = new HashMap<>();
+        Map<Integer, Map<TopicPartition, CompletableFuture<Long>>> byLeader = new HashMap<>();
+        for (TopicPartition partition : asked) {
+            CompletableFuture<Long> offset = new CompletableFuture<>();
+            all.put(partition, offset);
+            PartitionView view = now.partition(partition.topic(), partition.partition());
+            if (view == null || view.leader() < 0) {
+                complete(offset, view == null ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.LEADER_NOT_AVAILABLE, -1);
+            } else if (view.leader() == nodeId) {
+                readHere(partition, offset);
+            } else {
+                byLeader.computeIfAbsent(view.leader(), id -> new HashMap<>()).put(partition, offset);
+            }
+        }
+        byLeader.forEach(this::ask);
+        return all;
+    }
+
+    private void readHere(TopicPartition name, CompletableFuture<Long> offset) {
+        PartitionLookup lookup = partitions.lookup(name.topic(), name.partition());
+        Partition partition = lookup.partition();
+        OffsetOutcome found = partition == null
+                ? OffsetOutcome.refused(lookup.error())
+                : partition.reads().offsetFor(ListOffsetsRequest.LATEST_TIMESTAMP, -1, Isolation.HIGH_WATERMARK, true);
+        complete(offset, found.error(), found.offset());
+    }
+
+    private void ask(int leader, Map<TopicPartition, CompletableFuture<Long>> offsets) {
+        Map<String, ListOffsetsTopic> topics = new HashMap<>();
+        for (TopicPartition partition : offsets.keySet()) {
+            topics.computeIfAbsent(partition.topic(), name -> new ListOffsetsTopic().setName(name))
+                    .partitions()
+                    .add(new ListOffsetsPartition()
+                            .setPartitionIndex(partition.partition())
+                            .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP));
+        }
+        ListOffsetsRequestData request = new ListOffsetsRequestData()
+                .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
+                .setTopics(List.copyOf(topics.values()));
+        var unused = connections.send("", leader, ApiKeys.LIST_OFFSETS, request).whenComplete((response, failure) -> {
+            if (response instanceof ListOffsetsResponseData listed) {
+                listed.topics()
+                        .forEach(topic -> topic.partitions().forEach(one -> {
+                            CompletableFuture<Long> offset =
+                                    offsets.get(new TopicPartition(topic.name(), one.partitionIndex()));
+                            if (offset != null) {
+                                complete(offset, Errors.forCode(one.errorCode()), one.offset());
+                            }
+                        }));
+            }
+            offsets.values().forEach(unanswered -> complete(unanswered, Errors.NETWORK_EXCEPTION, -1));
+        });
+    }
+
+    private static void complete(CompletableFuture<Long> future, Errors error, long offset) {
+        if (error == Errors.NONE) {
+            future.complete(offset);
+        } else {
+            future.completeExceptionally(error.exception());
+        }
+    }
+}

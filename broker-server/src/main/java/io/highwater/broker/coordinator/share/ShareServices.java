@@ -1,0 +1,21 @@
+package io.highwater.broker.coordinator.share;
+
+import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.time.Clock;
+import io.highwater.broker.time.Deadlines;
+import io.highwater.coordination.share.ShareStates;
+import java.util.function.Function;
+
+/**
+ * What all share partitions of a broker use.
+ *
+ * @param settings of a group, now
+ */
+public record ShareServices(
+        Function<String, ShareSettings> settings,
+        ShareStates states,
+        DeadLetterQueue deadLetters,
+        DiskWorkers disk,
+        Deadlines deadlines,
+        Clock clock,
+        ShareMetrics metrics) {}

@@ -1,0 +1,142 @@
+package io.highwater.broker.coordinator.txn;
+
+import io.highwater.broker.peer.PeerRequests;
+import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.PartitionView;
+import io.highwater.controlplane.TopicView;
+import io.highwater.coordination.runtime.StateTopic;
+import io.highwater.coordination.txn.TransactionCoordination;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AddPartitionsToTxnResponse;
+
+/** Asks the coordinators of transactions, here or on other brokers. Any thread. */
+public final class CoordinatorClient implements TransactionVerifier {
+    /** With which brokers ask each other; the coordinator here is asked in the same way. */
+    private static final short VERSION = 5;
+
+    private final int nodeId;
+    private final Supplier<ClusterImage> image;
+    private final Supplier<TransactionCoordination> here;
+    private final PeerRequests brokers;
+    private final Vertx vertx;
+    private final Retries retries;
+
+    /**
+     * When the transaction before this one still ends, the coordinator is asked again.
+     *
+     * @param everyMs {@code add.partitions.to.txn.retry.backoff.ms}
+     * @param maxMs {@code add.partitions.to.txn.retry.backoff.max.ms}, for all attempts together
+     */
+    public record Retries(int everyMs, int maxMs) {}
+
+    /**
+     * Has no state of its own.
+     *
+     * @param here the coordinator on this broker, which is created later
+     */
+    public CoordinatorClient(
+            int nodeId,
+            Supplier<ClusterImage> image,
+            Supplier<TransactionCoordination> here,
+            PeerRequests brokers,
+            Vertx vertx,
+            Retries retries) {
+        this.nodeId = nodeId;
+        this.image = image;
+        this.here = here;
+        this.brokers = brokers;
+        this.vertx = vertx;
+        this.retries = retries;
+    }
+
+    @Override
+    public Future<Map<TopicPartition, Errors>> ask(
+            String transactionalId,
+            long producerId,
+            short producerEpoch,
+            List<TopicPartition> partitions,
+            boolean adds) {
+        AddPartitionsToTxnTransaction question = new AddPartitionsToTxnTransaction()
+                .setTransactionalId(transactionalId)
+                .setProducerId(producerId)
+                .setProducerEpoch(producerEpoch)
+                .setVerifyOnly(!adds);
+        partitions.forEach(partition -> add(question, partition));
+        return ask(question, partitions, adds ? retries.maxMs() / retries.everyMs() : 0);
+    }
+
+    private static void add(AddPartitionsToTxnTransaction question, TopicPartition partition) {
+        AddPartitionsToTxnTopic topic = question.topics().find(partition.topic());
+        if (topic == null) {
+            topic = new AddPartitionsToTxnTopic().setName(partition.topic());
+            question.topics().add(topic);
+        }
+        topic.partitions().add(partition.partition());
+    }
+
+    private Future<Map<TopicPartition, Errors>> ask(
+            AddPartitionsToTxnTransaction question, List<TopicPartition> partitions, int retriesLeft) {
+        return askOnce(question, partitions).compose(errors -> {
+            if (retriesLeft == 0 || !errors.containsValue(Errors.CONCURRENT_TRANSACTIONS)) {
+                return Future.succeededFuture(errors);
+            }
+            return vertx.timer(retries.everyMs()).compose(passed -> ask(question, partitions, retriesLeft - 1));
+        });
+    }
+
+    private Future<Map<TopicPartition, Errors>> askOnce(
+            AddPartitionsToTxnTransaction question, List<TopicPartition> partitions) {
+        int coordinator = coordinatorOf(question.transactionalId());
+        if (coordinator < 0) {
+            return Future.succeededFuture(all(partitions, Errors.COORDINATOR_NOT_AVAILABLE));
+        }
+        if (coordinator == nodeId) {
+            return Future.fromCompletionStage(here.get().addPartitions(question, VERSION));
+        }
+        AddPartitionsToTxnRequestData request = new AddPartitionsToTxnRequestData();
+        request.transactions().add(question.duplicate());
+        return brokers.send(coordinator, ApiKeys.ADD_PARTITIONS_TO_TXN, request)
+                .map(answer -> errorsIn(answer, question.transactionalId(), partitions))
+                .otherwise(failure -> all(partitions, Errors.NETWORK_EXCEPTION));
+    }
+
+    /** Node id of the broker that coordinates an id, -1 if there is none at the moment. */
+    private int coordinatorOf(String transactionalId) {
+        TopicView topic = image.get().topic(Topic.TRANSACTION_STATE_TOPIC_NAME);
+        PartitionView partition = topic == null
+                ? null
+                : topic.partition(StateTopic.partitionFor(
+                        transactionalId, topic.partitions().size()));
+        return partition == null ? -1 : partition.leader();
+    }
+
+    private static Map<TopicPartition, Errors> errorsIn(
+            ApiMessage answer, String transactionalId, List<TopicPartition> partitions) {
+        AddPartitionsToTxnResponseData response = (AddPartitionsToTxnResponseData) answer;
+        if (response.errorCode() != Errors.NONE.code()) {
+            return all(partitions, Errors.forCode(response.errorCode()));
+        }
+        return AddPartitionsToTxnResponse.errorsForTransaction(
+                new AddPartitionsToTxnResponse(response).getTransactionTopicResults(transactionalId));
+    }
+
+    private static Map<TopicPartition, Errors> all(List<TopicPartition> partitions, Errors error) {
+        Map<TopicPartition, Errors> errors = new HashMap<>();
+        partitions.forEach(partition -> errors.put(partition, error));
+        return errors;
+    }
+}

@@ -1,0 +1,95 @@
+package io.highwater.broker.observe.http;
+
+import io.vertx.core.http.Cookie;
+import io.vertx.core.http.CookieSameSite;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import java.util.Set;
+
+/**
+ * Refuses requests without the token. It comes in a header, or in the cookie that a browser gets once it has opened the
+ * page with the token; health needs none. A POST from a page of another site is refused, since the browser would send
+ * the cookie with it. Event loops.
+ */
+final class HttpGuard {
+    private static final String COOKIE = "highwater-token";
+    private static final Set<String> OPEN = Set.of("/healthz", "/readyz");
+    private static final int SEE_OTHER = 303;
+    private static final int UNAUTHORIZED = 401;
+    private static final int FORBIDDEN = 403;
+
+    /** Answered under any name in the Host header: scrapes and probes use names that only their own network knows. */
+    private static final Set<String> OPEN_TO_ANY_NAME = Set.of("/metrics", "/healthz", "/readyz");
+
+    private final HttpSecurity security;
+    private final HostNames names;
+
+    HttpGuard(HttpSecurity security) {
+        this.security = security;
+        this.names = new HostNames(security.hostNames());
+    }
+
+    /** Whether a request needs no user: it asks for health, or it has shown the token. */
+    boolean needsNoUser(HttpServerRequest request) {
+        return security.token() != null || OPEN.contains(request.path());
+    }
+
+    /** True if the request may go on; otherwise it has been answered. */
+    boolean admits(HttpServerRequest request) {
+        if (security.isOpen()
+                && !OPEN_TO_ANY_NAME.contains(request.path())
+                && !names.contain(request.getHeader("Host"))) {
+            Answers.error(
+                    request,
+                    FORBIDDEN,
+                    "this node does not know " + request.getHeader("Host") + " as one of its names:"
+                            + " use its IP address, or add the name to highwater.http.allowed.hosts");
+            return false;
+        }
+        if (request.method().equals(HttpMethod.POST) && !isFromHere(request)) {
+            Answers.error(request, FORBIDDEN, "this page is of another site");
+            return false;
+        }
+        if (security.token() == null || OPEN.contains(request.path())) {
+            return true;
+        }
+        if (security.isRight(request.getHeader("Authorization"))) {
+            return true;
+        }
+        Cookie cookie = request.getCookie(COOKIE);
+        if (cookie != null && security.isCookie(cookie.getValue())) {
+            return true;
+        }
+        if (request.path().equals("/") && security.isToken(request.getParam("token"))) {
+            welcome(request);
+            return false;
+        }
+        request.response().putHeader("WWW-Authenticate", "Bearer");
+        Answers.error(
+                request,
+                UNAUTHORIZED,
+                "this needs the header Authorization: Bearer TOKEN with the value of highwater.http.token;"
+                        + " a browser opens /?token=TOKEN once");
+        return false;
+    }
+
+    /** Moves the token from the address line into a cookie. */
+    private void welcome(HttpServerRequest request) {
+        request.response()
+                .addCookie(Cookie.cookie(COOKIE, security.asCookie())
+                        .setHttpOnly(true)
+                        .setPath("/")
+                        .setSecure(request.isSSL())
+                        .setSameSite(CookieSameSite.STRICT))
+                .putHeader("Location", "/")
+                .setStatusCode(SEE_OTHER)
+                .end()
+                .onFailure(Answers::wentAway);
+    }
+
+    private static boolean isFromHere(HttpServerRequest request) {
+        String origin = request.getHeader("Origin");
+        String host = request.getHeader("Host");
+        return origin == null || (host != null && origin.endsWith("://" + host));
+    }
+}

@@ -1,0 +1,276 @@
+package io.highwater.broker.observe.http;
+
+import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.inspection.InspectionRequest;
+import io.highwater.broker.inspection.InspectionResponse;
+import io.highwater.broker.observe.status.Peers;
+import io.highwater.broker.peer.HostResolver;
+import io.highwater.controlplane.BrokerView;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientAgent;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.PoolOptions;
+import io.vertx.core.http.RequestOptions;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.SocketAddress;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks other brokers over HTTP. A broker that has not answered within {@link #TIMEOUT_MS} counts as silent: requests to
+ * it are answered with null at once, while one at a time tries whether it is back. Any thread; the answer thread reads
+ * the answers.
+ */
+public final class HttpPeers implements Peers {
+    /** Longest wait for an answer. */
+    static final int TIMEOUT_MS = 500;
+
+    /** So long after a failure a broker counts as silent. */
+    private static final long SILENT_FOR_MS = 2_000;
+
+    private static final int OK = 200;
+    private static final int CONNECTIONS_PER_BROKER = 4;
+
+    /** More requests to one broker fail at once. */
+    private static final int MOST_WAITING = 64;
+
+    private static final Logger LOG = LoggerFactory.getLogger(HttpPeers.class);
+
+    private final Vertx vertx;
+    private final HostResolver hosts;
+    private final HttpSecurity security;
+    private final AnswerThread thread;
+    private final String clusterId;
+    private final Map<Integer, Peer> peers = new ConcurrentHashMap<>();
+
+    /** Null until the first request. */
+    private @Nullable Connected connected;
+
+    /** @param context the event loop of the connections: requests from another one would wake both */
+    private record Connected(HttpClientAgent client, Context context) {}
+
+    private boolean closed;
+
+    /** Opens no connection yet. */
+    public HttpPeers(Vertx vertx, HttpSecurity security, AnswerThread thread, String clusterId) {
+        this.vertx = vertx;
+        this.hosts = new HostResolver(vertx);
+        this.security = security;
+        this.thread = thread;
+        this.clusterId = clusterId;
+    }
+
+    private static final class Peer {
+        volatile long answeredAtNanos;
+        volatile boolean silent;
+        final AtomicBoolean tried = new AtomicBoolean();
+        volatile String lastFailure = "";
+
+        boolean isSilent() {
+            return silent && System.nanoTime() - answeredAtNanos < TimeUnit.MILLISECONDS.toNanos(SILENT_FOR_MS);
+        }
+
+        void answered(boolean well) {
+            answeredAtNanos = System.nanoTime();
+            silent = !well;
+        }
+    }
+
+    @Override
+    public CompletionStage<@Nullable InspectionResponse> ask(BrokerView broker, InspectionRequest request) {
+        Peer peer = peer(broker);
+        if (!peer.isSilent()) {
+            return inspect(broker, request, TIMEOUT_MS);
+        }
+        if (peer.tried.compareAndSet(false, true)) {
+            var unused = inspect(broker, InspectionRequest.NOTHING, TIMEOUT_MS)
+                    .whenComplete((answer, failure) -> peer.tried.set(false));
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    CompletionStage<@Nullable InspectionResponse> inspect(BrokerView broker, InspectionRequest request, int timeoutMs) {
+        return exchange(
+                broker,
+                LocalRoute.PATH,
+                LocalFormat.request(request),
+                text -> LocalFormat.read(localResponse(broker, text), request),
+                timeoutMs);
+    }
+
+    /**
+     * Sends a command of step mode in the way of release 151b9bd. Later releases do not run it.
+     *
+     * @return the response; null if none comes in time. It has the member {@code step} if the command was run
+     */
+    public <T extends Record> CompletionStage<@Nullable T> stepV1(
+            BrokerView broker, String verb, int follower, Class<T> responseType, int timeoutMs) {
+        Record request = new LocalFormatV1.StepRequest(LocalFormat.VERSION, new LocalFormatV1.Step(verb, follower));
+        return exchange(
+                broker,
+                LocalRoute.PATH,
+                request,
+                text -> Json.read(localResponse(broker, text), responseType),
+                timeoutMs);
+    }
+
+    /** Release 151b9bd has no {@link WrongNode}, so the node that a response names is checked too. */
+    private JsonObject localResponse(BrokerView broker, String text) {
+        JsonObject response = Json.parse(text);
+        if (response.getValue("brokerId") instanceof Integer id) {
+            String node = WrongNode.name(String.valueOf(response.getValue("clusterId")), id);
+            if (!node.equals(WrongNode.name(clusterId, broker.id()))) {
+                throw new IllegalArgumentException("node " + node + " has this address");
+            }
+        }
+        return response;
+    }
+
+    /**
+     * Posts a record as JSON and reads the answer as another.
+     *
+     * @param body null for none
+     * @return the answer; null if none comes in time, or the broker has no HTTP side. Never fails
+     */
+    public <T extends Record> CompletionStage<@Nullable T> post(
+            BrokerView broker, String path, @Nullable Record body, Class<T> answerType, int timeoutMs) {
+        return exchange(broker, path, body, text -> Json.read(text, answerType), timeoutMs);
+    }
+
+    private <T> CompletionStage<@Nullable T> exchange(
+            BrokerView broker, String path, @Nullable Record body, Function<String, T> reader, int timeoutMs) {
+        Endpoint endpoint = broker.endpoints().get(BrokerConfig.HTTP_LISTENER);
+        Connected to = endpoint == null ? null : connected();
+        if (endpoint == null || to == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        boolean isEncrypted = endpoint.securityProtocol() == SecurityProtocol.SSL;
+        RequestOptions options = new RequestOptions()
+                .setMethod(HttpMethod.POST)
+                .setHost(endpoint.host())
+                .setPort(endpoint.port())
+                .setSsl(isEncrypted)
+                .setURI(path)
+                // No limit on the wait for a connection of the pool: a timer that ends that wait just as a connection
+                // comes fails twice, with a stack trace in the log. A request whose turn comes too late is not sent.
+                .setIdleTimeout(timeoutMs)
+                .putHeader("Content-Type", Answers.JSON)
+                .putHeader(WrongNode.HEADER, WrongNode.name(clusterId, broker.id()));
+        String authorization = security.authorization(isEncrypted);
+        if (authorization != null) {
+            options.putHeader("Authorization", authorization);
+        }
+        Buffer text = body == null ? Buffer.buffer() : Buffer.buffer(Json.write(body));
+        CompletableFuture<@Nullable T> answer = new CompletableFuture<>();
+        to.context.runOnContext(hopped -> send(to.client, options, text, timeoutMs)
+                .onComplete(got -> thread.execute(() -> {
+                    T read = null;
+                    Throwable failure = got.cause();
+                    if (got.succeeded()) {
+                        try {
+                            read = reader.apply(got.result().toString());
+                        } catch (IllegalArgumentException e) {
+                            failure = e;
+                        }
+                    }
+                    peer(broker).answered(read != null);
+                    if (failure != null) {
+                        log(broker.id(), endpoint, failure);
+                    }
+                    answer.complete(read);
+                })));
+        return answer;
+    }
+
+    private Future<Buffer> send(HttpClient client, RequestOptions options, Buffer body, int timeoutMs) {
+        long askedAtNanos = System.nanoTime();
+        // The name stays in the options, for the Host header and the check of the certificate.
+        return hosts.connect(
+                        options.getHost(),
+                        address -> client.request(new RequestOptions(options)
+                                .setServer(SocketAddress.inetSocketAddress(options.getPort(), address))))
+                .compose(request -> System.nanoTime() - askedAtNanos < TimeUnit.MILLISECONDS.toNanos(timeoutMs)
+                        ? request.send(body)
+                        : tooLate(request))
+                .compose(response -> response.statusCode() == OK
+                        ? response.body()
+                        : Future.<Buffer>failedFuture("it answers " + response.statusCode()))
+                .timeout(timeoutMs, TimeUnit.MILLISECONDS);
+    }
+
+    private static Future<HttpClientResponse> tooLate(HttpClientRequest request) {
+        // Without this handler Vert.x logs the reset as an unhandled error.
+        request.exceptionHandler(Answers::wentAway).reset();
+        return Future.failedFuture("no connection was free in time");
+    }
+
+    private Peer peer(BrokerView broker) {
+        return peers.computeIfAbsent(broker.id(), id -> new Peer());
+    }
+
+    private void log(int id, Endpoint at, Throwable failure) {
+        Peer peer = peers.get(id);
+        String text = failure.toString();
+        if (peer != null && !text.equals(peer.lastFailure)) {
+            peer.lastFailure = text;
+            LOG.debug("Broker {} does not answer at {}:{}: {}", id, at.host(), at.port(), text);
+        }
+    }
+
+    private synchronized @Nullable Connected connected() {
+        if (connected == null && !closed) {
+            HttpClientOptions options = new HttpClientOptions().setConnectTimeout(TIMEOUT_MS);
+            security.secure(options);
+            HttpClientAgent client = vertx.httpClientBuilder()
+                    .with(options)
+                    .with(new PoolOptions()
+                            .setHttp1MaxSize(CONNECTIONS_PER_BROKER)
+                            .setMaxWaitQueueSize(MOST_WAITING))
+                    .withConnectHandler(connection -> connection.exceptionHandler(cause ->
+                            LOG.debug("{} broke its connection: {}", connection.remoteAddress(), cause.toString())))
+                    .build();
+            connected = new Connected(client, vertx.getOrCreateContext());
+        }
+        return connected;
+    }
+
+    /** Uses the certificates that the files have now, for new connections. Reads files. */
+    public void renewCertificates() {
+        Connected open;
+        synchronized (this) {
+            open = connected;
+        }
+        if (open != null) {
+            HttpClientOptions options = new HttpClientOptions();
+            security.secure(options);
+            open.client
+                    .updateSSLOptions(options.getSslOptions(), true) // the same files have new content
+                    .onFailure(cause -> LOG.warn("requests to other brokers keep the old certificates", cause));
+        }
+    }
+
+    /** Closes the connections; later requests get null. */
+    public synchronized Future<Void> close() {
+        closed = true;
+        Connected open = connected;
+        connected = null;
+        return open == null ? Future.succeededFuture() : open.client.close();
+    }
+}

@@ -1,0 +1,176 @@
+package io.highwater.broker.observe.http;
+
+import io.highwater.broker.security.HttpLogins;
+import io.highwater.broker.security.RefusedClientLog;
+import io.highwater.controlplane.access.Access;
+import io.highwater.controlplane.access.Authorizer;
+import io.highwater.controlplane.access.Caller;
+import io.highwater.controlplane.access.ClientRequest;
+import io.highwater.controlplane.access.PluginThreads;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.WorkerExecutor;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.SocketAddress;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import javax.net.ssl.SSLSession;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizerNotReadyException;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out who sends a request, and whether that user may: all needs DESCRIBE on the cluster, and to command step mode
+ * ALTER. Logins may wait for plugins, so this runs on worker threads. Those that check a password are few and do nothing
+ * else, so that guessing leaves the others free. Wrong passwords are answered late.
+ */
+public final class HttpRights {
+    private static final String STEP_MODE = "/api/step";
+    static final int UNAUTHORIZED = 401;
+    private static final int FORBIDDEN = 403;
+    private static final int UNAVAILABLE = 503;
+    private static final Refusal WRONG_PASSWORD = new Refusal(UNAUTHORIZED, "nobody has this name and password");
+    private static final Refusal NOT_LOADED =
+            new Refusal(UNAVAILABLE, "this node has not loaded its users and ACLs yet");
+    private static final int PASSWORD_THREADS = 2;
+
+    private final Vertx vertx;
+    private final HttpLogins logins;
+    private final Authorizer authorizer;
+    private final BooleanSupplier isLoaded;
+    private final long failureDelayMs;
+    private final WorkerExecutor passwordThreads;
+
+    /** Not the workers of Vert.x, which connect to other brokers. */
+    private final Executor pluginThreads = PluginThreads.pool("http-rights", PluginThreads.MAX_THREADS);
+
+    private final PasswordLimit passwords = new PasswordLimit();
+    private final RefusedClientLog failures = new RefusedClientLog("refused a request over HTTP from");
+
+    /** Why a request is refused. */
+    record Refusal(int status, String sentence) {}
+
+    /**
+     * Starts no thread yet.
+     *
+     * @param isLoaded whether the node knows its users and ACLs
+     * @param failureDelayMs {@code connection.failed.authentication.delay.ms}
+     */
+    public HttpRights(
+            Vertx vertx, HttpLogins logins, Authorizer authorizer, BooleanSupplier isLoaded, long failureDelayMs) {
+        this.vertx = vertx;
+        this.logins = logins;
+        this.authorizer = authorizer;
+        this.isLoaded = isLoaded;
+        this.failureDelayMs = failureDelayMs;
+        this.passwordThreads = vertx.createSharedWorkerExecutor("highwater-http-passwords", PASSWORD_THREADS);
+    }
+
+    /** Completes on the event loop of the request, with null if it may be answered. */
+    Future<@Nullable Refusal> check(HttpServerRequest request) {
+        String authorization = request.getHeader("Authorization");
+        SSLSession session = request.isSSL() ? request.connection().sslSession() : null;
+        InetAddress from = address(request);
+        boolean commands =
+                request.path().startsWith(STEP_MODE) && request.method().equals(HttpMethod.POST);
+        Callable<@Nullable Refusal> check = () -> mayDo(
+                new Caller(
+                        logins.principal(session, authorization, from),
+                        from,
+                        "HTTP",
+                        session == null ? SecurityProtocol.PLAINTEXT : SecurityProtocol.SSL),
+                commands ? AclOperation.ALTER : AclOperation.DESCRIBE);
+        Refusal ifUnknown = isLoaded.getAsBoolean() ? WRONG_PASSWORD : NOT_LOADED;
+        return run(check, logins.mustCheckPassword(authorization, from), from).recover(cause -> {
+            if (cause instanceof AuthorizerNotReadyException) {
+                return Future.succeededFuture(NOT_LOADED);
+            }
+            return cause instanceof AuthenticationException
+                    ? refuseLate(from, request.remoteAddress(), ifUnknown)
+                    : Future.failedFuture(cause);
+        });
+    }
+
+    private Future<@Nullable Refusal> run(
+            Callable<@Nullable Refusal> check, boolean mustCheckPassword, InetAddress from) {
+        if (!mustCheckPassword) {
+            return onPluginThread(check);
+        }
+        return passwords.begin(from)
+                ? passwordThreads.executeBlocking(check, false).onComplete(done -> passwords.end(from))
+                : Future.succeededFuture(new Refusal(UNAVAILABLE, "too many passwords are being checked"));
+    }
+
+    private Future<@Nullable Refusal> onPluginThread(Callable<@Nullable Refusal> check) {
+        CompletableFuture<@Nullable Refusal> result = new CompletableFuture<>();
+        try {
+            pluginThreads.execute(() -> {
+                try {
+                    result.complete(check.call());
+                } catch (Exception | Error e) {
+                    result.completeExceptionally(e);
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            result.complete(new Refusal(UNAVAILABLE, "too many requests wait for the authorizer"));
+        }
+        return Future.fromCompletionStage(result, vertx.getOrCreateContext());
+    }
+
+    private Future<@Nullable Refusal> refuseLate(InetAddress from, SocketAddress client, Refusal refusal) {
+        failures.add(from, client, refusal.sentence);
+        return vertx.timer(Math.max(1, failureDelayMs), TimeUnit.MILLISECONDS).map(late -> refusal);
+    }
+
+    private static InetAddress address(HttpServerRequest request) {
+        try {
+            return InetAddress.getByName(request.remoteAddress().hostAddress());
+        } catch (UnknownHostException e) {
+            throw new IllegalStateException("it is an IP address, which needs no DNS", e);
+        }
+    }
+
+    private @Nullable Refusal mayDo(Caller caller, AclOperation operation) {
+        if (new Question(caller, authorizer).allows(Access.toCluster(operation))) {
+            return null;
+        }
+        return caller.principal().equals(KafkaPrincipal.ANONYMOUS)
+                ? new Refusal(
+                        UNAUTHORIZED,
+                        "this needs the name and password of a user, or a client certificate, with the right to "
+                                + operation + " the cluster")
+                : new Refusal(
+                        FORBIDDEN,
+                        caller.principal() + " lacks a right: kafka-acls --add --allow-principal " + caller.principal()
+                                + " --operation " + operation + " --cluster");
+    }
+
+    /** In the audit log, a request is one that describes the cluster. */
+    private record Question(Caller caller, Authorizer authorizer) implements ClientRequest {
+        @Override
+        public ApiKeys api() {
+            return ApiKeys.DESCRIBE_CLUSTER;
+        }
+
+        @Override
+        public short version() {
+            return ApiKeys.DESCRIBE_CLUSTER.latestVersion();
+        }
+
+        @Override
+        public String clientId() {
+            return "http";
+        }
+    }
+}

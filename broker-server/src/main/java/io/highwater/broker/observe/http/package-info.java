@@ -1,0 +1,11 @@
+/**
+ * The broker's HTTP side: metrics, health, what this broker knows about itself as JSON, and requests to other brokers
+ * for the same.
+ *
+ * <p>Event loops receive and send; a worker writes scrapes, {@link AnswerThread} everything else. Neighbours: asks
+ * {@code metrics} and {@code status}; {@code boot} opens it; the console adds {@link HttpRoutes}.
+ */
+@NullMarked
+package io.highwater.broker.observe.http;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,231 @@
+package io.highwater.broker.observe.status;
+
+import io.highwater.broker.inspection.CoordinatedGroup;
+import io.highwater.broker.inspection.CoordinatedTransaction;
+import io.highwater.broker.inspection.EventFilter;
+import io.highwater.broker.inspection.EventPage;
+import io.highwater.broker.inspection.EventReport;
+import io.highwater.broker.inspection.GroupQuery;
+import io.highwater.broker.inspection.InspectionRequest;
+import io.highwater.broker.inspection.InspectionRequest.Position;
+import io.highwater.broker.inspection.InspectionResponse;
+import io.highwater.broker.inspection.InspectionResponse.ReplicaAnswer;
+import io.highwater.broker.inspection.InspectionResponse.Unread;
+import io.highwater.broker.inspection.IsrFilter;
+import io.highwater.broker.inspection.PartitionName;
+import io.highwater.broker.inspection.RemoteState;
+import io.highwater.broker.inspection.TopicAcks;
+import io.highwater.broker.observe.journal.IsrChange;
+import io.highwater.broker.observe.journal.IsrHistory;
+import io.highwater.broker.observe.journal.Journal;
+import io.highwater.broker.observe.journal.JournalEntry;
+import io.highwater.broker.observe.journal.MissedReads;
+import io.highwater.broker.partition.AcksSeen;
+import io.highwater.broker.partition.Partition;
+import io.highwater.broker.replicas.PartitionLookup;
+import io.highwater.broker.replicas.Partitions;
+import io.highwater.coordination.group.GroupCoordination;
+import io.highwater.coordination.txn.TransactionCoordination;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/** What this broker knows about itself. Any thread; the lock of each replica is held for one look. */
+public final class BrokerStatus {
+    /**
+     * Records that groups have not read may have to come from the disk; positions that come later in a request get no
+     * timestamp.
+     */
+    private static final long MOST_READING_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private final int nodeId;
+    private final String clusterId;
+    private final Journal journal;
+    private final IsrHistory isrHistory;
+
+    /** Null until the node serves as a broker, and on one that is only a controller. */
+    private volatile @Nullable Hosted hosted;
+
+    private volatile Function<Partition, @Nullable RemoteState> remoteParts = partition -> null;
+
+    private record Hosted(
+            Partitions partitions,
+            CoordinatedGroups groups,
+            CoordinatedTransactions transactions,
+            GroupFactSource groupFacts) {}
+
+    /** Of a node that has no replicas yet. */
+    public BrokerStatus(int nodeId, String clusterId, Journal journal, IsrHistory isrHistory) {
+        this.nodeId = nodeId;
+        this.clusterId = clusterId;
+        this.journal = journal;
+        this.isrHistory = isrHistory;
+    }
+
+    /** From now on it has these. */
+    public void serves(
+            Partitions partitions,
+            GroupCoordination groups,
+            TransactionCoordination transactions,
+            MissedReads missedReads,
+            UnfinishedRecords unfinished) {
+        hosted = new Hosted(
+                partitions,
+                new CoordinatedGroups(groups),
+                new CoordinatedTransactions(transactions),
+                new GroupFactSource(groups, missedReads, unfinished));
+    }
+
+    /** From now on replicas have these remote parts. */
+    public void showRemoteParts(Function<Partition, @Nullable RemoteState> parts) {
+        remoteParts = parts;
+    }
+
+    /** The id of this node. */
+    public int nodeId() {
+        return nodeId;
+    }
+
+    /** The id of its cluster. */
+    public String clusterId() {
+        return clusterId;
+    }
+
+    /** Answers. Never fails; completes at once, unless it is asked for groups or transactions. */
+    public CompletionStage<InspectionResponse> answer(InspectionRequest request) {
+        Hosted here = hosted;
+        GroupQuery query = request.groupFacts();
+        CompletionStage<InspectionResponse> rest = answer(here, request);
+        if (query == null) {
+            return rest;
+        }
+        return rest.thenCombine(
+                here == null
+                        ? CompletableFuture.completedFuture(GroupFactSource.NOT_READY)
+                        : here.groupFacts.answer(query),
+                InspectionResponse::with);
+    }
+
+    private CompletionStage<InspectionResponse> answer(@Nullable Hosted here, InspectionRequest request) {
+        EventFilter events = request.events();
+        IsrFilter isrChanges = request.isrChanges();
+        InspectionResponse own = new InspectionResponse(
+                replicas(here, request.replicas()),
+                unread(here, request.positions()),
+                events == null ? null : events(events),
+                isrChanges == null ? List.of() : isrHistory.changes(isrChanges::accepts),
+                List.of(),
+                List.of(),
+                request.acks() ? acks(here) : List.of());
+        if (here == null || !(request.groups() || request.transactions())) {
+            return CompletableFuture.completedFuture(own);
+        }
+        CompletionStage<List<CoordinatedGroup>> groups =
+                request.groups() ? here.groups.all() : CompletableFuture.completedFuture(List.of());
+        CompletionStage<List<CoordinatedTransaction>> transactions =
+                request.transactions() ? here.transactions.open() : CompletableFuture.completedFuture(List.of());
+        return groups.thenCombine(
+                transactions,
+                (allGroups, openTransactions) -> new InspectionResponse(
+                        own.replicas(),
+                        own.unread(),
+                        own.events(),
+                        own.isrChanges(),
+                        allGroups,
+                        openTransactions,
+                        own.acks()));
+    }
+
+    /** Topics that clients have written to here without acks=all. */
+    public List<TopicAcks> weakAcks() {
+        return acks(hosted);
+    }
+
+    /** What this broker has seen of a replica that was removed from the ISR; null if it was not. */
+    public @Nullable IsrChange isrChange(TopicPartition partition, int broker) {
+        return isrHistory.change(partition, broker);
+    }
+
+    private List<ReplicaAnswer> replicas(@Nullable Hosted here, List<PartitionName> asked) {
+        List<ReplicaAnswer> answers = new ArrayList<>(asked.size());
+        for (PartitionName name : asked.subList(0, Math.min(asked.size(), InspectionRequest.MOST_REPLICAS))) {
+            answers.add(
+                    here == null
+                            ? new ReplicaAnswer(null, Errors.BROKER_NOT_AVAILABLE.name())
+                            : replica(here.partitions.lookup(name.topic(), name.partition())));
+        }
+        return answers;
+    }
+
+    private ReplicaAnswer replica(PartitionLookup found) {
+        Partition partition = found.partition();
+        return partition == null
+                ? new ReplicaAnswer(null, found.error().name())
+                : new ReplicaAnswer(
+                        partition.state().with(remoteParts.apply(partition)),
+                        null,
+                        partition.leaderSide().isDiskFull());
+    }
+
+    private static List<Unread> unread(@Nullable Hosted here, List<Position> asked) {
+        List<Unread> unread = new ArrayList<>();
+        if (here == null) {
+            return unread;
+        }
+        long begunAtNanos = System.nanoTime();
+        for (Position each : asked.subList(0, Math.min(asked.size(), InspectionRequest.MOST_POSITIONS))) {
+            Partition partition =
+                    here.partitions.lookup(each.topic(), each.partition()).partition();
+            if (partition != null && partition.role().leading()) {
+                long highWatermark = partition.highWatermark();
+                boolean dated = each.offset() < highWatermark && System.nanoTime() - begunAtNanos < MOST_READING_NANOS;
+                unread.add(new Unread(
+                        each.topic(),
+                        each.partition(),
+                        each.offset(),
+                        highWatermark,
+                        dated
+                                ? partition.reads().timestampAt(Math.max(each.offset(), partition.logStartOffset()))
+                                : -1));
+            }
+        }
+        return unread;
+    }
+
+    private EventPage events(EventFilter filter) {
+        int limit = Math.max(1, Math.min(filter.limit(), EventFilter.MOST));
+        long count = journal.count();
+        List<JournalEntry> found = filter.sinceNumber() < 0
+                ? journal.newest(limit, filter::accepts)
+                // Numbers begin anew with each process: one that has not been reached is of the process before.
+                : journal.since(filter.sinceNumber() > count ? 0 : filter.sinceNumber(), limit, filter::accepts);
+        long last = found.isEmpty() ? -1 : found.get(found.size() - 1).number();
+        boolean cut = filter.sinceNumber() >= 0 && found.size() == limit;
+        return new EventPage(
+                cut ? last + 1 : Math.max(count, last + 1),
+                found.stream().map(entry -> EventReport.of(nodeId, entry)).toList());
+    }
+
+    private static List<TopicAcks> acks(@Nullable Hosted here) {
+        if (here == null) {
+            return List.of();
+        }
+        Map<String, TopicAcks> byTopic = new TreeMap<>();
+        for (Partition partition : here.partitions.hosted()) {
+            AcksSeen acks = partition.leaderSide().acksSeen();
+            if (acks.noneAtMs() > 0 || acks.leaderAtMs() > 0) {
+                String topic = partition.topicPartition().topic();
+                byTopic.merge(topic, new TopicAcks(topic, acks.noneAtMs(), acks.leaderAtMs()), TopicAcks::latest);
+            }
+        }
+        return List.copyOf(byTopic.values());
+    }
+}

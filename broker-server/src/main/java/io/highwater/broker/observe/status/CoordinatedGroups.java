@@ -1,0 +1,213 @@
+package io.highwater.broker.observe.status;
+
+import io.highwater.broker.inspection.CoordinatedGroup;
+import io.highwater.broker.inspection.CoordinatedGroup.Committed;
+import io.highwater.coordination.group.GroupCoordination;
+import io.highwater.coordination.group.GroupRequestContext;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+
+/** The groups that this broker coordinates, with what they have committed. Any thread. */
+public final class CoordinatedGroups {
+    /** More groups are not shown. */
+    public static final int MOST_GROUPS = 500;
+
+    /** More committed offsets of all groups together are not shown. */
+    public static final int MOST_OFFSETS = 20_000;
+
+    private static final short LIST_VERSION = 5;
+    private static final short OFFSETS_BY_NAME_VERSION = 9;
+    private static final short SHARE_OFFSETS_VERSION = 1;
+
+    /** Less than other brokers wait for this one, so that a silent share coordinator hides only its own offsets. */
+    private static final long SHARE_TIMEOUT_MS = 300;
+
+    private final GroupCoordination groups;
+    private final int mostGroups;
+    private final int mostOffsets;
+    private final long shareTimeoutMs;
+
+    /** Tells of so many as a page may show. */
+    CoordinatedGroups(GroupCoordination groups) {
+        this(groups, MOST_GROUPS, MOST_OFFSETS, SHARE_TIMEOUT_MS);
+    }
+
+    CoordinatedGroups(GroupCoordination groups, int mostGroups, int mostOffsets, long shareTimeoutMs) {
+        this.groups = groups;
+        this.mostGroups = mostGroups;
+        this.mostOffsets = mostOffsets;
+        this.shareTimeoutMs = shareTimeoutMs;
+    }
+
+    /** All of them; those that cannot be asked are missing. Never fails. */
+    CompletionStage<List<CoordinatedGroup>> all() {
+        if (!groups.isInUse()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        return groups.listGroups(caller(ApiKeys.LIST_GROUPS, LIST_VERSION), new ListGroupsRequestData())
+                .thenCompose(listed -> describe(listed.groups(), ConcurrentHashMap.newKeySet()))
+                .exceptionally(failure -> List.of());
+    }
+
+    /**
+     * Some of the groups.
+     *
+     * @param isReady false if groups are still being loaded
+     * @param isCut whether a limit was reached
+     * @param pendingOffsets those whose offsets an open transaction is about to change
+     */
+    record Listing(boolean isReady, boolean isCut, List<CoordinatedGroup> groups, Set<String> pendingOffsets) {}
+
+    /** Those with these ids. Fails if the coordinator is closed. */
+    CompletableFuture<Listing> matching(Predicate<String> ids) {
+        if (!groups.isInUse()) {
+            return CompletableFuture.completedFuture(new Listing(true, false, List.of(), Set.of()));
+        }
+        return groups.listGroups(caller(ApiKeys.LIST_GROUPS, LIST_VERSION), new ListGroupsRequestData())
+                .thenCompose(listed -> {
+                    List<ListedGroup> wanted = listed.groups().stream()
+                            .filter(group -> ids.test(group.groupId()))
+                            .toList();
+                    Set<String> pending = ConcurrentHashMap.newKeySet();
+                    return describe(wanted, pending)
+                            .thenApply(found -> new Listing(
+                                    listed.errorCode() == Errors.NONE.code(),
+                                    wanted.size() > mostGroups || offsetCount(found) == mostOffsets,
+                                    found,
+                                    pending));
+                });
+    }
+
+    private static int offsetCount(List<CoordinatedGroup> found) {
+        return found.stream().mapToInt(group -> group.committed().size()).sum();
+    }
+
+    /** How many there are; the library's own gauges are up to a minute old. Fails while the coordinator loads. */
+    CompletableFuture<Long> count() {
+        if (!groups.isInUse()) {
+            return CompletableFuture.completedFuture(0L);
+        }
+        return groups.listGroups(caller(ApiKeys.LIST_GROUPS, LIST_VERSION), new ListGroupsRequestData())
+                .thenApply(listed -> {
+                    Errors.forCode(listed.errorCode()).maybeThrow();
+                    return (long) listed.groups().size();
+                });
+    }
+
+    /** @param pending gets the groups whose offsets an open transaction is about to change */
+    private CompletableFuture<List<CoordinatedGroup>> describe(List<ListedGroup> listed, Set<String> pending) {
+        List<ListedGroup> some = listed.stream()
+                .sorted((one, other) -> one.groupId().compareTo(other.groupId()))
+                .limit(mostGroups)
+                .toList();
+        CompletableFuture<Map<String, Integer>> members = GroupSizes.of(groups, some);
+        List<CompletableFuture<List<Committed>>> offsets = some.stream()
+                .map(group -> group.groupType().equalsIgnoreCase(GroupSizes.SHARE)
+                        ? startOffsets(group)
+                        : offsets(group, pending).thenApply(CoordinatedGroups::committed))
+                .toList();
+        return CompletableFuture.allOf(offsets.toArray(new CompletableFuture<?>[0]))
+                .thenCombine(members, (done, sizes) -> put(some, sizes, offsets, mostOffsets));
+    }
+
+    private static List<CoordinatedGroup> put(
+            List<ListedGroup> some,
+            Map<String, Integer> members,
+            List<CompletableFuture<List<Committed>>> offsets,
+            int mostOffsets) {
+        List<CoordinatedGroup> told = new ArrayList<>();
+        int left = mostOffsets;
+        for (int i = 0; i < some.size(); i++) {
+            ListedGroup group = some.get(i);
+            List<Committed> committed =
+                    offsets.get(i).join().stream().limit(left).toList();
+            left -= committed.size();
+            told.add(new CoordinatedGroup(
+                    group.groupId(),
+                    group.groupType(),
+                    group.groupState(),
+                    members.getOrDefault(group.groupId(), -1),
+                    committed));
+        }
+        return told;
+    }
+
+    private static List<Committed> committed(OffsetFetchResponseGroup answer) {
+        List<Committed> committed = new ArrayList<>();
+        for (OffsetFetchResponseTopics topic : answer.topics()) {
+            for (OffsetFetchResponsePartitions partition : topic.partitions()) {
+                if (partition.committedOffset() >= 0) {
+                    committed.add(new Committed(topic.name(), partition.partitionIndex(), partition.committedOffset()));
+                }
+            }
+        }
+        return committed;
+    }
+
+    private CompletableFuture<OffsetFetchResponseGroup> offsets(ListedGroup group, Set<String> pending) {
+        OffsetFetchRequestGroup all =
+                new OffsetFetchRequestGroup().setGroupId(group.groupId()).setTopics(null);
+        GroupRequestContext caller = caller(ApiKeys.OFFSET_FETCH, OFFSETS_BY_NAME_VERSION);
+        return groups.fetchOffsets(caller, all, true)
+                .thenCompose(stable -> {
+                    if (GroupCoordination.hasUnstable(stable)) {
+                        pending.add(group.groupId());
+                    } else if (stable.errorCode() == Errors.NONE.code()) {
+                        return CompletableFuture.completedFuture(stable);
+                    }
+                    return groups.fetchOffsets(caller, all, false);
+                })
+                .exceptionally(failure -> new OffsetFetchResponseGroup().setGroupId(group.groupId()));
+    }
+
+    /** They are with the share coordinators, which may be other brokers. */
+    private CompletableFuture<List<Committed>> startOffsets(ListedGroup group) {
+        DescribeShareGroupOffsetsRequestGroup all = new DescribeShareGroupOffsetsRequestGroup()
+                .setGroupId(group.groupId())
+                .setTopics(null);
+        return groups.describeShareGroupOffsets(
+                        caller(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, SHARE_OFFSETS_VERSION), all)
+                .thenApply(described -> described.topics().stream()
+                        .flatMap(topic -> topic.partitions().stream()
+                                .filter(partition -> partition.startOffset() >= 0)
+                                .map(partition -> new Committed(
+                                        topic.topicName(),
+                                        partition.partitionIndex(),
+                                        partition.startOffset(),
+                                        partition.lag() < 0 ? null : partition.lag())))
+                        .toList())
+                .completeOnTimeout(List.of(), shareTimeoutMs, TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> List.of());
+    }
+
+    static GroupRequestContext caller(ApiKeys api, short version) {
+        return new GroupRequestContext(
+                api,
+                version,
+                "highwater-status",
+                InetAddress.getLoopbackAddress(),
+                KafkaPrincipal.ANONYMOUS,
+                "",
+                SecurityProtocol.PLAINTEXT,
+                0);
+    }
+}

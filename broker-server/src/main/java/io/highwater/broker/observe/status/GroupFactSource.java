@@ -1,0 +1,119 @@
+package io.highwater.broker.observe.status;
+
+import io.highwater.broker.inspection.CoordinatedGroup;
+import io.highwater.broker.inspection.GroupEventReport;
+import io.highwater.broker.inspection.GroupFacts;
+import io.highwater.broker.inspection.GroupFacts.GroupDetails;
+import io.highwater.broker.inspection.GroupMember;
+import io.highwater.broker.inspection.GroupQuery;
+import io.highwater.broker.inspection.UnfinishedRecord;
+import io.highwater.broker.observe.journal.MissedRead;
+import io.highwater.broker.observe.journal.MissedReads;
+import io.highwater.coordination.group.GroupCoordination;
+import io.highwater.coordination.history.GroupEvent;
+import io.highwater.coordination.history.GroupHistory;
+import io.highwater.coordination.history.GroupProgress;
+import io.highwater.coordination.history.MemberName;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/** Answers a {@link GroupQuery}. Any thread. */
+final class GroupFactSource {
+    /** Of a node that does not serve as a broker yet. */
+    static final GroupFacts NOT_READY = new GroupFacts(false, false, List.of(), List.of(), List.of(), List.of());
+
+    private static final int MAX_HOLD_UPS = 3;
+    private static final int MAX_UNFINISHED = 1_000;
+
+    private final CoordinatedGroups groups;
+    private final GroupHistory history;
+    private final MissedReads missedReads;
+    private final UnfinishedRecords unfinished;
+
+    GroupFactSource(GroupCoordination coordination, MissedReads missedReads, UnfinishedRecords unfinished) {
+        this.groups = new CoordinatedGroups(coordination);
+        this.history = coordination.history();
+        this.missedReads = missedReads;
+        this.unfinished = unfinished;
+    }
+
+    /** Never fails. */
+    CompletableFuture<GroupFacts> answer(GroupQuery query) {
+        if (!query.asCoordinator()) {
+            return CompletableFuture.completedFuture(facts(query, true, false, List.of()));
+        }
+        return groups.matching(id -> query.group() == null || query.group().equals(id))
+                .thenApply(listing -> {
+                    List<GroupDetails> found = listing.groups().stream()
+                            .map(group ->
+                                    details(group, listing.pendingOffsets().contains(group.id())))
+                            .filter(group -> query.topic() == null || reads(group, query.topic()))
+                            .toList();
+                    return facts(query, listing.isReady(), listing.isCut(), found);
+                })
+                .exceptionally(failure -> facts(query, false, false, List.of()));
+    }
+
+    private GroupFacts facts(GroupQuery query, boolean isReady, boolean isCut, List<GroupDetails> found) {
+        Set<String> ids = query.group() == null
+                ? found.stream().map(each -> each.group().id()).collect(Collectors.toSet())
+                : Set.of(query.group());
+        List<MissedRead> missed = missedReads.all().stream()
+                .filter(read -> query.topic() == null || query.topic().equals(read.topic()))
+                .toList();
+        List<UnfinishedRecord> holding = unfinished.look().stream()
+                .filter(each -> query.group() == null || query.group().equals(each.group()))
+                .filter(each -> query.topic() == null
+                        || query.topic().equals(each.partition().topic()))
+                .limit(MAX_UNFINISHED)
+                .toList();
+        return new GroupFacts(isReady, isCut, found, reports(history.events().of(ids::contains)), missed, holding);
+    }
+
+    private static boolean reads(GroupDetails group, String topic) {
+        return group.topics().contains(topic)
+                || group.group().committed().stream()
+                        .anyMatch(committed -> committed.topic().equals(topic));
+    }
+
+    private GroupDetails details(CoordinatedGroup group, boolean hasPendingOffsets) {
+        GroupProgress now = history.progress(group.id());
+        if (now == null) {
+            return new GroupDetails(group, List.of(), List.of(), null, List.of(), null, hasPendingOffsets);
+        }
+        GroupEvent rebalance = now.rebalance();
+        return new GroupDetails(
+                group,
+                now.topics(),
+                now.members().stream()
+                        .limit(GroupDetails.MAX_MEMBERS)
+                        .map(GroupFactSource::member)
+                        .toList(),
+                rebalance == null ? null : report(rebalance),
+                reports(now.holdUps().stream().limit(MAX_HOLD_UPS).toList()),
+                now.status(),
+                hasPendingOffsets);
+    }
+
+    private static List<GroupEventReport> reports(List<GroupEvent> events) {
+        return events.stream().map(GroupFactSource::report).toList();
+    }
+
+    private static GroupEventReport report(GroupEvent event) {
+        MemberName member = event.member();
+        return new GroupEventReport(
+                event.wallMs(),
+                event.group(),
+                event.isRebalance(),
+                event.cause().name(),
+                member == null ? null : member(member),
+                event.durationMs(),
+                event.text());
+    }
+
+    private static GroupMember member(MemberName name) {
+        return new GroupMember(name.memberId(), name.clientId(), name.host());
+    }
+}

@@ -1,0 +1,19 @@
+package io.highwater.broker.observe.status;
+
+import io.highwater.broker.inspection.InspectionRequest;
+import io.highwater.broker.inspection.InspectionResponse;
+import io.highwater.controlplane.BrokerView;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** The other brokers, to be asked. Any thread. */
+@FunctionalInterface
+public interface Peers {
+    /**
+     * Asks a broker.
+     *
+     * @param broker another than this one
+     * @return its answer; null if it does not answer in time. Never fails
+     */
+    CompletionStage<@Nullable InspectionResponse> ask(BrokerView broker, InspectionRequest request);
+}

@@ -1,0 +1,43 @@
+package io.highwater.broker.observe.telemetry;
+
+import io.highwater.storage.validation.SnappyFraming;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+
+/** Decompresses the payloads of pushes. Not for event loops. */
+final class Payloads {
+    private Payloads() {}
+
+    static boolean isKnownCodec(byte id) {
+        return id >= CompressionType.NONE.id && id <= CompressionType.ZSTD.id;
+    }
+
+    /**
+     * Returns at most {@code maxBytes}.
+     *
+     * @throws IOException or a runtime exception of the codec, if the payload is invalid or larger
+     */
+    static ByteBuffer inflate(ByteBuffer sent, byte codecId, int maxBytes) throws IOException {
+        CompressionType codec = CompressionType.forId(codecId);
+        if (codec == CompressionType.NONE) {
+            return sent;
+        }
+        if (codec == CompressionType.SNAPPY) {
+            SnappyFraming.check(sent.duplicate());
+        }
+        try (InputStream in = Compression.of(codec)
+                .build()
+                .wrapForInput(sent.duplicate(), RecordBatch.MAGIC_VALUE_V2, BufferSupplier.NO_CACHING)) {
+            byte[] bytes = in.readNBytes(maxBytes);
+            if (in.read() >= 0) {
+                throw new IOException("decompressed, it is larger than telemetry.max.bytes=" + maxBytes);
+            }
+            return ByteBuffer.wrap(bytes);
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.highwater.broker.observe.watch;
+
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/** A lock that event loops acquire, so it must not be held for long. {@link StallWatch} finds it if it is. Hot. */
+public final class WatchedLock extends ReentrantLock {
+    private static final long serialVersionUID = 1L;
+
+    /**
+     * The counters of the thread that holds the lock, so that {@code unlock} need not look them up. Guarded by this
+     * lock.
+     */
+    private transient @Nullable ThreadActivity holder;
+
+    @Override
+    public void lock() {
+        ThreadActivity here = ThreadActivity.here();
+        if (!tryLock()) {
+            here.waitsForLock(true);
+            super.lock();
+            here.waitsForLock(false);
+        }
+        if (holder != here) { // a write is work for the collector
+            holder = here;
+        }
+        here.locked();
+    }
+
+    @Override
+    public void unlock() {
+        if (holder != null) {
+            holder.unlocks();
+        }
+        super.unlock();
+    }
+}

@@ -1,0 +1,172 @@
+package io.highwater.broker.observe.why;
+
+import io.highwater.broker.inspection.CoordinatedTransaction;
+import io.highwater.broker.inspection.GroupEventReport;
+import io.highwater.broker.inspection.GroupFacts;
+import io.highwater.broker.inspection.GroupFacts.GroupDetails;
+import io.highwater.broker.inspection.LeaderState;
+import io.highwater.broker.inspection.LeaderState.BlockingTransaction;
+import io.highwater.broker.inspection.PartitionName;
+import io.highwater.broker.inspection.ReplicaState;
+import io.highwater.broker.inspection.UnfinishedRecord;
+import io.highwater.broker.observe.journal.MissedRead;
+import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.PartitionView;
+import io.highwater.controlplane.TopicView;
+import io.highwater.coordination.history.Phrases;
+import io.highwater.coordination.runtime.StateTopic;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.internals.Topic;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the brokers have answered to one {@link Inquiry}.
+ *
+ * @param wallMs when, in milliseconds since 1970
+ * @param facts by broker
+ * @param leaders the state of the leader of each partition in question, if it answered
+ * @param lost the partitions whose leader has its replica offline, and that leader
+ * @param full those whose leader has a full disk, and that leader
+ * @param transactions the open ones, if a leader knows of one
+ * @param gaps a sentence for each broker that could not be asked, by broker
+ */
+record Evidence(
+        ClusterImage image,
+        long wallMs,
+        Map<Integer, GroupFacts> facts,
+        Map<PartitionName, ReplicaState> leaders,
+        Map<PartitionName, Integer> lost,
+        Map<PartitionName, Integer> full,
+        List<CoordinatedTransaction> transactions,
+        Map<Integer, String> gaps) {
+    /** A transaction holds readers back once it has been open for so long. */
+    static final long LONG_TRANSACTION_MS = 5_000;
+
+    record Coordinated(int coordinator, GroupDetails details) {
+        String id() {
+            return details.group().id();
+        }
+    }
+
+    /**
+     * A transaction that has been open for {@link #LONG_TRANSACTION_MS}.
+     *
+     * @param phrase its name, as the subject of a sentence
+     * @param end how it will end, as a sentence
+     */
+    record LongTransaction(long firstOffset, long ageMs, String phrase, String end) {}
+
+    /** By id. While a group moves two brokers may have it; then the metadata decide. */
+    List<Coordinated> groups() {
+        List<Coordinated> all = new ArrayList<>();
+        facts.forEach((broker, known) -> known.groups().forEach(group -> all.add(new Coordinated(broker, group))));
+        all.sort(Comparator.comparing(Coordinated::id).thenComparing(each -> {
+            PartitionView state = statePartition(each.id());
+            return state == null || state.leader() != each.coordinator;
+        }));
+        Set<String> seen = new TreeSet<>();
+        all.removeIf(each -> !seen.add(each.id()));
+        return all;
+    }
+
+    /** The partition whose leader coordinates a group; null before the first group of the cluster. */
+    @Nullable
+    PartitionView statePartition(String group) {
+        TopicView offsets = image.topic(Topic.GROUP_METADATA_TOPIC_NAME);
+        return offsets == null
+                ? null
+                : offsets.partition(
+                        StateTopic.partitionFor(group, offsets.partitions().size()));
+    }
+
+    List<GroupEventReport> events(String group) {
+        return facts.values().stream()
+                .flatMap(known -> known.events().stream())
+                .filter(event -> event.group().equals(group))
+                .toList();
+    }
+
+    List<MissedRead> missedReads() {
+        return facts.values().stream()
+                .flatMap(known -> known.missedReads().stream())
+                .toList();
+    }
+
+    List<UnfinishedRecord> unfinished(String group) {
+        return facts.values().stream()
+                .flatMap(known -> known.unfinished().stream())
+                .filter(each -> each.group().equals(group))
+                .toList();
+    }
+
+    /** The partitions that a group subscribes or has offsets in. */
+    static Set<PartitionName> partitions(ClusterImage image, GroupDetails group) {
+        Set<PartitionName> names = new TreeSet<>();
+        group.group().committed().forEach(each -> names.add(new PartitionName(each.topic(), each.partition())));
+        group.topics().forEach(topic -> names.addAll(partitions(image, topic)));
+        return names;
+    }
+
+    static List<PartitionName> partitions(ClusterImage image, String topic) {
+        TopicView found = image.topic(topic);
+        return found == null
+                ? List.of()
+                : found.partitions().stream()
+                        .map(partition -> new PartitionName(topic, partition.index()))
+                        .toList();
+    }
+
+    boolean isOffline(PartitionName name) {
+        PartitionView partition = image.partition(name.topic(), name.partition());
+        return partition != null && partition.leader() == PartitionView.NO_LEADER;
+    }
+
+    /** The one that holds back the last stable offset of a partition; null if none has for long. */
+    @Nullable
+    LongTransaction longTransaction(PartitionName name) {
+        ReplicaState state = leaders.get(name);
+        LeaderState leader = state == null ? null : state.asLeader();
+        BlockingTransaction open = leader == null ? null : leader.openTransaction();
+        if (open == null) {
+            return null;
+        }
+        LongTransaction found = transactions.stream()
+                .filter(each -> each.producerId() == open.producerId())
+                .findFirst()
+                .map(each -> of(each, open.firstOffset()))
+                .orElseGet(() -> new LongTransaction(
+                        open.firstOffset(),
+                        open.idleMs(),
+                        "a transaction of producer " + open.producerId(),
+                        "No coordinator has reported it: see kafka-transactions find-hanging."));
+        return found.ageMs < LONG_TRANSACTION_MS ? null : found;
+    }
+
+    /** The oldest one that commits offsets to the coordinator of a group; null if none has for long. */
+    @Nullable
+    LongTransaction longOffsetTransaction(String group) {
+        PartitionView state = statePartition(group);
+        return state == null
+                ? null
+                : transactions.stream()
+                        .filter(each -> each.ageMs() >= LONG_TRANSACTION_MS
+                                && each.partitions().contains(new PartitionName(state.topic(), state.index())))
+                        .max(Comparator.comparingLong(CoordinatedTransaction::ageMs))
+                        .map(each -> of(each, -1))
+                        .orElse(null);
+    }
+
+    private static LongTransaction of(CoordinatedTransaction open, long firstOffset) {
+        return new LongTransaction(
+                firstOffset,
+                open.ageMs(),
+                "transaction " + Phrases.quoted(open.id()),
+                "Unless its producer ends it, it is aborted in " + Phrases.duration(open.timeoutMs() - open.ageMs())
+                        + ".");
+    }
+}

@@ -1,0 +1,221 @@
+package io.highwater.broker.observe.why;
+
+import static io.highwater.broker.observe.why.Sentences.count;
+import static io.highwater.coordination.history.Phrases.duration;
+import static io.highwater.coordination.history.Phrases.quoted;
+
+import io.highwater.broker.inspection.CoordinatedGroup;
+import io.highwater.broker.inspection.CoordinatedGroup.Committed;
+import io.highwater.broker.inspection.GroupEventReport;
+import io.highwater.broker.inspection.GroupFacts;
+import io.highwater.broker.inspection.GroupFacts.GroupDetails;
+import io.highwater.broker.inspection.PartitionName;
+import io.highwater.broker.inspection.ReplicaState;
+import io.highwater.broker.observe.why.Evidence.Coordinated;
+import io.highwater.broker.observe.why.Setbacks.Setback;
+import io.highwater.broker.observe.why.WhyReport.Finding;
+import io.highwater.controlplane.PartitionView;
+import io.highwater.coordination.history.Phrases;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The answer about one group. Pure. */
+final class GroupDiagnosis {
+    /** A rebalance counts as trouble from then on: members need up to two heartbeats for a healthy one. */
+    private static final long SLOW_REBALANCE_MS = 15_000;
+
+    private final Evidence evidence;
+    private final int coordinator;
+    private final GroupDetails details;
+    private final CoordinatedGroup group;
+    private final List<Setback> setbacks;
+    private final RecentEvents recent;
+
+    GroupDiagnosis(Evidence evidence, Coordinated found) {
+        this.evidence = evidence;
+        this.coordinator = found.coordinator();
+        this.details = found.details();
+        this.group = details.group();
+        this.setbacks = Setbacks.of(evidence, details);
+        List<GroupEventReport> events = new ArrayList<>(evidence.events(group.id()));
+        setbacks.stream().filter(each -> each.sentence() == null).forEach(each -> events.add(each.event()));
+        this.recent = RecentEvents.of(events, evidence.wallMs());
+    }
+
+    /** Null if there is no such group. */
+    static @Nullable WhyReport of(Evidence evidence, String id) {
+        List<Coordinated> found = evidence.groups();
+        return found.isEmpty() ? withoutCoordinator(evidence, id) : new GroupDiagnosis(evidence, found.get(0)).report();
+    }
+
+    private static @Nullable WhyReport withoutCoordinator(Evidence evidence, String id) {
+        PartitionView state = evidence.statePartition(id);
+        if (state == null) {
+            return null;
+        }
+        GroupFacts facts = evidence.facts().get(state.leader());
+        if (facts != null && facts.ready()) {
+            return null;
+        }
+        RecentEvents recent = RecentEvents.of(evidence.events(id), evidence.wallMs());
+        List<Finding> findings = new ArrayList<>();
+        String summary = "The state of group " + quoted(id) + " is not known";
+        if (state.leader() == PartitionView.NO_LEADER) {
+            summary += ".";
+            findings.add(new Finding(
+                    "COORDINATOR_OFFLINE",
+                    true,
+                    null,
+                    "It has no coordinator, so it can neither rebalance nor commit: no replica of " + state.topic()
+                            + "-" + state.index() + " on " + Sentences.brokers(state.replicas()) + " can lead."));
+        } else {
+            summary += ": its coordinator is broker " + state.leader() + ".";
+        }
+        findings.addAll(recent.findings(Set.of()));
+        return new WhyReport(summary, findings, List.copyOf(evidence.gaps().values()), newest(recent));
+    }
+
+    private WhyReport report() {
+        List<Finding> findings = new ArrayList<>(present());
+        Set<String> named = findings.stream()
+                .filter(Finding::trouble)
+                .map(Finding::cause)
+                .collect(Collectors.toCollection(HashSet::new));
+        boolean isWell = named.isEmpty() && evidence.gaps().isEmpty() && details.rebalance() == null;
+        findings.addAll(recent.findings(named));
+        long rebalances = recent.rebalancesInTheLastHour();
+        String summary = "Group " + quoted(group.id()) + " (" + group.type().toLowerCase(Locale.ROOT) + ", on broker "
+                + coordinator + ") " + state() + "."
+                + (rebalances > 1 ? " It rebalanced at least " + rebalances + " times in the last hour." : "")
+                + (isWell && group.members() > 0 ? " Nothing in the cluster holds it back now." : "");
+        return new WhyReport(summary, findings, List.copyOf(evidence.gaps().values()), newest(recent));
+    }
+
+    private static List<GroupEventReport> newest(RecentEvents recent) {
+        return recent.events().stream().limit(WhyReport.MAX_EVENTS).toList();
+    }
+
+    RecentEvents recent() {
+        return recent;
+    }
+
+    /** "is stable with 2 members, and 17 records behind". */
+    String state() {
+        String words = group.state().replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
+        String state = (words.endsWith(" rebalance") ? "is rebalancing" : "is " + words)
+                + (group.members() > 0 ? " with " + count(group.members(), "member") : "");
+        if (group.committed().isEmpty()) {
+            return state
+                    + (group.type().equalsIgnoreCase("share")
+                            ? ", and its lag is not known"
+                            : ", and has committed no offset");
+        }
+        boolean isKnown = group.committed().stream().allMatch(each -> leader(each) != null);
+        long lag = lag();
+        if (lag == 0) {
+            return state + (isKnown ? ", and has no lag" : ", and its lag is not known");
+        }
+        return state + ", and " + (isKnown ? "" : "at least ") + count(lag, "record") + " behind";
+    }
+
+    /** What holds now. */
+    List<Finding> present() {
+        List<Finding> findings = new ArrayList<>();
+        addRebalance(findings);
+        Finding flapping = recent.flapping();
+        if (flapping != null) {
+            findings.add(flapping);
+        }
+        Sentences.addOffline(evidence, Evidence.partitions(evidence.image(), details), findings);
+        addSetbacks(findings);
+        addMembership(findings);
+        return findings;
+    }
+
+    private void addRebalance(List<Finding> findings) {
+        for (GroupEventReport holdUp : details.holdUps()) {
+            findings.add(new Finding(holdUp.cause(), true, holdUp.member(), Sentences.of(holdUp.text())));
+        }
+        GroupEventReport running = details.rebalance();
+        if (running != null) {
+            findings.add(new Finding(
+                    running.cause(),
+                    running.durationMs() >= SLOW_REBALANCE_MS,
+                    running.member(),
+                    "It has been rebalancing for " + duration(running.durationMs()) + " because " + running.text()
+                            + "."));
+        }
+    }
+
+    /** One sentence for each cause, however many partitions it concerns. */
+    private void addSetbacks(List<Finding> findings) {
+        Map<String, List<Setback>> byCause = setbacks.stream()
+                .filter(each -> each.sentence() != null)
+                .collect(Collectors.groupingBy(each -> each.event().cause(), LinkedHashMap::new, Collectors.toList()));
+        byCause.forEach((cause, all) -> findings.add(new Finding(
+                cause,
+                true,
+                all.get(0).event().member(),
+                all.get(0).sentence()
+                        + (all.size() == 1 ? "" : " The same holds in " + count(all.size() - 1, "more place") + "."))));
+    }
+
+    private void addMembership(List<Finding> findings) {
+        List<String> missing = details.topics().stream()
+                .filter(topic -> evidence.image().topic(topic) == null)
+                .map(Phrases::quoted)
+                .toList();
+        long partitions = details.topics().stream()
+                .mapToLong(topic -> Evidence.partitions(evidence.image(), topic).size())
+                .sum();
+        if (details.status() != null) {
+            findings.add(new Finding("STREAMS_NOT_READY", true, null, "Its members are told: " + details.status()));
+        } else if (!missing.isEmpty()) {
+            findings.add(new Finding(
+                    "TOPIC_MISSING",
+                    true,
+                    null,
+                    "It subscribes " + Phrases.list(missing) + ", which " + (missing.size() == 1 ? "does" : "do")
+                            + " not exist."));
+        } else if (group.members() == 0) {
+            findings.add(new Finding(
+                    "NO_MEMBERS",
+                    lag() > 0,
+                    null,
+                    "It has no members, so nothing reads for it, unless a client assigns itself partitions."));
+        } else if (partitions > 0 && group.members() > partitions && hasExclusivePartitions()) {
+            findings.add(new Finding(
+                    "IDLE_MEMBERS",
+                    false,
+                    null,
+                    "Its topics have only " + count(partitions, "partition") + ", so some members get none."));
+        }
+    }
+
+    private boolean hasExclusivePartitions() {
+        return group.type().equalsIgnoreCase("classic") || group.type().equalsIgnoreCase("consumer");
+    }
+
+    /** Deleted records do not count. */
+    private long lag() {
+        long lag = 0;
+        for (Committed each : group.committed()) {
+            ReplicaState leader = leader(each);
+            if (leader != null) {
+                lag += Math.min(each.lag(leader.highWatermark()), leader.highWatermark() - leader.logStartOffset());
+            }
+        }
+        return lag;
+    }
+
+    private @Nullable ReplicaState leader(Committed committed) {
+        return evidence.leaders().get(new PartitionName(committed.topic(), committed.partition()));
+    }
+}

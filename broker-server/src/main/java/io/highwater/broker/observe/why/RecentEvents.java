@@ -1,0 +1,109 @@
+package io.highwater.broker.observe.why;
+
+import static io.highwater.coordination.history.Phrases.duration;
+
+import io.highwater.broker.inspection.GroupEventReport;
+import io.highwater.broker.inspection.GroupMember;
+import io.highwater.broker.observe.why.WhyReport.Finding;
+import io.highwater.coordination.history.GroupCause;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the events of one group say. Pure.
+ *
+ * @param events the newest first
+ */
+record RecentEvents(List<GroupEventReport> events, long nowWallMs) {
+    /** A member flaps if it comes back so often within {@link #FLAP_WINDOW_MS}. */
+    static final int FLAP_RETURNS = 3;
+
+    static final long FLAP_WINDOW_MS = 600_000;
+
+    /** Of older events only the newest gets a sentence, if nothing else does. */
+    private static final long RECENT_MS = 3_600_000;
+
+    private static final int MAX_SENTENCES = 4;
+
+    private static final Set<String> DEPARTURES = Set.of(
+            GroupCause.MEMBER_LEFT.name(),
+            GroupCause.SESSION_TIMED_OUT.name(),
+            GroupCause.REBALANCE_TIMED_OUT.name(),
+            GroupCause.POLL_INTERVAL_EXCEEDED.name());
+
+    /** Orders the events of all brokers. Of two in the same millisecond, the later one in the list is the newer. */
+    static RecentEvents of(List<GroupEventReport> events, long nowWallMs) {
+        List<GroupEventReport> ordered = new ArrayList<>();
+        events.stream()
+                .distinct()
+                .sorted(Comparator.comparingLong(GroupEventReport::wallMs))
+                .forEachOrdered(event -> ordered.add(0, event));
+        return new RecentEvents(ordered, nowWallMs);
+    }
+
+    /** The newest event of each cause, except for the causes that have a finding already. */
+    List<Finding> findings(Set<String> namedCauses) {
+        Set<String> named = new HashSet<>(namedCauses);
+        List<Finding> findings = new ArrayList<>();
+        for (GroupEventReport event : events) {
+            long ageMs = nowWallMs - event.wallMs();
+            if (findings.size() == MAX_SENTENCES || (ageMs > RECENT_MS && !findings.isEmpty())) {
+                break;
+            }
+            if (named.add(event.cause())) {
+                String rebalance =
+                        event.rebalance() ? "it rebalanced for " + duration(event.durationMs()) + " because " : "";
+                findings.add(new Finding(
+                        event.cause(),
+                        false,
+                        event.member(),
+                        duration(ageMs) + " ago, " + rebalance + event.text() + "."));
+            }
+        }
+        return findings;
+    }
+
+    long rebalancesInTheLastHour() {
+        return events.stream()
+                .filter(event -> event.rebalance() && nowWallMs - event.wallMs() <= RECENT_MS)
+                .count();
+    }
+
+    /** A member gets a new id with each start, so members count as one if client id and host are the same. */
+    @Nullable
+    Finding flapping() {
+        Set<GroupMember> gone = new HashSet<>();
+        Map<GroupMember, Integer> returns = new HashMap<>();
+        for (int i = events.size() - 1; i >= 0; i--) {
+            GroupEventReport event = events.get(i);
+            GroupMember member = event.member();
+            if (member == null || nowWallMs - event.wallMs() > FLAP_WINDOW_MS) {
+                continue;
+            }
+            GroupMember client = new GroupMember("", member.clientId(), member.host());
+            boolean mayBeReturn = event.cause().equals(GroupCause.MEMBER_JOINED.name())
+                    || event.cause().equals(GroupCause.POLL_INTERVAL_EXCEEDED.name());
+            if (mayBeReturn && gone.remove(client)) {
+                returns.merge(client, 1, Integer::sum);
+            } else if (DEPARTURES.contains(event.cause())) {
+                gone.add(client);
+            }
+        }
+        return returns.entrySet().stream()
+                .filter(each -> each.getValue() >= FLAP_RETURNS)
+                .max(Map.Entry.comparingByValue())
+                .map(each -> new Finding(
+                        "MEMBER_FLAPS",
+                        true,
+                        each.getKey(),
+                        Sentences.of(Sentences.member(each.getKey()) + " flaps: it has gone and come back "
+                                + each.getValue() + " times in the last " + duration(FLAP_WINDOW_MS))))
+                .orElse(null);
+    }
+}

@@ -1,0 +1,97 @@
+package io.highwater.broker.observe.why;
+
+import io.highwater.broker.inspection.GroupEventReport;
+import io.highwater.broker.inspection.GroupMember;
+import io.highwater.broker.observe.why.Evidence.Coordinated;
+import io.highwater.broker.observe.why.Setbacks.Setback;
+import io.highwater.coordination.group.GroupCoordination;
+import io.highwater.coordination.history.GroupCause;
+import io.highwater.coordination.history.GroupEvent;
+import io.highwater.coordination.history.MemberName;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes an event of what holds a group of this coordinator back, so that it is known after it has passed. Each setback
+ * is reported once, and each cause once for a group in one look. One thread.
+ */
+public final class SetbackWatch {
+    /** How often it looks. A transaction or record that holds a group back for less may get no event. */
+    public static final long PERIOD_MS = 15_000;
+
+    /** More setbacks are not remembered, and get no event. */
+    private static final int MAX_KNOWN = 20_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(SetbackWatch.class);
+
+    private final Inquiry inquiry;
+    private final GroupCoordination groups;
+    private Set<Key> known = Set.of();
+    private boolean isLooking;
+
+    private record Key(String group, String setback) {}
+
+    /** Looks at nothing yet. */
+    public SetbackWatch(Inquiry inquiry, GroupCoordination groups) {
+        this.inquiry = inquiry;
+        this.groups = groups;
+    }
+
+    /** On the thread on which the inquiry merges. Does nothing on a broker that has never coordinated a group. */
+    public void look() {
+        if (isLooking || !groups.isInUse()) {
+            return;
+        }
+        isLooking = true;
+        var unused = inquiry.ownGroups()
+                .thenAcceptAsync(
+                        evidence -> news(evidence).forEach(groups.history().events()::add), inquiry.merging())
+                .whenCompleteAsync(
+                        (done, failure) -> {
+                            isLooking = false;
+                            if (failure != null) {
+                                LOG.warn("Cannot look for what holds groups back", failure);
+                            }
+                        },
+                        inquiry.merging());
+    }
+
+    private List<GroupEvent> news(Evidence evidence) {
+        Set<Key> seen = new HashSet<>();
+        List<GroupEvent> news = new ArrayList<>();
+        for (Coordinated group : evidence.groups()) {
+            Set<String> causes = new HashSet<>();
+            for (Setback each : Setbacks.of(evidence, group.details())) {
+                Key key = new Key(group.id(), each.key());
+                if (seen.size() < MAX_KNOWN
+                        && seen.add(key)
+                        && !known.contains(key)
+                        && causes.add(each.event().cause())) {
+                    news.add(event(each.event()));
+                }
+            }
+        }
+        // What a silent broker has not confirmed may still hold.
+        if (!evidence.gaps().isEmpty() && seen.size() + known.size() <= MAX_KNOWN) {
+            seen.addAll(known);
+        }
+        known = seen;
+        return news;
+    }
+
+    private static GroupEvent event(GroupEventReport report) {
+        GroupMember member = report.member();
+        return new GroupEvent(
+                report.wallMs(),
+                report.group(),
+                false,
+                GroupCause.valueOf(report.cause()),
+                member == null ? null : new MemberName(member.memberId(), member.clientId(), member.host()),
+                report.durationMs(),
+                report.text());
+    }
+}

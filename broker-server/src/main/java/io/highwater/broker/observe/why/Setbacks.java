@@ -1,0 +1,183 @@
+package io.highwater.broker.observe.why;
+
+import static io.highwater.broker.observe.why.Sentences.count;
+import static io.highwater.coordination.history.Phrases.duration;
+
+import io.highwater.broker.inspection.CoordinatedGroup.Committed;
+import io.highwater.broker.inspection.GroupEventReport;
+import io.highwater.broker.inspection.GroupFacts.GroupDetails;
+import io.highwater.broker.inspection.GroupMember;
+import io.highwater.broker.inspection.PartitionName;
+import io.highwater.broker.inspection.ReplicaState;
+import io.highwater.broker.inspection.UnfinishedRecord;
+import io.highwater.broker.observe.journal.MissedRead;
+import io.highwater.broker.observe.why.Evidence.LongTransaction;
+import io.highwater.coordination.history.GroupCause;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds what holds a group back in its partitions, which its coordinator cannot see. Pure. */
+final class Setbacks {
+    /** A consumer that has read everything may have committed the offset of a transaction's marker, or of two. */
+    private static final int MARKERS = 2;
+
+    private final Evidence evidence;
+    private final GroupDetails details;
+    private final Set<PartitionName> partitions;
+    private final Map<PartitionName, Long> committed = new HashMap<>();
+
+    /**
+     * One cause in one partition.
+     *
+     * @param key the same for as long as it lasts
+     * @param sentence for the present; null if it is over
+     * @param event for the history
+     */
+    record Setback(String key, @Nullable String sentence, GroupEventReport event) {}
+
+    private Setbacks(Evidence evidence, GroupDetails details) {
+        this.evidence = evidence;
+        this.details = details;
+        this.partitions = Evidence.partitions(evidence.image(), details);
+        for (Committed each : details.group().committed()) {
+            committed.put(new PartitionName(each.topic(), each.partition()), each.offset());
+        }
+    }
+
+    static List<Setback> of(Evidence evidence, GroupDetails details) {
+        return new Setbacks(evidence, details).all();
+    }
+
+    private List<Setback> all() {
+        List<@Nullable Setback> found = new ArrayList<>();
+        for (PartitionName name : partitions) {
+            ReplicaState leader = evidence.leaders().get(name);
+            if (leader != null) {
+                found.add(openTransaction(name, leader));
+                found.add(deletedRecords(name, leader));
+            }
+        }
+        found.add(pendingOffsets());
+        evidence.unfinished(details.group().id()).forEach(record -> found.add(unacknowledged(record)));
+        evidence.missedReads().forEach(read -> found.add(missed(read)));
+        List<Setback> all = new ArrayList<>();
+        for (Setback each : found) {
+            if (each != null) {
+                all.add(each);
+            }
+        }
+        return all;
+    }
+
+    /** A group does not say whether it reads with read_committed. One that stands just before a transaction may. */
+    private @Nullable Setback openTransaction(PartitionName name, ReplicaState leader) {
+        LongTransaction open = evidence.longTransaction(name);
+        long position = committed.getOrDefault(name, leader.logStartOffset());
+        if (open == null
+                || details.group().members() == 0
+                || position > open.firstOffset()
+                || position < open.firstOffset() - MARKERS) {
+            return null;
+        }
+        String place = " at offset " + open.firstOffset() + " of " + name;
+        return new Setback(
+                "transaction" + place,
+                Sentences.of(open.phrase() + " has been open for " + duration(open.ageMs()) + place
+                                + ", where the group stands; with read_committed it cannot pass")
+                        + " " + open.end(),
+                event(GroupCause.OPEN_TRANSACTION, open.ageMs(), null, open.phrase() + " held it back" + place));
+    }
+
+    private @Nullable Setback pendingOffsets() {
+        LongTransaction open = details.pendingOffsets()
+                ? evidence.longOffsetTransaction(details.group().id())
+                : null;
+        return open == null
+                ? null
+                : new Setback(
+                        "offsets of " + open.phrase(),
+                        Sentences.of(open.phrase() + " has been open for " + duration(open.ageMs())
+                                        + " with offsets of the group; a member that gets those partitions waits")
+                                + " " + open.end(),
+                        event(GroupCause.OPEN_TRANSACTION, open.ageMs(), null, open.phrase() + " held its offsets"));
+    }
+
+    private Setback unacknowledged(UnfinishedRecord record) {
+        GroupMember holder = details.members().stream()
+                .filter(member -> member.memberId().equals(record.memberId()))
+                .findFirst()
+                .orElse(null);
+        String subject = "the record at offset " + record.offset() + " of " + record.partition();
+        String who = holder == null ? "a member that has gone" : Sentences.member(holder);
+        String whereabouts = switch (record.state()) {
+            case "ACQUIRED" -> who + " holds it and has not acknowledged it";
+            case "ARCHIVING" -> "it waits for the dead-letter queue";
+            default -> "it waits to be delivered again";
+        };
+        return new Setback(
+                subject,
+                Sentences.of(subject + " has been unfinished for at least " + duration(record.ageMs())
+                                + ", and was delivered " + count(record.deliveryCount(), "time") + ": " + whereabouts)
+                        + (record.full() ? " No new record is delivered until it is finished." : ""),
+                event(
+                        GroupCause.UNACKNOWLEDGED_RECORD,
+                        record.ageMs(),
+                        holder,
+                        subject + " held it back" + (holder == null ? "" : ", not acknowledged by " + who)));
+    }
+
+    private @Nullable Setback deletedRecords(PartitionName name, ReplicaState leader) {
+        Long offset = committed.get(name);
+        if (offset == null || offset >= leader.logStartOffset()) {
+            return null;
+        }
+        String clause = deleted(name, offset, leader.logStartOffset()) + " before the group committed them as read";
+        return new Setback(
+                deletedKey(name, offset), Sentences.of(clause), event(GroupCause.RECORDS_DELETED, 0, null, clause));
+    }
+
+    /** A fetch has only a client id and a host to find its group by. */
+    private @Nullable Setback missed(MissedRead read) {
+        PartitionName name = new PartitionName(read.topic(), read.partition());
+        if (!partitions.contains(name)) {
+            return null;
+        }
+        Stream<GroupMember> earlier = evidence.events(details.group().id()).stream()
+                .map(GroupEventReport::member)
+                .filter(Objects::nonNull);
+        return Stream.concat(details.members().stream(), earlier)
+                .filter(member -> member.clientId().equals(read.clientId())
+                        && member.host().equals(read.host()))
+                .findFirst()
+                .map(member -> new Setback(
+                        deletedKey(name, read.offset()),
+                        null,
+                        event(
+                                GroupCause.RECORDS_DELETED,
+                                evidence.wallMs() - read.wallMs(),
+                                new GroupMember("", member.clientId(), member.host()),
+                                deleted(name, read.offset(), read.logStartOffset()) + " before "
+                                        + Sentences.member(member) + " read them")))
+                .orElse(null);
+    }
+
+    private static String deletedKey(PartitionName name, long offset) {
+        return "deleted from offset " + offset + " of " + name;
+    }
+
+    private static String deleted(PartitionName name, long offset, long logStartOffset) {
+        return "the records from offset " + offset + " of " + name + " (" + count(logStartOffset - offset, "offset")
+                + ") were deleted";
+    }
+
+    private GroupEventReport event(GroupCause cause, long ageMs, @Nullable GroupMember member, String text) {
+        return new GroupEventReport(
+                evidence.wallMs() - ageMs, details.group().id(), false, cause.name(), member, -1, text);
+    }
+}

@@ -1,0 +1,29 @@
+package io.highwater.broker.observe.why;
+
+import io.highwater.broker.inspection.GroupEventReport;
+import io.highwater.broker.inspection.GroupMember;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The answer about a group or a topic. Its sentences are one line each, without control characters.
+ *
+ * @param summary what state it is in
+ * @param findings what holds now, then what happened lately
+ * @param gaps what this answer may lack, and why
+ * @param events the newest first, at most {@link #MAX_EVENTS}
+ */
+public record WhyReport(String summary, List<Finding> findings, List<String> gaps, List<GroupEventReport> events) {
+    /** More events are not listed. */
+    public static final int MAX_EVENTS = 100;
+
+    /**
+     * One reason.
+     *
+     * @param cause a name from docs/why.md
+     * @param trouble whether it keeps records from being read or written now
+     * @param member the one behind it; null if there is none
+     */
+    public record Finding(
+            String cause, boolean trouble, @Nullable GroupMember member, String text) {}
+}

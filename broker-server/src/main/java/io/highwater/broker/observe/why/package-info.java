@@ -1,0 +1,10 @@
+/**
+ * Says why a group rebalances or stands still. {@link io.highwater.broker.observe.why.Inquiry} asks all brokers for
+ * {@link io.highwater.broker.observe.why.Evidence}; pure classes make sentences of it.
+ *
+ * <p>Thread: the one that computes HTTP answers.
+ */
+@NullMarked
+package io.highwater.broker.observe.why;
+
+import org.jspecify.annotations.NullMarked;

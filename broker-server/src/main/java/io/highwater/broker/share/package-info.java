@@ -1,9 +1,0 @@
-/**
- * Share groups on the leader of a partition. A {@link io.highwater.broker.share.SharePartition} does what {@code
- * coordination.delivery} decides: it stores the state at the share coordinator, and writes to the dead-letter queue.
- * Any thread; nothing here waits, except on disk workers.
- */
-@NullMarked
-package io.highwater.broker.share;
-
-import org.jspecify.annotations.NullMarked;

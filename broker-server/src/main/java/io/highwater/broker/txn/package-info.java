@@ -1,9 +1,0 @@
-/**
- * Transactions between brokers. The leader of a partition asks the coordinator of a transaction whether the partition
- * is in it; the coordinator has the end of the transaction written to all its partitions. The rules of both are
- * elsewhere: {@code coordination.txn} decides for the coordinator, {@code storage.producer} for the leader.
- */
-@NullMarked
-package io.highwater.broker.txn;
-
-import org.jspecify.annotations.NullMarked;

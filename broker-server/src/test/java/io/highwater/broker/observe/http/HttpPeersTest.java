@@ -1,0 +1,125 @@
+package io.highwater.broker.observe.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.inspection.InspectionRequest;
+import io.highwater.broker.inspection.InspectionResponse;
+import io.highwater.broker.inspection.PartitionName;
+import io.highwater.broker.metrics.Dialects;
+import io.highwater.broker.metrics.Metrics;
+import io.highwater.broker.observe.journal.IsrHistory;
+import io.highwater.broker.observe.journal.Journal;
+import io.highwater.broker.observe.status.BrokerStatus;
+import io.highwater.controlplane.BrokerView;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Broker 1 asks broker 2 of the cluster "one". */
+class HttpPeersTest {
+    /** The first request of a process loads many classes. */
+    private static final int NO_HURRY_MS = 60_000;
+
+    private static final InspectionRequest REQUEST =
+            InspectionRequest.replicas(List.of(new PartitionName("orders", 0)));
+
+    private static final HttpSecurity.OwnLogin HIDDEN = new HttpSecurity.OwnLogin("Basic hidden", false);
+    private static final HttpSecurity.OwnLogin PUBLIC = new HttpSecurity.OwnLogin("Basic public", true);
+
+    /** What the second broker has received as Authorization. */
+    private final List<String> received = new CopyOnWriteArrayList<>();
+
+    private final Vertx vertx = Vertx.vertx();
+    private final AnswerThread thread = new AnswerThread();
+    private final HttpPeers peers = new HttpPeers(vertx, HttpSecurity.NONE, thread, "one");
+    private final HttpEndpoint second = new HttpEndpoint(
+            vertx,
+            new Metrics(1, Dialects.usual()),
+            () -> null,
+            HttpSecurity.NONE,
+            List.of(
+                    request -> {
+                        received.add(String.valueOf(request.getHeader("Authorization")));
+                        return false;
+                    },
+                    new WrongNode("one", 2),
+                    new LocalRoute(
+                            new BrokerStatus(2, "one", new Journal(() -> 5), new IsrHistory(() -> 5)),
+                            StepCommands.NONE,
+                            thread)));
+    private final int port = wait(second.start("127.0.0.1", 0));
+
+    @AfterEach
+    void close() {
+        wait(peers.close());
+        wait(second.close());
+        thread.close();
+        wait(vertx.close());
+    }
+
+    @Test
+    void aBrokerAnswersWhatItKnows() {
+        InspectionResponse answer = Objects.requireNonNull(ask(2));
+
+        assertThat(answer.replicas())
+                .containsExactly(new InspectionResponse.ReplicaAnswer(null, "BROKER_NOT_AVAILABLE"));
+    }
+
+    @Test
+    void anotherBrokerAtItsAddressDoesNotAnswerForIt() {
+        assertThat(ask(3)).isNull();
+    }
+
+    /** While HTTPS is rolled out node by node, this node may have it and the other not. */
+    @Test
+    void aPasswordThatLoginsHideIsNotSentOverPlainHttp() {
+        askAs(HIDDEN);
+        askAs(PUBLIC);
+
+        assertThat(received).containsExactly("null", "Basic public");
+    }
+
+    private void askAs(HttpSecurity.OwnLogin login) {
+        HttpPeers caller =
+                new HttpPeers(vertx, new HttpSecurity(null, null, null, null, Set.of(), null, login), thread, "one");
+        assertThat(ask(caller, 2)).isNotNull();
+        wait(caller.close());
+    }
+
+    private @Nullable InspectionResponse ask(int id) {
+        return ask(peers, id);
+    }
+
+    private @Nullable InspectionResponse ask(HttpPeers peers, int id) {
+        Endpoint http = new Endpoint(BrokerConfig.HTTP_LISTENER, SecurityProtocol.PLAINTEXT, "127.0.0.1", port);
+        BrokerView broker = new BrokerView(
+                id,
+                1,
+                Uuid.randomUuid(),
+                false,
+                false,
+                null,
+                Map.of(BrokerConfig.HTTP_LISTENER, http),
+                List.of(Uuid.randomUuid()));
+        return peers.inspect(broker, REQUEST, NO_HURRY_MS).toCompletableFuture().join();
+    }
+
+    private static <T> T wait(Future<T> future) {
+        return future.toCompletionStage()
+                .toCompletableFuture()
+                .orTimeout(10, TimeUnit.SECONDS)
+                .join();
+    }
+}
