@@ -21,44 +21,44 @@ import javax.tools.ToolProvider;
 /** Rules without which records are lost, each as an edit of the source that takes it out. */
 enum BrokenRule {
     A_JUMP_OF_THE_OFFSET_IS_BELIEVED(
-            0, new Edit(SegmentWalk.class, "if (batch.firstOffset() == trustedOffset)", "if (true)")),
+            808, new Edit(SegmentWalk.class, "if (batch.firstOffset() == trustedOffset)", "if (true)")),
     RETENTION_BELIEVES_THE_TIME_INDEX(
-            0,
+            664,
             new Edit(
                     "io.highwater.storage.log.TimestampConfirmation",
                     "confirmLargestTimestamp(version, read.largestMs)",
                     "confirmLargestTimestamp(version, -1)"),
             new Edit("io.highwater.storage.log.TimestampConfirmation", "if (!agrees) {", "if (false) {")),
     THE_LOG_START_CHECKPOINT_IS_BELIEVED(
-            0, new Edit(LogEvidence.class, "return Math.min(start, history.get(0).startOffset());", "return start;")),
+            152, new Edit(LogEvidence.class, "return Math.min(start, history.get(0).startOffset());", "return start;")),
     A_LOG_THAT_ENDS_EARLY_LEADS(
-            0,
+            193,
             new Edit(LogEvidence.class, "confirmed > endOffset ?", "false ?"),
             new Edit("io.highwater.broker.replicas.ReplicaStore", "|| opened.log().endsEarly()", "")),
-    A_RECOVERY_CUTS_GOOD_BATCHES(0, new Edit(LogEvidence.class, "if (!hasBatchesBehind)", "if (true)")),
+    A_RECOVERY_CUTS_GOOD_BATCHES(671, new Edit(LogEvidence.class, "if (!hasBatchesBehind)", "if (true)")),
     A_LOG_WITHOUT_SNAPSHOTS_HAS_NO_TRANSACTIONS(
-            0,
+            543,
             new Edit(
                     "io.highwater.storage.log.LogLoader",
                     "rebuild(producers, segments, logStartOffset, logEndOffset);",
                     "if (isClean && producers.newestSnapshotOffset() == null) producers.advanceEndOffset(logEndOffset); else rebuild(producers, segments, logStartOffset, logEndOffset);")),
-    A_COPY_IGNORES_THE_MINIMUM(0, new Edit(CopyRules.class, "metadata.isInSync() && !metadata.canSpare(1)", "false")),
+    A_COPY_IGNORES_THE_MINIMUM(742, new Edit(CopyRules.class, "metadata.isInSync() && !metadata.canSpare(1)", "false")),
     A_COPY_NEEDS_NO_VERIFIED_SOURCE(
-            0,
+            310,
             new Edit(
                     CopyRules.class,
                     "verdict == Verdict.WHOLE ||",
                     "broker == metadata.leaderId() || verdict == Verdict.WHOLE ||")),
     THE_FILE_OF_EPOCHS_CONDEMNS_BATCHES(
-            0,
+            96,
             new Edit(
                     "io.highwater.storage.damage.EpochJudge",
                     "if (fits(batch.leaderEpoch(), nextEpoch))",
                     "if (nextEpoch == batch.leaderEpoch() && witnesses.history().isEmpty())")),
     COMPACTED_REPLICAS_DO_NOT_MEND_EACH_OTHER(
-            0, new Edit(RepairRules.class, "case SAME_SIZE, ANY ->", "case SAME_SIZE -> false; case ANY ->")),
+            310, new Edit(RepairRules.class, "case SAME_SIZE, ANY ->", "case SAME_SIZE -> false; case ANY ->")),
     A_DAMAGED_LEADER_HANDS_OVER_ONLY_ONCE(
-            0,
+            4,
             new Edit(
                     ReplicaRecovery.class,
                     "metadata.hasLeader() && metadata.isHandedOver() && othersServeBetter(log)",
@@ -68,7 +68,7 @@ enum BrokenRule {
                     "isLeading && metadata.hasSource()",
                     "handedOverInEpoch < 0 && isLeading && metadata.hasSource()")),
     ANY_LEADER_EPOCH_IS_BELIEVED(
-            0, new Edit("io.highwater.storage.damage.EpochJudge", "witnesses.confirmEpochOf(batch)", "true"));
+            8, new Edit("io.highwater.storage.damage.EpochJudge", "witnesses.confirmEpochOf(batch)", "true"));
 
     /** The first case of the sweep that noticed it. */
     final long noticedBy;

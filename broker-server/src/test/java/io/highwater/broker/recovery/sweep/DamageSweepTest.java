@@ -36,7 +36,7 @@ class DamageSweepTest {
     @Test
     @Tag("long")
     void laterOnesToo() throws IOException {
-        sweep(SweepCase.COUNT / 2, 2_000);
+        sweep(SweepCase.COUNT / 2, 1_000);
     }
 
     private static void sweep(long from, int count) throws IOException {

@@ -40,6 +40,7 @@ final class SimulatedStore {
 
     private final Map<RemoteLogSegmentMetadata, Copy> copies = new LinkedHashMap<>();
 
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Copy(byte[] batches, List<AbortedTxn> aborted, byte[] snapshot, List<LeaderEpoch> epochs) {}
 
     SimulatedStore copy() {

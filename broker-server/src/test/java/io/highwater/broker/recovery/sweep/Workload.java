@@ -177,6 +177,6 @@ final class Workload {
     }
 
     private static long idOf(int producer) {
-        return 1_000 + producer;
+        return 1_000L + producer;
     }
 }
