@@ -101,6 +101,11 @@ public record ReplicaMetadata(
                 && (isHandedOver() || (directory == Directory.UNSUPPORTED && eligible.isEmpty()));
     }
 
+    /** Whether the other replicas serve all they have. One that copies its log again holds back the old one. */
+    boolean showsAllCopies() {
+        return hasLeader() && without(handedOver, inSync).isEmpty();
+    }
+
     /** Whether this replica has handed over, and now has to lead with what it has. */
     boolean isLastResort() {
         return !hasLeader() && isHandedOver() && (allowsLoss || haveAllHandedOver());

@@ -128,7 +128,8 @@ public final class ReplicaRecovery {
             case SETTINGS -> metadata.isElected(); // one after the other, so that the last one stays leader
             case FULL_DISK -> false;
         };
-        return mustGo && !metadata.isHandedOver() && metadata.hasSuccessor(brokers)
+        boolean canGo = metadata.directory() != ReplicaMetadata.Directory.UNSUPPORTED && !metadata.isHandedOver();
+        return mustGo && canGo && metadata.hasSuccessor(brokers)
                 ? List.of(RecoveryAction.of(Kind.HAND_OVER))
                 : List.of();
     }
@@ -292,7 +293,8 @@ public final class ReplicaRecovery {
             }
         } else if (current.begins(nowMs)) {
             if (log.isDamaged()) {
-                boolean skips = metadata.replicas().size() == 1 || (current.maySkip(nowMs) && metadata.hasLeader());
+                boolean skips =
+                        metadata.replicas().size() == 1 || (current.maySkip(nowMs) && metadata.showsAllCopies());
                 actions.add(RecoveryAction.of(skips ? Kind.REPAIR_AND_SKIP : Kind.REPAIR));
             } else {
                 prepareCopy(current, metadata, nowMs, actions);

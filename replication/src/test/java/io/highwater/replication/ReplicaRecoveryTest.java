@@ -43,6 +43,7 @@ class ReplicaRecoveryTest {
     private int epoch = 1;
     private List<Integer> inSync = ALL;
     private List<Integer> handedOver = List.of();
+    private boolean hasDirectories = true;
     private boolean isCurrent = true;
     private long damageEnd = -1;
     private long nowMs;
@@ -253,6 +254,31 @@ class ReplicaRecoveryTest {
                 .allMatch(atMs -> atMs >= RepairAttempts.SKIP_AFTER_MS);
     }
 
+    @Test
+    void nothingIsSkippedWhileAnotherReplicaMayHoldBackAnOldLog() {
+        inSync = List.of(1, 2);
+        handedOver = List.of(3);
+        open(false);
+        damageEnd = 101;
+
+        for (; nowMs < 60_000; nowMs += 100) {
+            List<Kind> actions = next();
+            assertThat(actions).doesNotContain(Kind.REPAIR_AND_SKIP);
+            if (actions.contains(Kind.REPAIR)) {
+                machine.onRepairEnded(Outcome.LOST);
+            }
+        }
+    }
+
+    @Test
+    void aFailedLogDoesNotWaitForAHandOverThatItsClusterCannotMake() {
+        hasDirectories = false;
+        leaderId = 2;
+        open(false);
+
+        assertThat(machine.onFailed(ReplicaRecovery.Failure.FILES, metadata())).isEmpty();
+    }
+
     @ParameterizedTest(name = "{0}, leader {1}: hands over {2}")
     @CsvSource({"FILES,1,true", "FILES,2,true", "SETTINGS,1,false", "SETTINGS,2,true", "FULL_DISK,2,false"})
     void aFailedLogHandsOver(ReplicaRecovery.Failure failure, int leader, boolean handsOver) {
@@ -300,6 +326,7 @@ class ReplicaRecoveryTest {
     }
 
     private ReplicaMetadata metadata() {
+        Directory directory = handedOver.contains(2) ? Directory.MISSING : Directory.PRESENT;
         return new ReplicaMetadata(
                 2,
                 leaderId,
@@ -311,7 +338,7 @@ class ReplicaRecoveryTest {
                 List.of(),
                 handedOver,
                 List.of(),
-                handedOver.contains(2) ? Directory.MISSING : Directory.PRESENT,
+                hasDirectories ? directory : Directory.UNSUPPORTED,
                 false,
                 isCurrent,
                 2,

@@ -311,12 +311,15 @@ final class BrokerAssembly {
         steps.done("reads for repairs", reads::close);
         ExecutorService repairs = RecoveryServices.repairThread();
         steps.done("repairs", repairs::shutdown);
+        ExecutorService verifications = RecoveryServices.verificationThread();
+        steps.done("verifications", verifications::shutdown);
         RepairEvents counted = new RepairEvents(events);
         node.metrics().add(counted.metrics());
         ControlPlane controlPlane = node.controlPlane();
         return new RecoveryServices(
                 new NetworkPeerLogs(logEnds, reads, new ImageMembership(controlPlane::image)),
                 repairs,
+                verifications,
                 counted,
                 coordinators::onRepaired,
                 () -> controlPlane.lifecycle().brokerEpoch());

@@ -100,9 +100,10 @@ final class PeerCopies implements BatchSource {
     private void fillCompacted(Hole hole, Target target) throws IOException {
         Map<PeerLog, PeerLog.Read> useless = new LinkedHashMap<>();
         for (PeerLog peer : peers) {
-            PeerLog.Read unfit = copySameSize(peer, hole, new Discarding());
+            Reader reader = offset -> peer.read(offset, PeerLog.READ_BYTES);
+            PeerLog.Read unfit = copySameSize(reader, hole, new Discarding());
             if (unfit == null) {
-                if (copySameSize(peer, hole, target) != null) {
+                if (copySameSize(reader, hole, target) != null) {
                     throw new RepairAbortedException("the log of broker " + peer.brokerId() + " has changed meanwhile");
                 }
                 sources.add(peer.brokerId());
@@ -110,16 +111,32 @@ final class PeerCopies implements BatchSource {
             }
             useless.put(peer, unfit);
         }
+        if (copySameSize(this::readAside, hole, new Discarding()) == null) {
+            if (copySameSize(this::readAside, hole, target) != null) {
+                throw new RepairAbortedException("what was kept aside has been deleted meanwhile");
+            }
+            usedAside = true;
+            return;
+        }
         note(useless, hole.firstOffset());
         target.onMissing(hole);
     }
 
+    private interface Reader {
+        PeerLog.Read read(long offset) throws IOException;
+    }
+
+    private PeerLog.Read readAside(long offset) throws IOException {
+        ByteBuffer bytes = aside == null ? ByteBuffer.allocate(0) : aside.read(offset, PeerLog.READ_BYTES);
+        return PeerLog.Read.of(-1, -1, MemoryRecords.readableRecords(bytes));
+    }
+
     /** Returns null if the replica's batches in the hole have the size of the damaged ones; else the read that shows otherwise. */
-    private PeerLog.@Nullable Read copySameSize(PeerLog peer, Hole hole, Target target) throws IOException {
+    private PeerLog.@Nullable Read copySameSize(Reader source, Hole hole, Target target) throws IOException {
         long next = hole.firstOffset();
         long leftBytes = hole.sizeBytes();
         while (true) {
-            PeerLog.Read read = peer.read(next, PeerLog.READ_BYTES);
+            PeerLog.Read read = source.read(next);
             int count = usable(read, next, hole, RepairRules.Fit.SAME_SIZE);
             if (count == 0) {
                 boolean isBehind =
@@ -146,13 +163,7 @@ final class PeerCopies implements BatchSource {
             }
             useless.put(peer, read);
         }
-        long end = aside == null
-                ? -1
-                : copyStart(
-                        PeerLog.Read.of(
-                                -1, -1, MemoryRecords.readableRecords(aside.read(startOf(hole), PeerLog.READ_BYTES))),
-                        hole,
-                        target);
+        long end = copyStart(readAside(startOf(hole)), hole, target);
         usedAside |= end >= 0;
         if (end < 0) {
             note(useless, startOf(hole));
@@ -191,7 +202,7 @@ final class PeerCopies implements BatchSource {
         return sizeBytes;
     }
 
-    /** Notes why the replicas have not given an offset. One whose high watermark is behind may yet have it. */
+    /** Notes why the replicas have not given an offset. One that is offline, or whose high watermark is behind, may yet have it. */
     private void note(Map<PeerLog, PeerLog.Read> useless, long offset) throws IOException {
         for (Map.Entry<PeerLog, PeerLog.Read> each : useless.entrySet()) {
             PeerLog peer = each.getKey();
@@ -200,6 +211,9 @@ final class PeerCopies implements BatchSource {
                     && read.highWatermark() <= offset
                     && peer.read(offset + 1, 1).error() != Errors.OFFSET_OUT_OF_RANGE) {
                 read = PeerLog.Read.refused(Errors.OFFSET_NOT_AVAILABLE);
+            } else if (read.error() == Errors.KAFKA_STORAGE_ERROR
+                    && peer.read(Long.MAX_VALUE, 1).error() != Errors.OFFSET_OUT_OF_RANGE) {
+                read = PeerLog.Read.refused(Errors.REPLICA_NOT_AVAILABLE);
             }
             shortfalls.add(read.shortfall());
             reasons.add("broker " + peer.brokerId() + " " + read.reason());

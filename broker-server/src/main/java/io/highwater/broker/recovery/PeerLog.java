@@ -89,6 +89,7 @@ public interface PeerLog {
                 case OFFSET_NOT_AVAILABLE -> "does not know yet that they are committed";
                 case CORRUPT_MESSAGE, KAFKA_STORAGE_ERROR -> "cannot read them either";
                 case TOPIC_AUTHORIZATION_FAILED -> "denies this broker READ on the topic";
+                case REPLICA_NOT_AVAILABLE -> "has its replica offline";
                 case NETWORK_EXCEPTION -> "does not answer";
                 default -> "answers " + error;
             };

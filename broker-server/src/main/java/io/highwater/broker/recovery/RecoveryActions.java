@@ -138,7 +138,7 @@ final class RecoveryActions {
         // Without room it would read the other logs in vain. A copy that has begun needs no more.
         boolean isCopying = host.hasOldLog(partition.topicPartition());
         boolean hadRoom = isCopying || host.hasRoomToCopy(partition);
-        recovery.repairs().execute(() -> {
+        recovery.verifications().execute(() -> {
             Map<Integer, Verdict> verdicts = hadRoom ? repair.verify(peers(brokers, partition)) : Map.of();
             stepAfter.accept(replica, () -> {
                 boolean hasRoom = hadRoom && (isCopying || host.hasRoomToCopy(partition));

@@ -219,6 +219,7 @@ final class LogExchange {
                 delete(holder, old, name);
                 return;
             }
+            keepAside(view, holder, current);
             delete(directory, current, name);
             directory.removeClosedLog(idOf(view));
         }
@@ -230,6 +231,15 @@ final class LogExchange {
                 "{} has no whole leader to copy from, and goes back to its old log, which ends at {}",
                 name,
                 oldEnd.offset());
+    }
+
+    /** A full disk must not keep the old log from returning. */
+    private static void keepAside(PartitionView view, DataDirectory holder, Path copy) {
+        try {
+            holder.aside().keep(idOf(view), "a copy that was given up for the old log", new AbandonedCopy(copy));
+        } catch (IOException e) {
+            LOG.warn("{} cannot keep its unfinished copy aside: {}", view.topicPartition(), e.toString());
+        }
     }
 
     private void delete(DataDirectory directory, Path log, TopicPartition name) throws IOException {

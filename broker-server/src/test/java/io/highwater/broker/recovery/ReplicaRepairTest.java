@@ -35,6 +35,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A real replica with ten batches of one record. The test plays broker 2, which has them too. */
 class ReplicaRepairTest implements PeerLog, PartitionEvents {
@@ -114,9 +117,21 @@ class ReplicaRepairTest implements PeerLog, PartitionEvents {
 
         attempt(repair);
 
-        assertThat(asked).containsExactly(2L, 7L);
+        assertThat(asked).filteredOn(offset -> offset < RECORDS).containsExactly(2L, 7L);
         assertThat(reports).singleElement().asString().startsWith("No replica has a good copy of offsets [2-2, 7-7]");
         assertUnchanged(damaged);
+    }
+
+    @ParameterizedTest(name = "its log is open: {0}")
+    @CsvSource({"true,LOST", "false,WAITS"})
+    void aStorageErrorShowsALossOnlyIfThatLogIsOpen(boolean isOpen, RepairRules.Outcome expected) throws IOException {
+        refused.add(2L);
+        if (!isOpen) {
+            refused.add(Long.MAX_VALUE);
+        }
+        damage(2);
+
+        assertThat(attempt(repair())).isEqualTo(expected);
     }
 
     @Test
@@ -147,8 +162,12 @@ class ReplicaRepairTest implements PeerLog, PartitionEvents {
                         "can bring deleted keys back");
     }
 
-    @Test
-    void whatWasKeptAsideServesIfNoReplicaDoes() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void whatWasKeptAsideServesIfNoReplicaDoes(boolean isCompacted) throws IOException {
+        if (isCompacted) {
+            hosted().log().damage().allowGapsBelow(RECORDS);
+        }
         AsideFiles aside =
                 new AsideFiles(first, () -> new AsideFiles.Limits(1 << 20, Long.MAX_VALUE), node.clock::wallMs);
         aside.keep(new TopicIdPartition(topicId, ORDERS), "a test", first.resolve(SEGMENT));
@@ -320,12 +339,16 @@ class ReplicaRepairTest implements PeerLog, PartitionEvents {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        if (refused.contains(offset)) {
+            return Read.refused(Errors.KAFKA_STORAGE_ERROR);
+        }
+        if (offset > RECORDS) {
+            return Read.refused(Errors.OFFSET_OUT_OF_RANGE);
+        }
         ByteBuffer rest = ByteBuffer.wrap(whole)
                 .position(positionOf(compacted.contains(offset) ? offset + 1 : offset))
                 .slice();
-        return refused.contains(offset)
-                ? Read.refused(Errors.KAFKA_STORAGE_ERROR)
-                : Read.of(0, RECORDS, MemoryRecords.readableRecords(rest));
+        return Read.of(0, RECORDS, MemoryRecords.readableRecords(rest));
     }
 
     @Override

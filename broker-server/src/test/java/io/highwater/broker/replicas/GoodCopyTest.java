@@ -219,6 +219,26 @@ class GoodCopyTest {
     }
 
     @Test
+    void whatACopyHadFetchedIsKeptAsideWhenTheOldLogReturns() throws IOException {
+        copyAnew();
+        decide(2, List.of(2), LOST);
+        fetch(0, 3);
+        byte[] copied = Files.readAllBytes(data.resolve("orders-0/" + "0".repeat(20) + ".log"));
+
+        decide(-1, List.of(1), LOST);
+        node.retryWithRoom();
+
+        assertThat(hosted().logEndOffset()).isEqualTo(3);
+        List<Path> folders = AsideFiles.list(data.resolve(AsideFiles.DIRECTORY_NAME)).stream()
+                .filter(folder -> folder.toString().endsWith("-orders-0"))
+                .toList();
+        assertThat(folders).hasSize(1);
+        assertThat(folders.get(0).resolve("0".repeat(20) + ".log"))
+                .isNotEmptyFile()
+                .hasBinaryContent(copied);
+    }
+
+    @Test
     void theLogStaysIfTheControllerIsSilent() throws IOException {
         copyAnew();
         node.clock.advance(ReplicaRecovery.HAND_OVER_MAX_MS);

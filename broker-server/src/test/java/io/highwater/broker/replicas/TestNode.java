@@ -160,6 +160,7 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
                 new RecoveryServices(
                         new PlayedPeers(),
                         task -> repairs.execute(ignoresRepairs ? () -> {} : task),
+                        task -> repairs.execute(ignoresRepairs ? () -> {} : task),
                         new RepairEvents(this),
                         whole -> {},
                         () -> brokers.containsKey(ID) ? brokers.get(ID).brokerEpoch() : -1),

@@ -99,7 +99,12 @@ final class SimulatedNode implements ControllerRequests, PartitionEvents {
                 METRICS,
                 cluster.store.forBroker(this));
         RecoveryServices recovery = new RecoveryServices(
-                new SimulatedPeers(cluster), repairs::add, new RepairEvents(this), whole -> {}, () -> brokerEpoch);
+                new SimulatedPeers(cluster),
+                repairs::add,
+                repairs::add,
+                new RepairEvents(this),
+                whole -> {},
+                () -> brokerEpoch);
         partitions = new Partitions(
                 new LiveConfig(CONFIGS.computeIfAbsent(id, SimulatedNode::config)),
                 () -> image,
