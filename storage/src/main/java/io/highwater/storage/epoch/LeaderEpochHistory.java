@@ -59,6 +59,14 @@ public final class LeaderEpochHistory {
     public static LeaderEpochHistory open(Path partitionDirectory) throws IOException {
         Path file = partitionDirectory.resolve(FILE_NAME);
         List<LeaderEpoch> read = LeaderEpochFile.read(file);
+        for (int i = 1; i < read.size(); i++) {
+            LeaderEpoch before = read.get(i - 1);
+            LeaderEpoch next = read.get(i);
+            // Either of the two may be wrong. To drop the earlier epochs would disown their remote segments.
+            if (next.epoch() <= before.epoch() || next.startOffset() < before.startOffset()) {
+                throw new IOException(file + " is out of order: " + next + " follows " + before);
+            }
+        }
         return new LeaderEpochHistory(file, rising(read), read);
     }
 

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
  * that lost its connection sends all its batches in flight again. The leader must know them as duplicates: if it
  * refused one as a gap in the sequence, the client would start a new epoch and the records would be in the log twice.
  *
- * <p>Waits for the first write after a start or a truncation, so that an idle log is not read. Reads only batch headers,
- * and at most {@link #SEARCHED_BYTES}.
+ * <p>Waits for the first write after a start or a truncation, so that an idle log is not read. Reads at most
+ * {@link #SEARCHED_BYTES}.
  */
 final class RecentBatchSearch {
     private static final Logger log = LoggerFactory.getLogger(RecentBatchSearch.class);
@@ -92,8 +92,12 @@ final class RecentBatchSearch {
             }
             long start = position == 0 ? segment.baseOffset() : lease.indexedOffsetFrom(position);
             if (start >= 0) {
-                SegmentBatches.forEach(
-                        segment, Math.max(start, state.localStartOffset), state.logEndOffset, batches::onBatch);
+                SegmentBatches.forEach(segment, Math.max(start, state.localStartOffset), state.logEndOffset, batch -> {
+                    // A wrong sequence would make a new batch pass for a duplicate.
+                    if (batch.hasProducerId() && batch.isValid()) {
+                        batches.onBatch(batch);
+                    }
+                });
             }
         }
     }

@@ -187,6 +187,9 @@ class LeaderEpochHistoryTest {
                 "0\n1\n0 x\n",
                 "0\n1\n-1 0\n",
                 "0\n1\n0 -1\n",
+                "0\n3\n0 4\n2 37\n0 52\n",
+                "0\n2\n2 4\n2 37\n",
+                "0\n3\n0 4\n2 37\n4 2\n",
             })
     void theErrorForADamagedFileNamesIt(String content) throws IOException {
         Files.writeString(file(), content);
