@@ -122,7 +122,8 @@ public final class SegmentWalk {
     private void judge(StoredBatch batch, EpochJudge epochs) throws IOException {
         StoredBatch before = doubted;
         long room = batch.firstOffset() - trustedOffset;
-        if (!isInRange(batch) || (before != null && room < before.offsetCount())) {
+        boolean isInGap = before != null && batch.endOffset() <= before.firstOffset();
+        if (!isInRange(batch) || (before != null && room < before.offsetCount() && !isInGap)) {
             trustDoubted(epochs);
             noteOffset(batch, epochs);
             return;
@@ -130,8 +131,8 @@ public final class SegmentWalk {
         if (before != null && batch.firstOffset() < before.endOffset()) {
             doubted = null;
             noteOffset(before, epochs);
-            if (room > before.offsetCount()) {
-                return; // among gaps, either of the two may have moved
+            if (room != before.offsetCount()) {
+                return; // among gaps, either of the two may have moved; or they have changed places
             }
         }
         trustDoubted(epochs);

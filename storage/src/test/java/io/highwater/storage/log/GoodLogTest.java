@@ -13,6 +13,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.compress.Compression;
@@ -263,6 +265,35 @@ class GoodLogTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void noOffsetOfTwoBatchesThatHaveChangedPlacesIsSkipped(boolean isCompacted) throws IOException {
+        for (int first = 0; first < 5; first++) {
+            for (int second = first + 1; second < 5; second++) {
+                List<Integer> order = new ArrayList<>(List.of(0, 1, 2, 3, 4));
+                Collections.swap(order, first, second);
+                Path directory = Files.createDirectory(temporary.resolve(first + "-" + second));
+                writeSegment(
+                        directory,
+                        0,
+                        order.stream().map(offset -> placed(offset, 1)).toArray(MemoryRecords[]::new));
+                writeSegment(directory, 5, placed(5, 1));
+
+                try (PartitionLog log = new LogFixture(directory).open(0, 6, true)) {
+                    log.damage().allowGapsBelow(isCompacted ? 5 : 0);
+                    DamagedLog.scrub(log);
+                    for (int moved : List.of(first, second)) {
+                        assertThat(log.damage().list())
+                                .as("offset %d among %s", moved, order)
+                                .anyMatch(damage -> damage.kind() == Damage.Kind.RECORDS
+                                        && damage.firstOffset() <= moved
+                                        && moved < damage.endOffset());
+                    }
+                }
+            }
+        }
+    }
+
     @Test
     void damageThatMayHideAMarkerPutsItsTransactionInDoubt() throws IOException {
         MemoryRecords begun = MemoryRecords.withTransactionalRecords(
@@ -296,8 +327,12 @@ class GoodLogTest {
     }
 
     private void writeSegment(long base, MemoryRecords... batches) throws IOException {
+        writeSegment(temporary, base, batches);
+    }
+
+    private static void writeSegment(Path directory, long base, MemoryRecords... batches) throws IOException {
         try (FileChannel file = FileChannel.open(
-                SegmentFiles.file(temporary, base, SegmentFiles.LOG),
+                SegmentFiles.file(directory, base, SegmentFiles.LOG),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE)) {
             for (MemoryRecords batch : batches) {
