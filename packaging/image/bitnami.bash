@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # `run` sources this file, and sets kafka_home, file and the options of format
+# shellcheck shell=bash disable=SC2154,SC2034 # `run` sources this file, sets kafka_home and file, and uses the options of format
 # The conventions of the image bitnami/kafka: its defaults, and the variables that are not settings. They only add
 # settings that the user has not given.
 declare -A settings
