@@ -202,10 +202,17 @@ final class Trial {
         cluster.maintain();
         cluster.await("a replica leads", () -> cluster.leader() != null);
         // The newest batches and the open indexes of a running broker are served unchecked.
-        if (point.moment() != Moment.RUNNING) {
+        if (point.moment() != Moment.RUNNING && !undoesACompaction()) {
             reader().assertRightSoFar();
         }
         workload.write(cluster, random, 3, 0);
+    }
+
+    /** The older segment has aborted records that its index no longer lists. Only a scrub compares the two. */
+    private boolean undoesACompaction() {
+        return point.kind() == LogKind.COMPACTED
+                && point.fault().harm() == Fault.Harm.OLDER
+                && point.fault().file().equals(Fault.LOG);
     }
 
     private void findAndRepair() throws Exception {
