@@ -2,7 +2,6 @@ package io.highwater.itests;
 
 import static io.highwater.itests.ProcessQuorum.BROKER_ONLY;
 import static io.highwater.itests.ProcessQuorum.VOTERS;
-import static io.highwater.itests.ProcessQuorum.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -103,11 +102,7 @@ class MetadataDamageIT {
             cluster.start(id);
             cluster.awaitServing(id);
         }
-        createTopic(cluster);
-        eventually()
-                .until(() -> segments(cluster, id).size() > 1
-                        && cluster.files(id, LOG, ".checkpoint").stream()
-                                .anyMatch(file -> !file.getFileName().toString().startsWith("0".repeat(20))));
+        fillLog(cluster, id);
         if (isKilled) {
             cluster.process(id).kill();
         } else {
@@ -127,7 +122,9 @@ class MetadataDamageIT {
 
     /** Two of three are damaged. */
     private void aCopyByHandHelpsIfNobodyCanLead(ProcessQuorum cluster) throws Exception {
-        createTopic(cluster);
+        for (int id : VOTERS) {
+            fillLog(cluster, id);
+        }
         cluster.process(BROKER_ONLY).close();
         int good = cluster.quorum().leaderId();
         List<Integer> damaged = VOTERS.stream().filter(id -> id != good).toList();
@@ -158,6 +155,15 @@ class MetadataDamageIT {
             cluster.awaitServing(id);
             assertHasAllTopics(cluster, id);
         }
+    }
+
+    /** Until the node has a rolled segment and a snapshot. A log that was copied again begins with one segment. */
+    private void fillLog(ProcessQuorum cluster, int id) throws Exception {
+        do {
+            createTopic(cluster);
+        } while (segments(cluster, id).size() < 2
+                || cluster.files(id, LOG, ".checkpoint").stream()
+                        .allMatch(file -> file.getFileName().toString().startsWith("0".repeat(20))));
     }
 
     private void createTopic(ProcessQuorum cluster) throws Exception {
