@@ -129,12 +129,15 @@ public final class SegmentBytes {
         while (sizeAt(position) > 0) {
             position += sizeAt(position);
         }
-        if (sizeBytes - position < LEGACY_MIN_BYTES) {
-            return position < sizeBytes;
-        }
-        // If the checksum fits the rest of the file, only the length is wrong.
-        return BatchHeader.sizeInBytes(buffer, load(position)) > sizeBytes - position
-                && !matches(crc, position + CRC, sizeBytes);
+        boolean looksCut = sizeBytes - position < LEGACY_MIN_BYTES
+                ? position < sizeBytes
+                : BatchHeader.sizeInBytes(buffer, load(position)) > sizeBytes - position;
+        return looksCut && !hasOnlyAWrongLength(firstPosition) && !hasOnlyAWrongLength(position);
+    }
+
+    /** Whether the checksum of the batch at a position fits the rest of the file. */
+    private boolean hasOnlyAWrongLength(int position) throws IOException {
+        return sizeBytes - position >= BatchHeader.SIZE && matches(crc, position + CRC, sizeBytes);
     }
 
     /** Whether only zeros follow, as preallocation leaves them. */
