@@ -239,13 +239,20 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <kafka.version>4.4.0</kafka.version>
-    <vertx.version>5.2.3</vertx.version>
+    <vertx.version>5.2.5</vertx.version>
+    <!-- Patch releases that are newer than those which Vert.x, Netty and Kafka name. -->
+    <jackson.version>2.21.10</jackson.version>
+    <tcnative.version>2.0.87.Final</tcnative.version>
+    <lz4.version>1.11.4</lz4.version>
+    <snappy.version>1.1.10.12</snappy.version>
+    <zstd.version>1.5.7-29</zstd.version>
+
     <slf4j.version>2.0.17</slf4j.version>
     <logback.version>1.5.38</logback.version>
     <jspecify.version>1.0.0</jspecify.version>
     <micrometer.version>1.18.0</micrometer.version>
     <caffeine.version>3.2.4</caffeine.version>
-    <jose4j.version>0.9.6</jose4j.version>
+    <jose4j.version>0.9.7</jose4j.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -272,6 +279,14 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <!-- Before Vert.x: the first import that names a library decides. -->
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-dependencies</artifactId>
@@ -382,6 +397,45 @@
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-transaction-coordinator</artifactId>
         <version>${kafka.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>${lz4.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.xerial.snappy</groupId>
+        <artifactId>snappy-java</artifactId>
+        <version>${snappy.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>${zstd.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-classes</artifactId>
+        <version>${tcnative.version}</version>
+      </dependency>
+      <dependency>
+        <!-- Without the exclusion, each of these two brings the libraries for all other systems. -->
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${tcnative.version}</version>
+        <classifier>linux-x86_64</classifier>
+        <exclusions>
+          <exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${tcnative.version}</version>
+        <classifier>linux-aarch_64</classifier>
+        <exclusions>
+          <exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.google.re2j</groupId>
