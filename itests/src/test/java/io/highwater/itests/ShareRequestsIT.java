@@ -38,6 +38,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** ShareFetch and ShareAcknowledge on the wire. With {@code -Dhighwater.tested=KAFKA}, Kafka answers. */
@@ -104,6 +105,23 @@ class ShareRequestsIT {
                     .isEqualTo("INVALID_SHARE_SESSION_EPOCH");
             assertThat(member.acknowledge(request -> request.setShareSessionEpoch(1), new Ack(0, 0, ACCEPT)))
                     .isEqualTo(Errors.NONE);
+        }
+    }
+
+    @Test
+    void onlyTheFirstResponseOfASessionNamesPartitionsWithoutRecords() throws Exception {
+        setStartOffset(5);
+        try (RawShareConsumer member = member()) {
+            ShareFetchResponseData first = member.exchange(request -> request.setMaxWaitMs(0));
+            ShareFetchResponseData second = member.exchange(request -> request.setMaxWaitMs(0));
+
+            assertThat(first.responses())
+                    .singleElement()
+                    .satisfies(topic -> assertThat(topic.partitions())
+                            .extracting(ShareFetchResponseData.PartitionData::errorCode)
+                            .containsExactly(Errors.NONE.code()));
+            assertThat(second.errorCode()).isZero();
+            assertThat(second.responses()).isEmpty();
         }
     }
 
@@ -253,6 +271,27 @@ class ShareRequestsIT {
             await().untilAsserted(() ->
                     assertThat(List.of(offset().startOffset(), offset().lag())).containsExactly(1L, Optional.of(2L)));
         }
+    }
+
+    /** Kafka still counts them. Of the offsets 0 to 4, the group has finished 1 and 3. */
+    @Test
+    @DisabledIfSystemProperty(named = "highwater.tested", matches = "KAFKA")
+    void theLagLeavesOutDeletedRecordsAlsoWithoutMembers() throws Exception {
+        try (RawShareConsumer member = member()) {
+            member.fetch();
+            member.acknowledge(
+                    request -> request.setShareSessionEpoch(-1), new Ack(1, 1, ACCEPT), new Ack(3, 3, REJECT));
+        }
+        List<Long> lags = new ArrayList<>();
+
+        for (int logStart = 0; logStart <= 5; logStart++) {
+            admin.deleteRecords(Map.of(new TopicPartition(name, 0), RecordsToDelete.beforeOffset(logStart)))
+                    .all()
+                    .get();
+            lags.add(offset().lag().orElseThrow());
+        }
+
+        assertThat(lags).containsExactly(3L, 2L, 2L, 1L, 1L, 0L);
     }
 
     @Test

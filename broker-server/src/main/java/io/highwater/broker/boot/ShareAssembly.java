@@ -11,7 +11,7 @@ import io.highwater.broker.coordinator.share.DeadLetterProducer;
 import io.highwater.broker.coordinator.share.DeadLetterQueue;
 import io.highwater.broker.coordinator.share.DeadLetterTopics;
 import io.highwater.broker.coordinator.share.GroupConnections;
-import io.highwater.broker.coordinator.share.HighWatermarks;
+import io.highwater.broker.coordinator.share.LeaderOffsets;
 import io.highwater.broker.coordinator.share.ShareMetrics;
 import io.highwater.broker.coordinator.share.SharePartitions;
 import io.highwater.broker.coordinator.share.ShareServices;
@@ -66,7 +66,8 @@ final class ShareAssembly {
                 coordinator::stateTopic, node.controlPlane()::ask, atStart.getInt("request.timeout.ms"));
         ShareStates states =
                 new ShareStateClient(nodeId, image, coordinator, connections, stateTopic::create, deadlines);
-        forGroups = new ShareGroupServices(states, new HighWatermarks(nodeId, image, partitions, connections)::of);
+        LeaderOffsets offsets = new LeaderOffsets(nodeId, image, partitions, connections);
+        forGroups = new ShareGroupServices(states, offsets::highWatermarks, offsets::logStarts);
 
         ShareMetrics metrics = new ShareMetrics();
         Function<String, ShareSettings> settings = group -> ShareSettings.of(group, image.get(), atStart);

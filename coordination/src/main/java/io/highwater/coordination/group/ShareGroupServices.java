@@ -16,14 +16,17 @@ import org.apache.kafka.server.util.PartitionMetadataClient;
  * What the coordinator of share groups asks of other brokers.
  *
  * @param highWatermarks of partitions, for the lag; each future fails with one of Kafka's exceptions if it is unknown
+ * @param logStarts the same for their log start offsets
  */
 public record ShareGroupServices(
         ShareStates states,
-        Function<Set<TopicPartition>, Map<TopicPartition, CompletableFuture<Long>>> highWatermarks) {
+        Function<Set<TopicPartition>, Map<TopicPartition, CompletableFuture<Long>>> highWatermarks,
+        Function<Set<TopicPartition>, Map<TopicPartition, CompletableFuture<Long>>> logStarts) {
     /** For a coordinator without a cluster around it. */
     public static final ShareGroupServices NONE = new ShareGroupServices(
             (request, partition) -> CompletableFuture.completedFuture(
                     ShareState.of(partition.id(), new ApiError(Errors.COORDINATOR_NOT_AVAILABLE))),
+            partitions -> Map.of(),
             partitions -> Map.of());
 
     PartitionMetadataClient asMetadataClient() {

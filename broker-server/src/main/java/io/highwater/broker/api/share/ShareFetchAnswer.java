@@ -4,6 +4,7 @@ import io.highwater.broker.api.share.ShareRequest.CurrentLeader;
 import io.highwater.broker.coordinator.share.ShareErrors;
 import io.highwater.broker.metrics.TopicTraffic;
 import io.highwater.coordination.share.SharePartitionId;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,10 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ApiError;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the response to ShareFetch. It names the partitions with records, errors or acknowledgements. */
+/**
+ * Builds the response to ShareFetch. It names the partitions with records, errors or acknowledgements; the first response
+ * of a session names all of its partitions.
+ */
 final class ShareFetchAnswer {
     private final ShareRequest share;
     private final ShareFetchResponseData response;
@@ -38,6 +42,11 @@ final class ShareFetchAnswer {
         if (error.is(Errors.NOT_LEADER_OR_FOLLOWER)) {
             addLeader(share.currentLeader(id), partition);
         }
+    }
+
+    /** Names these partitions even if they have nothing to report. */
+    void addAll(Collection<SharePartitionId> ids) {
+        ids.forEach(this::of);
     }
 
     /** Whether the client should learn at once that it has to fetch elsewhere. */

@@ -65,6 +65,9 @@ final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData> {
         }
         Executor loop = services.here().get();
         ShareFetchAnswer answer = new ShareFetchAnswer(share);
+        if (epoch == ShareSessions.OPENING_EPOCH) {
+            answer.addAll(session.fetched());
+        }
         List<SharePartitionRead> reads = body.isRenewAck() ? List.of() : reads(share, session, epoch, answer);
         AcquireRequest wanted = new AcquireRequest(
                 share.member().id(), body.maxRecords(), body.batchSize(), body.shareAcquireMode() == WHOLE_BATCHES);

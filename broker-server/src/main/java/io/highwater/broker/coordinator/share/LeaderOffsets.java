@@ -22,14 +22,14 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
-/** Asks the leaders of partitions for their high watermarks, for the lag of share groups. Any thread. */
-public final class HighWatermarks {
+/** Asks the leaders of partitions for their high watermarks and log starts, for the lag of share groups. Any thread. */
+public final class LeaderOffsets {
     private final int nodeId;
     private final Supplier<ClusterImage> image;
     private final Partitions partitions;
     private final GroupConnections connections;
 
-    public HighWatermarks(
+    public LeaderOffsets(
             int nodeId, Supplier<ClusterImage> image, Partitions partitions, GroupConnections connections) {
         this.nodeId = nodeId;
         this.image = image;
@@ -38,7 +38,16 @@ public final class HighWatermarks {
     }
 
     /** Each future fails with one of Kafka's exceptions if its leader does not say. */
-    public Map<TopicPartition, CompletableFuture<Long>> of(Set<TopicPartition> asked) {
+    public Map<TopicPartition, CompletableFuture<Long>> highWatermarks(Set<TopicPartition> asked) {
+        return of(asked, ListOffsetsRequest.LATEST_TIMESTAMP);
+    }
+
+    /** Fails as {@link #highWatermarks} does. */
+    public Map<TopicPartition, CompletableFuture<Long>> logStarts(Set<TopicPartition> asked) {
+        return of(asked, ListOffsetsRequest.EARLIEST_TIMESTAMP);
+    }
+
+    private Map<TopicPartition, CompletableFuture<Long>> of(Set<TopicPartition> asked, long timestamp) {
         ClusterImage now = image.get();
         Map<TopicPartition, CompletableFuture<Long>> all = new HashMap<>();
         Map<Integer, Map<TopicPartition, CompletableFuture<Long>>> byLeader = new HashMap<>();
@@ -49,32 +58,32 @@ public final class HighWatermarks {
             if (view == null || view.leader() < 0) {
                 complete(offset, view == null ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.LEADER_NOT_AVAILABLE, -1);
             } else if (view.leader() == nodeId) {
-                readHere(partition, offset);
+                readHere(partition, timestamp, offset);
             } else {
                 byLeader.computeIfAbsent(view.leader(), id -> new HashMap<>()).put(partition, offset);
             }
         }
-        byLeader.forEach(this::ask);
+        byLeader.forEach((leader, offsets) -> ask(leader, timestamp, offsets));
         return all;
     }
 
-    private void readHere(TopicPartition name, CompletableFuture<Long> offset) {
+    private void readHere(TopicPartition name, long timestamp, CompletableFuture<Long> offset) {
         PartitionLookup lookup = partitions.lookup(name.topic(), name.partition());
         Partition partition = lookup.partition();
         OffsetOutcome found = partition == null
                 ? OffsetOutcome.refused(lookup.error())
-                : partition.reads().offsetFor(ListOffsetsRequest.LATEST_TIMESTAMP, -1, Isolation.HIGH_WATERMARK, true);
+                : partition.reads().offsetFor(timestamp, -1, Isolation.HIGH_WATERMARK, true);
         complete(offset, found.error(), found.offset());
     }
 
-    private void ask(int leader, Map<TopicPartition, CompletableFuture<Long>> offsets) {
+    private void ask(int leader, long timestamp, Map<TopicPartition, CompletableFuture<Long>> offsets) {
         Map<String, ListOffsetsTopic> topics = new HashMap<>();
         for (TopicPartition partition : offsets.keySet()) {
             topics.computeIfAbsent(partition.topic(), name -> new ListOffsetsTopic().setName(name))
                     .partitions()
                     .add(new ListOffsetsPartition()
                             .setPartitionIndex(partition.partition())
-                            .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP));
+                            .setTimestamp(timestamp));
         }
         ListOffsetsRequestData request = new ListOffsetsRequestData()
                 .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
