@@ -8,6 +8,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Decompresses the payloads of pushes. Not for event loops. */
 final class Payloads {
@@ -18,11 +19,11 @@ final class Payloads {
     }
 
     /**
-     * Returns at most {@code maxBytes}.
+     * Returns null if that gives more than {@code maxBytes}.
      *
-     * @throws IOException or a runtime exception of the codec, if the payload is invalid or larger
+     * @throws IOException or a runtime exception of the codec, if the payload is invalid
      */
-    static ByteBuffer inflate(ByteBuffer sent, byte codecId, int maxBytes) throws IOException {
+    static @Nullable ByteBuffer inflate(ByteBuffer sent, byte codecId, int maxBytes) throws IOException {
         CompressionType codec = CompressionType.forId(codecId);
         if (codec == CompressionType.NONE) {
             return sent;
@@ -34,10 +35,7 @@ final class Payloads {
                 .build()
                 .wrapForInput(sent.duplicate(), RecordBatch.MAGIC_VALUE_V2, BufferSupplier.NO_CACHING)) {
             byte[] bytes = in.readNBytes(maxBytes);
-            if (in.read() >= 0) {
-                throw new IOException("decompressed, it is larger than telemetry.max.bytes=" + maxBytes);
-            }
-            return ByteBuffer.wrap(bytes);
+            return in.read() < 0 ? ByteBuffer.wrap(bytes) : null;
         }
     }
 }

@@ -131,7 +131,7 @@ public final class TelemetryService implements ImageListener, AutoCloseable {
         Errors ofPayload = Payloads.isKnownCodec(body.compressionType()) ? ofSize : Errors.UNSUPPORTED_COMPRESSION_TYPE;
         Errors error = instance.onPush(body.subscriptionId(), body.terminating(), ofPayload, clock.monotonicMs());
         if (error == Errors.TELEMETRY_TOO_LARGE) {
-            losses.add(Losses.Reason.INVALID_PAYLOAD, 1, client, "it is larger than telemetry.max.bytes=" + maxBytes);
+            countTooLarge(client, "it");
         }
         return error != Errors.NONE || sentBytes == 0
                 ? CompletableFuture.completedFuture(error)
@@ -143,6 +143,11 @@ public final class TelemetryService implements ImageListener, AutoCloseable {
         TelemetryPush push;
         try {
             ByteBuffer data = Payloads.inflate(body.metrics(), body.compressionType(), maxBytes);
+            if (data == null) {
+                // After INVALID_RECORD, Java's clients would never push again.
+                countTooLarge(client, "decompressed, it");
+                return CompletableFuture.completedFuture(Errors.TELEMETRY_TOO_LARGE);
+            }
             push = new TelemetryPush(
                     client.request(), body.clientInstanceId(), body.terminating(), subscription.intervalMs(), data);
             store.add(client, push, subscription, clock.monotonicMs());
@@ -151,6 +156,10 @@ public final class TelemetryService implements ImageListener, AutoCloseable {
             return CompletableFuture.completedFuture(Errors.INVALID_RECORD);
         }
         return plugins.export(client, push);
+    }
+
+    private void countTooLarge(TelemetryClient client, String what) {
+        losses.add(Losses.Reason.INVALID_PAYLOAD, 1, client, what + " is larger than telemetry.max.bytes=" + maxBytes);
     }
 
     private ClientInstance instance(TelemetryClient client, Uuid id, Subscriptions current) {

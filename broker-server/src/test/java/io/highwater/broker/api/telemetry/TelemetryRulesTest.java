@@ -143,7 +143,7 @@ class TelemetryRulesTest {
 
         assertThat(push(codec, compressed(codec, VALID))).isEqualTo(Errors.NONE);
         assertThat(push(codec, compressed(codec, payload(gauge("a".repeat(MAX_BYTES), 1)))))
-                .isEqualTo(Errors.INVALID_RECORD);
+                .isEqualTo(Errors.TELEMETRY_TOO_LARGE);
         assertThat(push(codec, garbage)).isEqualTo(Errors.INVALID_RECORD);
         assertThat(room.scraped("kafka_client_a{")).hasSize(1);
     }
