@@ -23,9 +23,8 @@ final class WindowedRate {
         this.clock = clock;
         this.bytes = new long[windows];
         this.beganMs = new long[windows];
-        long nowMs = clock.monotonicMs();
-        Arrays.fill(beganMs, nowMs - (windows + 1) * windowMs);
-        beganMs[0] = nowMs;
+        // The first window begins with the first bytes: the idle time before them would let a burst through.
+        Arrays.fill(beganMs, clock.monotonicMs() - (windows + 1) * windowMs);
     }
 
     synchronized void record(long more) {

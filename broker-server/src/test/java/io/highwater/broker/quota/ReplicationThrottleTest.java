@@ -54,6 +54,19 @@ class ReplicationThrottleTest {
     }
 
     @Test
+    void theTimeBeforeTheFirstBytesIsNoCredit() {
+        for (int idleMs = 0; idleMs <= 12_000; idleMs += 500) {
+            ReplicationThrottle started = new ReplicationThrottle(NODE, () -> rate, lists::get, 11, 1_000, clock);
+            clock.advance(idleMs);
+
+            started.record(3_000);
+            clock.advance(2_999);
+
+            assertThat(started.isExceeded()).as("after %d idle ms", idleMs).isTrue();
+        }
+    }
+
+    @Test
     void theListOfADeletedTopicIsNotKept() {
         Map<String, String> topics = new HashMap<>(Map.of("orders", String.join(",", "0:1", "1:1")));
         ReplicationThrottle ofTopics = new ReplicationThrottle(NODE, () -> rate, topics::get, 11, 1_000, clock);
