@@ -173,6 +173,7 @@ class TieredStorageIT {
         one.set("expiring", Map.of("retention.ms", "1000"));
         one.awaitObjects(objects -> assertThat(of("expiring", objects)).isEmpty());
         assertThat(one.offset("expiring", OffsetSpec.earliest())).isEqualTo(500);
+        assertThat(one.offset("expiring", OffsetSpec.latestTiered())).isEqualTo(499);
     }
 
     @Test

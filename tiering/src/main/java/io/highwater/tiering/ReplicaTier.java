@@ -57,6 +57,10 @@ final class ReplicaTier {
         return view.remote;
     }
 
+    long everCopiedEndOffset() {
+        return view.stored.everCopiedEndOffset();
+    }
+
     /** Compares the log with the metadata that was last read, and tells the log which segments it may delete. */
     synchronized RemoteLog refresh() throws IOException {
         PartitionLog log = replica.log();

@@ -167,6 +167,12 @@ public final class Tiering implements AutoCloseable {
         return tier == null ? null : tier.status(problems.of(partition));
     }
 
+    /** The end of the newest segment that was copied, even if it is deleted by now; 0 if none is known. */
+    public long everCopiedEndOffset(TopicIdPartition partition) {
+        ReplicaTier tier = rounds.tiers().get(partition);
+        return tier == null ? 0 : tier.everCopiedEndOffset();
+    }
+
     /** What fails at the moment, also for a replica without a {@link #status}; null if nothing does. */
     public @Nullable String problem(TopicIdPartition partition) {
         return problems.of(partition);

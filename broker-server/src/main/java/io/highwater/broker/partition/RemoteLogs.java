@@ -54,6 +54,11 @@ public interface RemoteLogs extends RoleListener {
         return CompletableFuture.completedFuture(OffsetOutcome.NOTHING);
     }
 
+    /** The end of the newest segment that was copied, even if it is deleted by now; 0 if none is known. */
+    default long everCopiedEndOffset(TopicIdPartition id) {
+        return 0;
+    }
+
     /** The leader has that offset only in the store. Leads to {@link FollowerSide#onRemoteEnd}, unless it fails. */
     default void rebuild(TopicIdPartition id, FetchPosition asked) {}
 

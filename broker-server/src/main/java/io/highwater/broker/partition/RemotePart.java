@@ -64,6 +64,19 @@ public final class RemotePart {
                         .thenApply(found -> found.equals(OffsetOutcome.NOTHING) ? local : found);
     }
 
+    /**
+     * Completes a search for the last copied offset. As in Kafka, it is still known when the log start has passed it.
+     *
+     * @param kept the result among the records from the log start on
+     */
+    public OffsetOutcome lastCopied(OffsetOutcome kept) {
+        if (!kept.equals(OffsetOutcome.NOTHING) || !log.settings().tiering().enabled()) {
+            return kept;
+        }
+        long end = Math.min(remote.everCopiedEndOffset(id), log.logStartOffset());
+        return end == 0 ? kept : new OffsetOutcome(Errors.NONE, end - 1, -1, -1);
+    }
+
     /** See {@link LogTiering#onCopied}. */
     public void onCopied(long endOffset, List<LeaderEpoch> epochs) {
         asOwner(role -> {

@@ -141,6 +141,11 @@ public final class TieredStorage implements RemoteLogs {
     }
 
     @Override
+    public long everCopiedEndOffset(TopicIdPartition id) {
+        return tiering.everCopiedEndOffset(id);
+    }
+
+    @Override
     public void rebuild(TopicIdPartition id, FetchPosition asked) {
         Partition partition =
                 partitions.get().lookup(id.topicId(), id.partition()).partition();

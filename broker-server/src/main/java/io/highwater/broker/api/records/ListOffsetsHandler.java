@@ -108,6 +108,9 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
         boolean leaderOnly = body.replicaId() != ListOffsetsRequest.DEBUGGING_REPLICA_ID;
         OffsetOutcome local =
                 partition.reads().offsetFor(asked.timestamp(), asked.currentLeaderEpoch(), isolation(body), leaderOnly);
+        if (asked.timestamp() == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP) {
+            return CompletableFuture.completedFuture(partition.remote().lastCopied(local));
+        }
         return asked.timestamp() >= 0
                 ? partition.remote().findBefore(local, asked.timestamp(), body.timeoutMs())
                 : CompletableFuture.completedFuture(local);
