@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -57,7 +58,7 @@ final class BrokerListeners {
     /** Opens all listeners. Only the file can stop the start: a stored setting is changed at a running node. */
     synchronized void start(ReservedPorts held) throws IOException {
         node.live().beforeChange((then, named) -> check(then));
-        node.live().onChange(changed -> thread.execute(this::follow));
+        node.live().onSlowChange(this::followLater);
         for (ListenerEndpoint endpoint : node.config().brokerListeners()) {
             waits.starting(
                     () -> "the users and ACLs of listener " + endpoint.name(),
@@ -130,6 +131,16 @@ final class BrokerListeners {
                 }
             }
         }
+    }
+
+    /** Completes when no listener admits clients by older settings any more. */
+    private CompletableFuture<Void> followLater(BrokerConfig now) {
+        boolean isOutdated = open.values().stream()
+                .anyMatch(each -> !now.listeners().contains(each.endpoint())
+                        || ListenerChanges.needsReopening(each.endpoint(), each.config(), now));
+        boolean isMissing = now.brokerListeners().stream().anyMatch(each -> !open.containsKey(each.name()));
+        CompletableFuture<Void> followed = CompletableFuture.runAsync(this::follow, thread);
+        return isOutdated || isMissing ? followed : CompletableFuture.completedFuture(null);
     }
 
     private synchronized void follow() {

@@ -8,9 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LiveConfig {
     private static final Logger LOG = LoggerFactory.getLogger(LiveConfig.class);
+    private static final long MAX_SLOW_CHANGE_SECONDS = 30;
     private static final List<String> DELETING =
             List.of("log.retention.ms", "log.retention.bytes", "log.cleanup.policy");
 
@@ -27,6 +31,10 @@ public final class LiveConfig {
     private final List<Check> checks = new CopyOnWriteArrayList<>();
     private final BrokerConfig atStart;
     private volatile State state;
+    private volatile State inForce;
+
+    /** Completes when {@link #inForce} is the newest state. Never fails. Guarded by this object. */
+    private CompletableFuture<Void> changing = CompletableFuture.completedFuture(null);
 
     /** Why stored settings have no value for their variables, by name. Guarded by this object. */
     private final Map<String, String> unresolved = new TreeMap<>();
@@ -67,6 +75,7 @@ public final class LiveConfig {
     public LiveConfig(BrokerConfig atStart) {
         this.atStart = atStart;
         this.state = new State(atStart, Map.of(), Map.of());
+        this.inForce = state;
     }
 
     /** What holds now. */
@@ -80,6 +89,25 @@ public final class LiveConfig {
      */
     public void onChange(Consumer<BrokerConfig> follower) {
         followers.add(follower);
+    }
+
+    /**
+     * Adds a listener like {@link #onChange} that goes on in another thread. The change is {@link #inForce} when the
+     * result has completed, at the latest after {@link #MAX_SLOW_CHANGE_SECONDS}.
+     */
+    public void onSlowChange(Function<BrokerConfig, CompletableFuture<Void>> follower) {
+        onChange(now -> awaitBeforeShowing(follower.apply(now)));
+    }
+
+    private synchronized void awaitBeforeShowing(CompletableFuture<Void> work) {
+        if (!work.isDone()) {
+            changing = CompletableFuture.allOf(changing, work)
+                    .orTimeout(MAX_SLOW_CHANGE_SECONDS, TimeUnit.SECONDS)
+                    .exceptionally(failure -> {
+                        LOG.warn("a change of settings is shown, but may not be in force yet: {}", failure.toString());
+                        return null;
+                    });
+        }
     }
 
     /** Adds a check for the changes that clients ask this node for. */
@@ -103,6 +131,11 @@ public final class LiveConfig {
     /** What holds now, and what it was made of. */
     public State state() {
         return state;
+    }
+
+    /** What clients are shown: the newest {@link #state} that certificates and listeners have followed. */
+    public State inForce() {
+        return inForce;
     }
 
     /**
@@ -171,7 +204,8 @@ public final class LiveConfig {
                 current = withoutContradictions(forAll, own, leftOut);
             }
         }
-        state = new State(current, Map.copyOf(clusterDefaults), Map.copyOf(ofThisBroker));
+        State next = new State(current, Map.copyOf(clusterDefaults), Map.copyOf(ofThisBroker));
+        state = next;
         if (!current.clusterDefaults().equals(before.clusterDefaults())
                 || !current.ofThisBroker().equals(before.ofThisBroker())
                 || !unresolved.keySet().equals(unresolvedBefore)) {
@@ -180,6 +214,7 @@ public final class LiveConfig {
             warnings.forEach(LOG::warn);
             followers.forEach(this::tell);
         }
+        changing = changing.thenRun(() -> inForce = next);
         return leftOut;
     }
 

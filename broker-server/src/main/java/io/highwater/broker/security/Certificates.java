@@ -5,6 +5,7 @@ import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.time.Clock;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -116,7 +117,7 @@ public final class Certificates implements AutoCloseable {
                 check(then).orTimeout(MAX_CHECK_SECONDS, TimeUnit.SECONDS).join();
             }
         });
-        live.onChange(this::use);
+        live.onSlowChange(this::use);
     }
 
     /** Without the listeners that these settings close. */
@@ -191,15 +192,26 @@ public final class Certificates implements AutoCloseable {
         return checked;
     }
 
-    /** The settings have changed. */
-    public void use(BrokerConfig now) {
+    /** The settings have changed. The result completes when new connections get the certificates that they name. */
+    public CompletableFuture<Void> use(BrokerConfig now) {
+        BrokerConfig before = config;
         config = now;
-        if (!all.isEmpty()) {
-            thread.execute(() -> {
-                remaining(now).forEach(each -> each.configs = ListenerConfigs.of(now, each.listener));
-                look();
-            });
+        if (all.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
         }
+        CompletableFuture<Void> used = CompletableFuture.runAsync(
+                () -> {
+                    remaining(now).forEach(each -> each.configs = ListenerConfigs.of(now, each.listener));
+                    look();
+                },
+                thread);
+        return ofTls(now).equals(ofTls(before)) ? CompletableFuture.completedFuture(null) : used;
+    }
+
+    private static Map<String, String> ofTls(BrokerConfig config) {
+        Map<String, String> settings = new HashMap<>(config.raw());
+        settings.keySet().removeIf(name -> !name.contains("ssl."));
+        return settings;
     }
 
     /** Throws nothing, not even an Error: the thread would never look again. */

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.config.ConfigData;
 import org.apache.kafka.common.config.provider.FileConfigProvider;
@@ -56,6 +57,21 @@ class LiveConfigTest {
         live.applyDynamic(Map.of("log.retention.ms", "5"), Map.of());
 
         assertThat(live.current().topicConfig(Map.of())).containsEntry("retention.ms", "5");
+    }
+
+    @Test
+    void changesAreInForceInTheirOrderWhenTheirWorkHasEndedInAnyWay() {
+        CompletableFuture<Void> slow = new CompletableFuture<>();
+        live.onSlowChange(config ->
+                config.getInt("message.max.bytes") == 20 ? slow : CompletableFuture.<Void>completedFuture(null));
+
+        live.applyDynamic(Map.of("message.max.bytes", "20"), Map.of());
+        live.applyDynamic(Map.of("message.max.bytes", "30"), Map.of());
+
+        assertThat(live.current().getInt("message.max.bytes")).isEqualTo(30);
+        assertThat(live.inForce().config().getInt("message.max.bytes")).isEqualTo(10);
+        slow.completeExceptionally(new IllegalStateException("failed"));
+        assertThat(live.inForce().config().getInt("message.max.bytes")).isEqualTo(30);
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
+import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.time.SkippingClock;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.config.ConfigException;
@@ -132,7 +134,7 @@ class CertificatesTest {
                 .withMessageContaining("DistinguishedName");
         Files.copy(other, broker.pem(), StandardCopyOption.REPLACE_EXISTING);
         Files.setLastModifiedTime(broker.pem(), FileTime.fromMillis(1));
-        certificates.use(config(broker.pem()));
+        var unused = certificates.use(config(broker.pem()));
 
         assertThat(certificates.check(config(broker.pem()))).failsWithin(Duration.ofSeconds(10));
         assertThat(engines.describe()).isEqualTo(before);
@@ -259,6 +261,24 @@ class CertificatesTest {
     }
 
     @Test
+    void anotherFileIsShownOnlyWhenItIsInUse() {
+        LiveConfig live = new LiveConfig(config(broker.pem()));
+        certificates.follow(live);
+        CompletableFuture<Map<String, String>> shownDuringChange = new CompletableFuture<>();
+        certificates.onChange(
+                "INSIDE", () -> shownDuringChange.complete(live.inForce().own()));
+        String before = engines.describe();
+
+        live.applyDynamic(
+                Map.of(),
+                Map.of(LOCATION, authority.endingIn("broker", 30).pem().toString()));
+
+        await().until(() -> live.inForce().own().containsKey(LOCATION));
+        assertThat(engines.describe()).isNotEqualTo(before);
+        assertThat(shownDuringChange).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(Map.of());
+    }
+
+    @Test
     void anotherFileCanBeConfigured() throws IOException {
         String before = engines.describe();
         Path renewed = authority.endingIn("broker", 30).pem();
@@ -266,8 +286,8 @@ class CertificatesTest {
 
         assertThat(certificates.check(then)).succeedsWithin(Duration.ofSeconds(10));
         assertThat(engines.describe()).isEqualTo(before);
-        certificates.use(then);
+        assertThat(certificates.use(then)).succeedsWithin(Duration.ofSeconds(30));
 
-        await().until(() -> !engines.describe().equals(before));
+        assertThat(engines.describe()).isNotEqualTo(before);
     }
 }
