@@ -3,12 +3,15 @@ package io.highwater.broker.boot;
 import io.highwater.broker.api.configs.DynamicConfigListener;
 import io.highwater.broker.coordinator.Coordinators;
 import io.highwater.broker.replicas.Partitions;
+import io.highwater.broker.security.LogText;
 import io.highwater.controlplane.ImageChange;
 import io.highwater.controlplane.ImageListener;
 import io.highwater.controlplane.quota.ClientQuotas;
 import io.highwater.coordination.group.GroupCoordination;
 import java.util.function.Consumer;
 import org.apache.kafka.common.config.ConfigResource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Passes each change of the cluster's metadata to the parts of the broker, in a fixed order: the configuration before
@@ -16,6 +19,8 @@ import org.apache.kafka.common.config.ConfigResource;
  * metadata loader.
  */
 final class ImageDispatcher implements ImageListener {
+    private static final Logger LOG = LoggerFactory.getLogger(ImageDispatcher.class);
+
     private final DynamicConfigListener config;
     private final Partitions partitions;
     private final Coordinators coordinators;
@@ -90,7 +95,11 @@ final class ImageDispatcher implements ImageListener {
     private void configureGroups(ImageChange change) {
         for (ConfigResource resource : change.changedConfigs()) {
             if (resource.type() == ConfigResource.Type.GROUP) {
-                groups.onGroupConfig(resource.name(), change.after().config(resource));
+                groups.onGroupConfig(resource.name(), change.after().config(resource))
+                        .forEach(why -> LOG.warn(
+                                "a setting of group {} has no effect: {}",
+                                LogText.of(resource.name()),
+                                LogText.of(why)));
             }
         }
     }

@@ -7,6 +7,7 @@ import io.highwater.broker.config.Setting;
 import io.highwater.broker.config.SettingTable;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.Role;
+import io.highwater.coordination.group.GroupSettingRules;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -68,6 +69,10 @@ public final class Node {
             setting.parse(value);
         } catch (InvalidSettingException e) {
             throw new ConfigException(e.getMessage());
+        }
+        String refusal = GroupSettingRules.refusalOfNew(name, value);
+        if (refusal != null) {
+            throw new ConfigException(refusal);
         }
     }
 

@@ -141,11 +141,22 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
 
     /**
      * Sets the dynamic settings of one group ({@code consumer.session.timeout.ms} ...); an empty map returns it to the
-     * broker's. Values out of the broker's range are brought into it.
+     * broker's. Values out of the broker's range are brought into it. An invalid value, which another version may have
+     * stored, is left out.
+     *
+     * @return why, for each of those
      */
-    public void onGroupConfig(String groupId, Map<String, String> config) {
+    public List<String> onGroupConfig(String groupId, Map<String, String> config) {
+        List<String> leftOut = new ArrayList<>();
         Properties properties = new Properties();
-        properties.putAll(config);
+        config.forEach((name, value) -> {
+            String refusal = GroupSettingRules.refusal(name, value);
+            if (refusal == null) {
+                properties.setProperty(name, value);
+            } else {
+                leftOut.add(refusal);
+            }
+        });
         inOrder(service -> {
             try {
                 service.updateGroupConfig(groupId, properties);
@@ -153,13 +164,14 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
                 LOG.warn("Group {} keeps its settings, the new ones are wrong: {}", groupId, e.toString());
             }
         });
+        return leftOut;
     }
 
     /**
      * The broker's settings have changed: those that Kafka lets change live are taken, the others wait for the next
      * start.
      *
-     * @param newSettings all of them, as for the constructor
+     * @param newSettings as for the constructor; missing ones have their value of the start
      * @throws org.apache.kafka.common.config.ConfigException if one is wrong; then nothing changes
      */
     public void onBrokerSettings(Map<String, String> newSettings) {
@@ -403,8 +415,9 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     public CompletableFuture<DescribeShareGroupOffsetsResponseGroup> describeShareGroupOffsets(
             GroupRequestContext caller, DescribeShareGroupOffsetsRequestGroup request) {
         return ask(service -> request.topics() == null
-                ? service.describeShareGroupAllOffsets(caller.asContext(), request)
-                : service.describeShareGroupOffsets(caller.asContext(), request));
+                        ? service.describeShareGroupAllOffsets(caller.asContext(), request)
+                        : service.describeShareGroupOffsets(caller.asContext(), request))
+                .thenCompose(group -> new ShareLag(shareGroups, request.groupId()).withoutDeletedRecords(group));
     }
 
     /** Sets start offsets of a share group without members, and creates the group if necessary. */

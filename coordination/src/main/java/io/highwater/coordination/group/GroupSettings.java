@@ -1,6 +1,7 @@
 package io.highwater.coordination.group;
 
 import io.highwater.coordination.runtime.WriteBuffers;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -26,11 +27,13 @@ final class GroupSettings {
             ? Map.of()
             : Map.of("group.coordinator.cached.buffer.max.bytes", 0, "group.coordinator.append.linger.ms", 0);
 
+    private final Map<String, String> atStart;
     private final LiveConfig config;
     private final GroupCoordinatorConfig coordinator;
     private final ShareGroupConfig shareGroups;
 
     GroupSettings(Map<String, String> settings) {
+        this.atStart = new HashMap<>(settings);
         this.config = new LiveConfig(settings);
         try {
             this.coordinator = new GroupCoordinatorConfig(config);
@@ -48,7 +51,10 @@ final class GroupSettings {
         return shareGroups;
     }
 
-    void replace(Map<String, String> settings) {
+    /** Missing settings get their value of the start: the coordinator reads some fixed ones long after it. */
+    void replace(Map<String, String> changed) {
+        Map<String, String> settings = new HashMap<>(atStart);
+        settings.putAll(changed);
         config.replace(settings);
     }
 

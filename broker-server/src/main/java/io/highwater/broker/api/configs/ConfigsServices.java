@@ -5,8 +5,10 @@ import io.highwater.broker.api.LongAnswers;
 import io.highwater.broker.api.cluster.Forwarding;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.controlplane.ControlPlane;
+import io.highwater.coordination.group.GroupSettingRules;
 import io.highwater.wire.api.ListenerRole;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -21,9 +23,33 @@ import org.apache.kafka.common.requests.RequestHeader;
  * @param longAnswers creates large responses
  * @param checker checks changes of a broker's settings, which waits for files and plugins
  * @param role of the listener
+ * @param streamsAssignors the names that streams groups can choose from; the first is the default
  */
 public record ConfigsServices(
-        LiveConfig config, ControlPlane controlPlane, LongAnswers longAnswers, Executor checker, ListenerRole role) {
+        LiveConfig config,
+        ControlPlane controlPlane,
+        LongAnswers longAnswers,
+        Executor checker,
+        ListenerRole role,
+        List<String> streamsAssignors) {
+    /** Finds the names of the assignors, which may load their classes. */
+    public ConfigsServices(
+            LiveConfig config,
+            ControlPlane controlPlane,
+            LongAnswers longAnswers,
+            Executor checker,
+            ListenerRole role) {
+        this(
+                config,
+                controlPlane,
+                longAnswers,
+                checker,
+                role,
+                config.current().getList("group.streams.assignors").stream()
+                        .map(GroupSettingRules::streamsAssignorName)
+                        .toList());
+    }
+
     /** Passes changes on to the active controller; on a controller's listener, to the controller of this node. */
     Future<ApiMessage> store(ApiRequest request, ApiMessage changes) {
         if (role == ListenerRole.BROKER) {

@@ -112,7 +112,7 @@ final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsRequestD
         String name = resource.resourceName();
         ClusterImage image = services.controlPlane().image();
         BrokerIdentity self = new BrokerIdentity(services.config().current().nodeId());
-        SettingsView view = new SettingsView(services.config().state(), entries);
+        SettingsView view = new SettingsView(services.config().inForce(), entries);
         switch (type) {
             case TOPIC -> {
                 return topic(resource, body, ofTopics);
@@ -131,7 +131,7 @@ final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsRequestD
             }
             case GROUP -> {
                 requireName(name, "a group");
-                view.group(image.config(new ConfigResource(type, name)));
+                view.group(image.config(new ConfigResource(type, name)), services.streamsAssignors());
             }
             case CLIENT_METRICS -> {
                 requireName(name, "a client metrics subscription");

@@ -4,23 +4,30 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.config.Setting;
 import io.highwater.broker.config.SettingTable;
+import io.highwater.coordination.group.GroupSettingRules;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks changes of a group's settings: they must be known, and within the limits in the broker's settings.
+ * Checks changes of a group's settings: they must be known, valid for the coordinator, and within the limits in the broker's settings.
  */
 final class GroupChanges {
+    static final String ASSIGNOR = "streams.assignor.name";
+
     private static final List<String> KINDS = List.of("consumer", "share", "streams");
     private final BrokerConfig broker;
+    private final List<String> streamsAssignors;
 
-    GroupChanges(BrokerConfig broker) {
+    GroupChanges(BrokerConfig broker, List<String> streamsAssignors) {
         this.broker = broker;
+        this.streamsAssignors = streamsAssignors;
     }
 
-    void check(Map<String, String> entries) throws RefusedException {
+    /** Only the {@code named} settings must suit the coordinator, so that one that it ignores blocks no other change. */
+    void check(Map<String, String> entries, Set<String> named) throws RefusedException {
         for (Map.Entry<String, String> entry : entries.entrySet()) {
             Setting setting = SettingTable.GROUP.find(entry.getKey());
             if (setting == null) {
@@ -30,8 +37,10 @@ final class GroupChanges {
             if (value instanceof Number number) {
                 requireInBounds(setting, number.longValue());
             }
+            if (named.contains(entry.getKey())) {
+                requireUsable(entry.getKey(), entry.getValue());
+            }
         }
-        requireKnownAssignor(entries.get("streams.assignor.name"));
         for (String kind : KINDS) {
             requireMore(entries, kind + ".session.timeout.ms", kind + ".heartbeat.interval.ms");
         }
@@ -46,12 +55,12 @@ final class GroupChanges {
         }
     }
 
-    /** The name of an assignor that is given as a class is known only to the coordinator. */
-    private void requireKnownAssignor(@Nullable String name) throws RefusedException {
-        List<String> known = broker.getList("group.streams.assignors");
-        if (name != null && !known.contains(name.trim()) && known.stream().noneMatch(each -> each.contains("."))) {
-            throw new RefusedException(
-                    Errors.INVALID_CONFIG, "streams.assignor.name must be one of " + known + ", not " + name);
+    private void requireUsable(String name, String value) throws RefusedException {
+        String refusal = name.equals(ASSIGNOR) && !streamsAssignors.contains(value.trim())
+                ? ASSIGNOR + " must be one of " + streamsAssignors + ", not " + value
+                : GroupSettingRules.refusalOfNew(name, value);
+        if (refusal != null) {
+            throw new RefusedException(Errors.INVALID_CONFIG, refusal);
         }
     }
 

@@ -7,6 +7,7 @@ import io.highwater.broker.config.SettingTable;
 import io.highwater.controlplane.access.Access;
 import io.highwater.wire.api.ListenerRole;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.acl.AclOperation;
@@ -18,11 +19,13 @@ final class ResourceChecks {
     private final LiveConfig live;
     private final BrokerConfig broker;
     private final ListenerRole role;
+    private final List<String> streamsAssignors;
 
     ResourceChecks(ConfigsServices services) {
         this.live = services.config();
         this.broker = live.current();
         this.role = services.role();
+        this.streamsAssignors = services.streamsAssignors();
     }
 
     /** The settings of resources of this type. */
@@ -64,7 +67,7 @@ final class ResourceChecks {
     void check(ConfigResource resource, Map<String, String> entries, Set<String> named) throws RefusedException {
         switch (resource.type()) {
             case BROKER -> checkBroker(resource.name(), entries, named);
-            case GROUP -> new GroupChanges(broker).check(entries);
+            case GROUP -> new GroupChanges(broker, streamsAssignors).check(entries, named);
             case CLIENT_METRICS -> ClientMetricsChanges.check(resource.name(), entries);
             case TOPIC, BROKER_LOGGER, UNKNOWN -> {}
         }

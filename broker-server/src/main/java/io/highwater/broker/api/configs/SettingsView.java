@@ -57,14 +57,17 @@ final class SettingsView {
         return key == null ? null : key.documentation;
     }
 
-    void group(Map<String, String> own) {
+    void group(Map<String, String> own, List<String> streamsAssignors) {
         for (Setting setting : SettingTable.GROUP.all()) {
             String name = setting.name();
             boolean shown = !setting.internal()
                     || own.containsKey(name)
                     || setting.fallbacks().stream().anyMatch(fallback -> broker.isSet(fallback.name()));
             if (shown && entries.wants(name)) {
-                add(setting, groupValue(setting, own), null, own.get(name), ConfigSource.GROUP_CONFIG, below(setting));
+                String value = name.equals(GroupChanges.ASSIGNOR) && !streamsAssignors.isEmpty()
+                        ? own.getOrDefault(name, streamsAssignors.get(0))
+                        : groupValue(setting, own);
+                add(setting, value, null, own.get(name), ConfigSource.GROUP_CONFIG, below(setting));
             }
         }
     }
@@ -149,14 +152,9 @@ final class SettingsView {
         }
         for (Setting.Fallback fallback : setting.fallbacks()) {
             Object brokers = broker.value(fallback.name());
-            boolean firstOfSeveral =
-                    brokers instanceof List<?> list && !list.isEmpty() && setting.type() != ConfigDef.Type.LIST;
             if (brokers != null) {
-                return firstOfSeveral
-                        ? String.valueOf(((List<?>) brokers).get(0))
-                        : ConfigDef.convertToString(
-                                brokers,
-                                SettingTable.BROKER.get(fallback.name()).type());
+                return ConfigDef.convertToString(
+                        brokers, SettingTable.BROKER.get(fallback.name()).type());
             }
         }
         return setting.defaultText();

@@ -116,6 +116,8 @@ class AlterConfigsHandlersTest {
                 arguments(group, "g", "share.auto.offset.reset", "by_duration:-PT1H", config, "such as PT1H"),
                 arguments(group, "g", "share.auto.offset.reset", "EARLIEST", config, "earliest, latest"),
                 arguments(group, "g", "errors.deadletterqueue.topic.name", "__x", config, "does not start with __"),
+                arguments(group, "g", "streams.rack.aware.assignment.tags", "a,,b", config, "must not be empty"),
+                arguments(group, "g", "streams.rack.aware.assignment.tags", "a, a", config, "twice"),
                 arguments(group, "g", "consumer.session.timeout.ms", "x", config, "not a value of type int"),
                 arguments(
                         group,
@@ -151,6 +153,26 @@ class AlterConfigsHandlersTest {
                         .result();
 
         assertThat(answer.responses().get(0).errorMessage()).contains("must be greater than");
+    }
+
+    @Test
+    void anAssignorThatIsGivenAsAClassIsKnownByItsName() {
+        String sticky = "org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor";
+        IncrementalAlterConfigsHandler ofClass = new IncrementalAlterConfigsHandler(new ConfigsServices(
+                TestCluster.config(Map.of("group.streams.assignors", sticky)),
+                controlPlane,
+                new LongAnswers(),
+                Runnable::run,
+                ListenerRole.BROKER));
+        controllerSays(ConfigResource.Type.GROUP, "g", Errors.NONE, null);
+
+        Stream<Errors> errors = Stream.of("sticky", "nonsense", sticky)
+                .map(name -> request(change(ConfigResource.Type.GROUP, "g", OpType.SET, "streams.assignor.name", name)))
+                .map(body -> ofClass.handle(Requests.request(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, body), body))
+                .map(answer -> ((IncrementalAlterConfigsResponseData) answer.result()).responses())
+                .map(results -> Errors.forCode(results.get(0).errorCode()));
+
+        assertThat(errors).containsExactly(Errors.NONE, Errors.INVALID_CONFIG, Errors.INVALID_CONFIG);
     }
 
     @Test

@@ -131,6 +131,24 @@ class DescribeConfigsHandlerTest {
     }
 
     @Test
+    void aDefaultAssignorThatIsGivenAsAClassIsShownByItsName() {
+        LiveConfig ofClass = TestCluster.config(Map.of(
+                "group.streams.assignors", "org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor"));
+        DescribeConfigsRequestData body = new DescribeConfigsRequestData();
+        body.resources()
+                .add(resource(ConfigResource.Type.GROUP, "g").setConfigurationKeys(List.of("streams.assignor.name")));
+
+        ApiMessage answer = new DescribeConfigsHandler(new ConfigsServices(
+                        ofClass, controlPlane, new LongAnswers(), Runnable::run, ListenerRole.BROKER))
+                .handle(Requests.request(ApiKeys.DESCRIBE_CONFIGS, 4, body), body)
+                .result();
+
+        assertThat(((DescribeConfigsResponseData) answer).results().get(0).configs())
+                .singleElement()
+                .satisfies(entry -> assertThat(entry.value()).isEqualTo("sticky"));
+    }
+
+    @Test
     void theStrongestSourceComesFirstAndTheRestBehindIt() {
         config.applyDynamic(
                 Map.of("message.max.bytes", "3000000", "log.retention.ms", "100000000"),
