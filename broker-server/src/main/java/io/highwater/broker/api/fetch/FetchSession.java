@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * several threads. Guarded by itself.
  */
 final class FetchSession {
+    /** So many characters of a topic name, which an entry can hold twice, need the heap of one partition. */
+    private static final int NAME_CHARS_PER_PARTITION = 50;
+
     private final int id;
     private final boolean byTopicId;
 
@@ -24,19 +27,26 @@ final class FetchSession {
      * In the order in which they are read. Partitions that have returned records are moved to the end, so that all have
      * their turn.
      */
-    private final Map<RequestedPartition.Key, SessionPartition> partitions = new LinkedHashMap<>();
+    private Map<RequestedPartition.Key, SessionPartition> partitions = new LinkedHashMap<>();
+
+    /** A map keeps the table of its largest size, which no limit counts. So it is replaced after many removals. */
+    private int removals;
 
     /** The client whose connection has used it last; only set for followers. */
     private @Nullable Client client;
+
+    /** What long topic names add to the size. */
+    private long namesAsPartitions;
+
+    /** How many partitions were unknown or forbidden in their last response. */
+    private int unreadable;
 
     private int nextEpoch = FetchMetadata.nextEpoch(FetchMetadata.INITIAL_EPOCH);
 
     FetchSession(int id, boolean byTopicId, List<RequestedPartition> wanted) {
         this.id = id;
         this.byTopicId = byTopicId;
-        for (RequestedPartition one : wanted) {
-            partitions.put(one.key(), new SessionPartition(one));
-        }
+        wanted.forEach(this::want);
     }
 
     int id() {
@@ -52,18 +62,15 @@ final class FetchSession {
         if (requestByTopicId != byTopicId) {
             return Errors.FETCH_SESSION_TOPIC_ID_ERROR;
         }
-        for (RequestedPartition one : wanted) {
-            SessionPartition known = partitions.get(one.key());
-            if (known == null) {
-                partitions.put(one.key(), new SessionPartition(one));
-            } else {
-                known.want(one);
-            }
-        }
+        wanted.forEach(this::want);
         for (ForgottenTopic topic : forgotten) {
             for (int index : topic.partitions()) {
-                partitions.remove(new RequestedPartition.Key(topic.topic(), topic.topicId(), index));
+                forget(new RequestedPartition.Key(topic.topic(), topic.topicId(), index));
             }
+        }
+        if (removals > partitions.size()) {
+            partitions = new LinkedHashMap<>(partitions);
+            removals = 0;
         }
         nextEpoch = FetchMetadata.nextEpoch(nextEpoch);
         return Errors.NONE;
@@ -91,7 +98,10 @@ final class FetchSession {
             partitions.remove(key);
             partitions.put(key, partition);
         }
-        return partition.tell(answer);
+        unreadable -= partition.isUnreadable() ? 1 : 0;
+        boolean isNews = partition.tell(answer);
+        unreadable += partition.isUnreadable() ? 1 : 0;
+        return isNews;
     }
 
     /** Stores that this client's connection uses it. Returns whether that has changed. */
@@ -111,5 +121,34 @@ final class FetchSession {
 
     synchronized int size() {
         return partitions.size();
+    }
+
+    /** The heap that it needs, as a number of partitions with short names. */
+    synchronized long weight() {
+        return partitions.size() + namesAsPartitions;
+    }
+
+    /** Whether most of its partitions are unknown or forbidden. */
+    synchronized boolean isMostlyUnreadable() {
+        return unreadable > partitions.size() / 2;
+    }
+
+    private void want(RequestedPartition one) {
+        SessionPartition known = partitions.get(one.key());
+        if (known == null) {
+            partitions.put(one.key(), new SessionPartition(one));
+            namesAsPartitions += one.topic().length() / NAME_CHARS_PER_PARTITION;
+        } else {
+            known.want(one);
+        }
+    }
+
+    private void forget(RequestedPartition.Key key) {
+        SessionPartition known = partitions.remove(key);
+        if (known != null) {
+            removals++;
+            namesAsPartitions -= key.topic().length() / NAME_CHARS_PER_PARTITION;
+            unreadable -= known.isUnreadable() ? 1 : 0;
+        }
     }
 }

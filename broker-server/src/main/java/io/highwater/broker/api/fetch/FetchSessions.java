@@ -10,10 +10,11 @@ import org.apache.kafka.common.requests.FetchMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of all readers, at most {@code maxSessions}. If there are more, a new one replaces a session that has
- * not been used for two minutes; or a consumer's session, if the new one is a follower's; or a smaller one that is
- * older than two minutes. If there is none, the reader gets no session, and its requests must always be complete. The
- * same if the sessions in use would have more than {@link #MAX_PARTITIONS}, except for followers. Any thread.
+ * The sessions of all readers, at most {@code maxSessions}. If there are more, a new one replaces a session that is of no
+ * use: it has not been used for two minutes, or it is a consumer's and mostly has unknown or forbidden partitions. Or it
+ * replaces a consumer's session, if the new one is a follower's; or a smaller one that is older than two minutes. If
+ * there is none, the reader gets no session, and its requests must always be complete. The same if the sessions in use
+ * would weigh more than {@link #MAX_PARTITIONS}, except for followers. Any thread.
  */
 public final class FetchSessions {
     static final long MIN_LIFE_MS = 120_000;
@@ -45,6 +46,7 @@ public final class FetchSessions {
         final long createdMs;
         long usedMs;
         int size;
+        long weight;
 
         Slot(FetchSession session, boolean privileged, long nowMs) {
             this.session = session;
@@ -52,6 +54,11 @@ public final class FetchSessions {
             this.createdMs = nowMs;
             this.usedMs = nowMs;
             this.size = session.size();
+            this.weight = session.weight();
+        }
+
+        boolean isOfNoUse(long nowMs) {
+            return nowMs - usedMs > MIN_LIFE_MS || (!privileged && session.isMostlyUnreadable());
         }
 
         /** Whether a new session may take its place at all. */
@@ -67,13 +74,13 @@ public final class FetchSessions {
     /** Creates a session for these partitions; null if there is no place for it. */
     synchronized @Nullable FetchSession create(boolean privileged, boolean byTopicId, List<RequestedPartition> wanted) {
         long nowMs = clockMs.getAsLong();
-        if (!privileged && !makeRoomFor(wanted.size(), nowMs)) {
+        FetchSession session = new FetchSession(newId(), byTopicId, wanted);
+        if (!privileged && !makeRoomFor(session.weight(), nowMs)) {
             return null;
         }
         if (slots.size() >= maxSessions && !evict(privileged, wanted.size(), nowMs)) {
             return null;
         }
-        FetchSession session = new FetchSession(newId(), byTopicId, wanted);
         slots.put(session.id(), new Slot(session, privileged, nowMs));
         return session;
     }
@@ -89,7 +96,8 @@ public final class FetchSessions {
         Slot slot = slots.get(session.id());
         if (slot != null) {
             slot.usedMs = clockMs.getAsLong();
-            boolean grew = session.size() > slot.size;
+            boolean grew = session.weight() > slot.weight;
+            slot.weight = session.weight();
             slot.size = session.size();
             if (grew && !slot.privileged && !makeRoomFor(0, slot.usedMs)) {
                 close(session.id());
@@ -125,8 +133,7 @@ public final class FetchSessions {
         Slot victim = null;
         for (Map.Entry<Integer, Slot> entry : slots.entrySet()) {
             Slot slot = entry.getValue();
-            if (nowMs - slot.usedMs > MIN_LIFE_MS) {
-                // The first one is the least recently used. If it was used lately, all were.
+            if (slot.isOfNoUse(nowMs)) {
                 victim = slot;
                 break;
             }
@@ -138,8 +145,7 @@ public final class FetchSessions {
         if (victim == null) {
             return false;
         }
-        boolean stale = nowMs - victim.usedMs > MIN_LIFE_MS;
-        if (!stale && victim.isWorthMoreThan(privileged, size)) {
+        if (!victim.isOfNoUse(nowMs) && victim.isWorthMoreThan(privileged, size)) {
             return false;
         }
         slots.remove(victim.session.id());
@@ -147,15 +153,18 @@ public final class FetchSessions {
         return true;
     }
 
-    /** Evicts unused sessions, such as those of killed consumers, until so many more partitions fit. */
-    private boolean makeRoomFor(int morePartitions, long nowMs) {
-        long excess = partitions() + morePartitions - MAX_PARTITIONS;
+    /** Evicts sessions of no use, such as those of killed consumers, until so many more partitions fit. */
+    private boolean makeRoomFor(long morePartitions, long nowMs) {
+        long excess = morePartitions - MAX_PARTITIONS;
+        for (Slot slot : slots.values()) {
+            excess += slot.weight;
+        }
         for (Iterator<Slot> oldest = slots.values().iterator(); excess > 0 && oldest.hasNext(); ) {
             Slot slot = oldest.next();
-            if (nowMs - slot.usedMs > MIN_LIFE_MS) {
+            if (slot.isOfNoUse(nowMs)) {
                 oldest.remove();
                 evictions++;
-                excess -= slot.size;
+                excess -= slot.weight;
             }
         }
         return excess <= 0;

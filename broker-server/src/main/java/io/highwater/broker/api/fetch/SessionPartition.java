@@ -1,5 +1,6 @@
 package io.highwater.broker.api.fetch;
 
+import java.util.Set;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
@@ -7,10 +8,13 @@ import org.apache.kafka.common.requests.FetchResponse;
 /** One partition of a session: the last request for it, and the last response. Guarded by its {@link FetchSession}. */
 final class SessionPartition {
     private static final long NEVER_TOLD = -1;
+    private static final Set<Errors> UNREADABLE =
+            Set.of(Errors.UNKNOWN_TOPIC_ID, Errors.UNKNOWN_TOPIC_OR_PARTITION, Errors.TOPIC_AUTHORIZATION_FAILED);
 
     private RequestedPartition wanted;
     private long toldHighWatermark = NEVER_TOLD;
     private long toldLogStartOffset = NEVER_TOLD;
+    private boolean isUnreadable;
 
     SessionPartition(RequestedPartition wanted) {
         this.wanted = wanted;
@@ -22,6 +26,11 @@ final class SessionPartition {
 
     void want(RequestedPartition now) {
         wanted = now;
+    }
+
+    /** Whether the last response said that the partition is unknown or forbidden. */
+    boolean isUnreadable() {
+        return isUnreadable;
     }
 
     /** Stores a response. Returns whether it must be sent, because something has changed. */
@@ -36,6 +45,7 @@ final class SessionPartition {
                 || refused
                 || lacks(answer.highWatermark())
                 || keepsDeletedRecords(answer.logStartOffset());
+        isUnreadable = refused && UNREADABLE.contains(Errors.forCode(answer.errorCode()));
         toldLogStartOffset = answer.logStartOffset();
         // Errors are always sent, and also the first response after one. A follower that must truncate its log ignores
         // the rest of the response, so the high watermark must be sent again. Otherwise it would not know it before the

@@ -144,11 +144,14 @@ final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData> {
         return all;
     }
 
-    private static List<SharePartitionId> added(ShareRequest share, ShareFetchRequestData body) {
-        return body.topics().stream()
-                .flatMap(topic -> topic.partitions().stream()
-                        .map(partition -> share.id(topic.topicId(), partition.partitionIndex())))
-                .toList();
+    private static Map<SharePartitionId, Boolean> added(ShareRequest share, ShareFetchRequestData body) {
+        Map<SharePartitionId, Boolean> added = new LinkedHashMap<>();
+        for (ShareFetchRequestData.FetchTopic topic : body.topics()) {
+            for (ShareFetchRequestData.FetchPartition partition : topic.partitions()) {
+                added.computeIfAbsent(share.id(topic.topicId(), partition.partitionIndex()), share::isReadable);
+            }
+        }
+        return added;
     }
 
     private static List<SharePartitionId> forgotten(ShareRequest share, ShareFetchRequestData body) {

@@ -53,7 +53,8 @@ final class ShareRequest {
         }
         this.services = services;
         this.request = request;
-        this.member = new Member(group, memberId);
+        // Each partition of a session keeps the id, so all requests must share one copy of it.
+        this.member = new Member(group.intern(), memberId);
         this.settings = services.broker().settings().apply(group);
     }
 
@@ -67,6 +68,12 @@ final class ShareRequest {
 
     SharePartitionId id(Uuid topicId, int partition) {
         return new SharePartitionId(member.group(), topicId, partition);
+    }
+
+    /** Whether the partition exists and the client may read it. May ask the authorizer. */
+    boolean isReadable(SharePartitionId id) {
+        return topicErrors.computeIfAbsent(id.topicId(), this::checkTopic) == Errors.NONE
+                && services.image().get().partition(id.topicId(), id.partition()) != null;
     }
 
     /** The replica that leads here, if the client may read it. May ask the authorizer. */

@@ -9,17 +9,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** The partitions that one member of a share group fetches from this broker. Any thread; guarded by itself. */
 final class ShareSession {
+    /** So many characters of a group id need the heap of one partition. */
+    private static final int ID_CHARS_PER_PARTITION = 256;
+
     private final String member;
+    private final SessionUse use;
 
-    /** Of all sessions. */
-    private final AtomicLong partitionCount;
+    private Map<SharePartitionId, Entry> partitions = new LinkedHashMap<>();
 
-    private final Map<SharePartitionId, Entry> partitions = new LinkedHashMap<>();
+    /** A map keeps the table of its largest size, which no room counts. So it is replaced after many removals. */
+    private int removals;
+
     private Runnable endWait = () -> {};
     private boolean closed;
 
@@ -27,32 +31,49 @@ final class ShareSession {
         /** False once the member has dropped it. It stays while the member holds records of it. */
         boolean isFetched;
 
+        SessionRoom room = SessionRoom.UNREADABLE;
+
         @Nullable
         SharePartition joined;
     }
 
-    ShareSession(String member, AtomicLong partitionCount) {
-        this.member = member;
-        this.partitionCount = partitionCount;
+    /** @param total of all sessions */
+    ShareSession(ShareSessions.Member member, SessionUse total) {
+        this.member = member.id();
+        this.use = new SessionUse(total);
+        use.add(SessionRoom.SESSIONS, 1);
+        use.add(SessionRoom.UNREADABLE, member.group().length() / ID_CHARS_PER_PARTITION);
+    }
+
+    /** Takes no lock. */
+    long used(SessionRoom room) {
+        return use.of(room);
     }
 
     /**
-     * Changes the partitions to fetch, and returns how many are new.
+     * Changes the partitions to fetch, and returns whether some are new.
      *
      * @param isFull whether {@code added} replaces all earlier ones
+     * @param added each with whether it exists and the member may read it
      */
-    synchronized int update(boolean isFull, List<SharePartitionId> added, List<SharePartitionId> forgotten) {
+    synchronized boolean update(
+            boolean isFull, Map<SharePartitionId, Boolean> added, List<SharePartitionId> forgotten) {
         if (closed) {
-            return 0;
+            return false;
         }
         int before = partitions.size();
         if (isFull) {
             partitions.values().forEach(entry -> entry.isFetched = false);
         }
-        added.forEach(id -> partitions.computeIfAbsent(id, none -> new Entry()).isFetched = true);
+        added.forEach((id, isReadable) -> {
+            Entry entry = partitions.computeIfAbsent(id, none -> newEntry());
+            entry.isFetched = true;
+            if (isReadable) {
+                countAsReadable(entry);
+            }
+        });
         forgotten.stream().map(partitions::get).filter(Objects::nonNull).forEach(entry -> entry.isFetched = false);
-        partitionCount.addAndGet((long) partitions.size() - before);
-        return partitions.size() - before;
+        return partitions.size() > before;
     }
 
     /** The partitions to fetch. Leaves those that were dropped and are not needed for acknowledgements any more. */
@@ -66,7 +87,12 @@ final class ShareSession {
             } else if (joined == null || !joined.isAnyHeldBy(member)) {
                 leave(next.getValue());
                 each.remove();
+                removals++;
             }
+        }
+        if (removals > partitions.size()) {
+            partitions = new LinkedHashMap<>(partitions);
+            removals = 0;
         }
         return fetched;
     }
@@ -79,6 +105,7 @@ final class ShareSession {
         }
         // A former session of the member may have left it after this one has joined.
         if (entry.joined == null || !entry.joined.has(member)) {
+            countAsReadable(entry);
             entry.joined = all.join(id.group(), partition, member);
         }
         return entry.joined;
@@ -95,11 +122,26 @@ final class ShareSession {
         closed = true;
         partitions.values().forEach(this::leave);
         partitions.clear();
+        use.clear();
         endWait.run();
     }
 
+    private Entry newEntry() {
+        Entry entry = new Entry();
+        use.add(entry.room, 1);
+        return entry;
+    }
+
+    private void countAsReadable(Entry entry) {
+        if (entry.room != SessionRoom.PARTITIONS) {
+            use.add(entry.room, -1);
+            entry.room = SessionRoom.PARTITIONS;
+            use.add(entry.room, 1);
+        }
+    }
+
     private void leave(Entry entry) {
-        partitionCount.decrementAndGet();
+        use.add(entry.room, -1);
         if (entry.joined != null) {
             entry.joined.leave(member);
         }

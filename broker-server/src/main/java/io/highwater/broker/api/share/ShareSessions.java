@@ -1,6 +1,7 @@
 package io.highwater.broker.api.share;
 
 import io.highwater.broker.api.Client;
+import io.highwater.broker.api.share.SessionEviction.Claim;
 import io.highwater.broker.metrics.SeriesSource;
 import io.highwater.broker.metrics.SeriesWriter;
 import io.highwater.coordination.share.SharePartitionId;
@@ -10,12 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of share consumers. One ends with its last request or with its connection; none is evicted. Any thread.
+ * The sessions of share consumers. One ends with its last request, with its connection, or by {@link SessionEviction}.
+ * Any thread.
  */
 public final class ShareSessions implements SeriesSource {
     static final int OPENING_EPOCH = 0;
@@ -28,7 +29,7 @@ public final class ShareSessions implements SeriesSource {
 
     private final int maxSessions;
     private final long maxPartitions;
-    private final AtomicLong partitionCount = new AtomicLong();
+    private final SessionUse total = new SessionUse(null);
 
     /** Guarded by this, which is never held while a session is called. */
     private final Map<Member, Open> sessions = new HashMap<>();
@@ -39,7 +40,7 @@ public final class ShareSessions implements SeriesSource {
     /** A member of a group. */
     record Member(String group, String id) {}
 
-    private record Open(ShareSession session, String connectionId, int nextEpoch) {}
+    private record Open(ShareSession session, String principal, String connectionId, int nextEpoch) {}
 
     /** @param maxSessions {@code group.share.max.share.sessions} */
     public ShareSessions(int maxSessions, long heapBytes) {
@@ -50,23 +51,31 @@ public final class ShareSessions implements SeriesSource {
     /**
      * The session of a request. A new one takes over the records that the member holds.
      *
-     * @throws ApiException if there is none, no room for it, or the epoch is not the next one
+     * @throws ApiException if there is none, or the epoch is not the next one
      */
     ShareSession of(Member member, int epoch, Client client) {
         return epoch == OPENING_EPOCH ? open(member, client) : advance(member, epoch);
     }
 
-    /** @throws ApiException if there is no room for the partitions; then the session is closed */
+    /**
+     * Changes the partitions of a session, and makes room for it. Follows {@link #of} in each ShareFetch.
+     *
+     * @param added each with whether it exists and the member may read it
+     * @throws ApiException if there is no room for the session or its partitions; then the session is closed
+     */
     void update(
             Member member,
             ShareSession session,
             int epoch,
-            List<SharePartitionId> added,
+            Map<SharePartitionId, Boolean> added,
             List<SharePartitionId> forgotten) {
-        if (session.update(epoch == OPENING_EPOCH, added, forgotten) > 0 && partitionCount.get() > maxPartitions) {
-            close(member);
-            throw Errors.SHARE_SESSION_LIMIT_REACHED.exception(
-                    "The heap of the broker has room for " + maxPartitions + " partitions in all share sessions.");
+        boolean opens = epoch == OPENING_EPOCH;
+        if (opens) {
+            makeRoom(SessionRoom.SESSIONS, member, session);
+        }
+        if (session.update(opens, added, forgotten) || opens) {
+            makeRoom(SessionRoom.UNREADABLE, member, session);
+            makeRoom(SessionRoom.PARTITIONS, member, session);
         }
     }
 
@@ -83,12 +92,8 @@ public final class ShareSessions implements SeriesSource {
         boolean isNewConnection;
         synchronized (this) {
             Open former = remove(member);
-            if (former == null && sessions.size() >= maxSessions) {
-                throw Errors.SHARE_SESSION_LIMIT_REACHED.exception(
-                        "The broker has group.share.max.share.sessions=" + maxSessions + " share sessions.");
-            }
-            session = former == null ? new ShareSession(member.id(), partitionCount) : former.session();
-            sessions.put(member, new Open(session, connectionId, 1));
+            session = former == null ? new ShareSession(member, total) : former.session();
+            sessions.put(member, new Open(session, client.caller().principal().toString(), connectionId, 1));
             isNewConnection = !byConnection.containsKey(connectionId);
             byConnection.computeIfAbsent(connectionId, none -> new HashSet<>()).add(member);
         }
@@ -96,6 +101,42 @@ public final class ShareSessions implements SeriesSource {
             client.closed().onComplete(done -> removeAll(connectionId).forEach(ShareSession::close));
         }
         return session;
+    }
+
+    private void makeRoom(SessionRoom room, Member member, ShareSession session) {
+        long max = room == SessionRoom.SESSIONS ? maxSessions : maxPartitions;
+        while (total.of(room) > max && session.used(room) > 0) {
+            Member evicted = toEvict(room, member);
+            close(evicted);
+            if (evicted.equals(member)) {
+                throw Errors.SHARE_SESSION_LIMIT_REACHED.exception(limitOf(room));
+            }
+        }
+    }
+
+    private Member toEvict(SessionRoom room, Member newcomer) {
+        Map<Member, Claim> claims = new HashMap<>();
+        synchronized (this) {
+            sessions.forEach((member, open) -> claims.put(
+                    member,
+                    new Claim(
+                            member,
+                            open.principal(),
+                            open.connectionId(),
+                            open.session().used(room))));
+        }
+        Claim own = claims.get(newcomer);
+        return own == null ? newcomer : SessionEviction.choose(List.copyOf(claims.values()), own);
+    }
+
+    private String limitOf(SessionRoom room) {
+        String heap = "The heap of the broker has room for " + maxPartitions;
+        return switch (room) {
+            case SESSIONS -> "The broker has group.share.max.share.sessions=" + maxSessions + " share sessions.";
+            case PARTITIONS -> heap + " partitions in all share sessions.";
+            case UNREADABLE ->
+                heap + " unknown or forbidden partitions in all share sessions. A long group id counts as several.";
+        };
     }
 
     private synchronized ShareSession advance(Member member, int epoch) {
@@ -108,7 +149,7 @@ public final class ShareSessions implements SeriesSource {
                     "The next epoch of the share session is " + open.nextEpoch() + ", not " + epoch + ".");
         }
         int next = open.nextEpoch() == Integer.MAX_VALUE ? 1 : open.nextEpoch() + 1;
-        sessions.put(member, new Open(open.session(), open.connectionId(), next));
+        sessions.put(member, new Open(open.session(), open.principal(), open.connectionId(), next));
         return open.session();
     }
 
@@ -135,6 +176,6 @@ public final class ShareSessions implements SeriesSource {
         out.gauge(CACHE + "sharesessionscount", "Open sessions of share consumers")
                 .sample((long) size());
         out.gauge(CACHE + "sharepartitionscount", "Partitions in all share sessions together")
-                .sample(partitionCount.get());
+                .sample(total.of(SessionRoom.PARTITIONS));
     }
 }

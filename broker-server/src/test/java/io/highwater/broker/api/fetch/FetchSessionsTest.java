@@ -14,6 +14,8 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class FetchSessionsTest {
     private final AtomicLong nowMs = new AtomicLong();
@@ -192,6 +194,35 @@ class FetchSessionsTest {
 
         assertThat(sessions.create(false, false, wanted(1))).isNotNull();
         assertThat(sessions.partitions()).isOne();
+    }
+
+    @Test
+    void longTopicNamesCountAtTheirSize() {
+        FetchSession session = create(false, 1);
+        String name = "n".repeat(32_000);
+
+        session.update(
+                1,
+                false,
+                IntStream.range(0, (int) FetchSessions.MAX_PARTITIONS / 500)
+                        .mapToObj(i -> new RequestedPartition(name, Uuid.ZERO_UUID, i, 0, 1, -1, -1, -1, 0))
+                        .toList(),
+                List.of());
+        sessions.touch(session);
+
+        assertThat(sessions.find(session.id())).isNull();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNKNOWN_TOPIC_ID", "UNKNOWN_TOPIC_OR_PARTITION", "TOPIC_AUTHORIZATION_FAILED"})
+    void aSessionOfUnknownOrForbiddenPartitionsGivesWayAtOnce(Errors error) {
+        FetchSession reading = create(false, 1);
+        FetchSession refused = create(false, 3);
+        refused.wanted().forEach(partition -> refused.tell(partition, answer(-1, -1, error)));
+
+        assertThat(sessions.create(false, false, wanted(1))).isNotNull();
+        assertThat(sessions.find(reading.id())).isSameAs(reading);
+        assertThat(sessions.find(refused.id())).isNull();
     }
 
     private FetchSession create(boolean privileged, int partitions) {

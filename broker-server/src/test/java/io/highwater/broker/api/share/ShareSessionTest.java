@@ -11,8 +11,8 @@ import io.highwater.coordination.delivery.DeliveryLimits;
 import io.highwater.coordination.share.SharePartitionId;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,10 +29,10 @@ class ShareSessionTest {
         try (PartitionRoom room = new PartitionRoom(directory)) {
             Partition partition = room.alone();
             var id = new SharePartitionId("group", partition.topicId(), 0);
-            ShareSession former = new ShareSession(MEMBER, new AtomicLong());
-            ShareSession next = new ShareSession(MEMBER, new AtomicLong());
+            ShareSession former = new ShareSession(new ShareSessions.Member("group", MEMBER), new SessionUse(null));
+            ShareSession next = new ShareSession(new ShareSessions.Member("group", MEMBER), new SessionUse(null));
             for (ShareSession session : List.of(former, next)) {
-                session.update(true, List.of(id), List.of());
+                session.update(true, Map.of(id, true), List.of());
                 session.joined(id, partition, all);
             }
 
