@@ -79,12 +79,17 @@ public final class StateLimit implements SeriesSource {
      * @param existing the partitions of the cluster now, which may have changed since they were counted
      */
     public synchronized boolean reservePartitions(long added, long existing) {
-        long uncounted = existing - counts.partitions() + reservedPartitions + added;
-        if (added > 0 && !fits(StateKind.PARTITIONS, uncounted * StateCounts.NEW_PARTITION_BYTES)) {
+        if (!hasRoomForPartitions(added, existing)) {
             return false;
         }
         reservedPartitions += added;
         return true;
+    }
+
+    /** Whether {@link #reservePartitions} would succeed. */
+    public synchronized boolean hasRoomForPartitions(long added, long existing) {
+        long uncounted = existing - counts.partitions() + reservedPartitions + added;
+        return added <= 0 || fits(StateKind.PARTITIONS, uncounted * StateCounts.NEW_PARTITION_BYTES);
     }
 
     /** The controller has answered. */

@@ -6,9 +6,11 @@ import io.highwater.broker.limits.StateKind;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.TopicView;
+import io.highwater.controlplane.access.Access;
 import java.util.Collection;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
@@ -19,7 +21,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Refuses requests for more partitions than the {@link StateLimit} has room for. The controller still validates them, so
- * that a client learns first that its topic exists, or that it has no right to create one.
+ * that a client learns first that its topic exists, or that it has no right to create one. Only what the client may
+ * create is reserved. The rest must fit too, because the controller has the last word on rights.
  */
 public final class PartitionAdmission {
     private final StateLimit limit;
@@ -34,8 +37,14 @@ public final class PartitionAdmission {
 
     ApiHandler<CreateTopicsRequestData> ofTopics(ApiHandler<CreateTopicsRequestData> handler) {
         return (request, body) -> {
-            long added = added(body.topics());
-            if (reserve(added)) {
+            boolean mayCreateAny = request.wouldAllow(Access.toCluster(AclOperation.CREATE));
+            long added = body.validateOnly()
+                    ? 0
+                    : added(body.topics().stream()
+                            .filter(topic -> mayCreateAny
+                                    || request.wouldAllow(Access.toTopic(AclOperation.CREATE, topic.name())))
+                            .toList());
+            if (fits(added(body.topics())) && reserve(added)) {
                 return handler.handle(request, body).andThen(done -> release(added));
             }
             return handler.handle(request, body.setValidateOnly(true)).map(response -> {
@@ -53,8 +62,13 @@ public final class PartitionAdmission {
 
     ApiHandler<CreatePartitionsRequestData> ofPartitions(ApiHandler<CreatePartitionsRequestData> handler) {
         return (request, body) -> {
-            long added = body.topics().stream().mapToLong(this::addedTo).sum();
-            if (reserve(added)) {
+            long added = body.validateOnly()
+                    ? 0
+                    : body.topics().stream()
+                            .filter(topic -> request.wouldAllow(Access.toTopic(AclOperation.ALTER, topic.name())))
+                            .mapToLong(this::addedTo)
+                            .sum();
+            if (fits(body.topics().stream().mapToLong(this::addedTo).sum()) && reserve(added)) {
                 return handler.handle(request, body).andThen(done -> release(added));
             }
             return handler.handle(request, body.setValidateOnly(true)).map(response -> {
@@ -91,6 +105,10 @@ public final class PartitionAdmission {
 
     String refuse() {
         return limit.refuse(StateKind.PARTITIONS);
+    }
+
+    private boolean fits(long added) {
+        return limit.hasRoomForPartitions(added, image.get().partitionCount());
     }
 
     private long addedTo(CreatePartitionsTopic wanted) {
