@@ -3,6 +3,7 @@ package io.highwater.coordination.group;
 import com.yammer.metrics.core.Gauge;
 import com.yammer.metrics.core.MetricsRegistry;
 import io.highwater.coordination.history.GroupHistory;
+import io.highwater.coordination.pattern.PatternLimits;
 import io.highwater.coordination.runtime.Coordinator;
 import io.highwater.coordination.runtime.CoordinatorMetric;
 import io.highwater.coordination.runtime.StateTopic;
@@ -283,6 +284,13 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     /** Heartbeat, join and leave of KIP-848. */
     public CompletableFuture<ConsumerGroupHeartbeatResponseData> consumerGroupHeartbeat(
             GroupRequestContext caller, ConsumerGroupHeartbeatRequestData request) {
+        String excess =
+                request.subscribedTopicRegex() == null ? null : PatternLimits.excess(request.subscribedTopicRegex());
+        if (excess != null) {
+            return CompletableFuture.completedFuture(new ConsumerGroupHeartbeatResponseData()
+                    .setErrorCode(Errors.INVALID_REGULAR_EXPRESSION.code())
+                    .setErrorMessage("The pattern of the subscription is too large: " + excess + "."));
+        }
         history.onEpochHeartbeat(request.groupId(), request.memberId(), request.memberEpoch());
         return ask(service -> service.consumerGroupHeartbeat(caller.asContext(), request));
     }

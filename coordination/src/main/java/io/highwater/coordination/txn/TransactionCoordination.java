@@ -53,6 +53,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
     private final TransactionSettings settings;
     private final TransactionMarkers markers;
     private final LongSupplier producerIds;
+    private final PatternSearches searches = new PatternSearches();
     private final Supplier<TransactionVersion> clusterVersion;
 
     /** The latest one of each partition; empty if another broker leads it now. */
@@ -113,6 +114,12 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
 
     private CompletableFuture<Void> complete(String id, TransactionState decided) {
         return write("CompleteTransaction", id, shard -> shard.complete(id, decided));
+    }
+
+    @Override
+    public void close() {
+        searches.close();
+        super.close();
     }
 
     // -- requests
@@ -282,20 +289,18 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
 
     /** The transactional ids coordinated here that pass the filters of the request. */
     public CompletableFuture<ListTransactionsResponseData> list(ListTransactionsRequestData request) {
-        TransactionListing listing;
-        try {
-            listing = new TransactionListing(request, System.currentTimeMillis());
-        } catch (IllegalArgumentException e) {
-            return CompletableFuture.completedFuture(
-                    new ListTransactionsResponseData().setErrorCode(Errors.INVALID_REGULAR_EXPRESSION.code()));
-        }
-        if (!isInUse()) {
-            return CompletableFuture.completedFuture(listing.answer(List.of()));
-        }
-        return readAll("ListTransactions", (shard, committedOffset) -> shard.all(committedOffset))
-                .thenApply(listing::answer)
-                .exceptionally(failure -> new ListTransactionsResponseData()
-                        .setErrorCode(errorOf(failure).code()));
+        long nowMs = System.currentTimeMillis();
+        CompletableFuture<ListTransactionsResponseData> listed = TransactionListing.hasPattern(request)
+                ? searches.run(() -> new TransactionListing(request, nowMs).answer(allIds().join()))
+                : allIds().thenApply(new TransactionListing(request, nowMs)::answer);
+        return listed.exceptionally(failure ->
+                new ListTransactionsResponseData().setErrorCode(errorOf(failure).code()));
+    }
+
+    private CompletableFuture<List<Map<String, TransactionState>>> allIds() {
+        return isInUse()
+                ? readAll("ListTransactions", (shard, committedOffset) -> shard.all(committedOffset))
+                : CompletableFuture.completedFuture(List.of());
     }
 
     /**

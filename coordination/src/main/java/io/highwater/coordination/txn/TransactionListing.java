@@ -2,12 +2,15 @@ package io.highwater.coordination.txn;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.highwater.coordination.pattern.PatternLimits;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidRegularExpression;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicData;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
@@ -19,33 +22,49 @@ final class TransactionListing {
     /** States that Kafka knows and never has in its log: they match nothing, but are no mistake of the caller's. */
     private static final Set<String> MEMORY_ONLY = Set.of("Dead", "PrepareEpochFence");
 
+    /** For matching all ids. */
+    private static final long MAX_MATCHING_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final Set<String> states;
     private final Set<Long> producerIds;
     private final long longerThanMs;
     private final @Nullable Pattern pattern;
     private final long nowMs;
 
-    /** @throws IllegalArgumentException if the pattern is no regular expression */
+    /** @throws InvalidRegularExpression if the pattern is invalid or too large */
     TransactionListing(ListTransactionsRequestData request, long nowMs) {
         this.states = Set.copyOf(request.stateFilters());
         this.producerIds = Set.copyOf(request.producerIdFilters());
         this.longerThanMs = request.durationFilter();
-        this.pattern = patternOf(request.transactionalIdPattern());
+        this.pattern = hasPattern(request) ? compile(request.transactionalIdPattern()) : null;
         this.nowMs = nowMs;
     }
 
-    private static @Nullable Pattern patternOf(@Nullable String text) {
+    static boolean hasPattern(ListTransactionsRequestData request) {
+        return request.transactionalIdPattern() != null
+                && !request.transactionalIdPattern().isEmpty();
+    }
+
+    private static Pattern compile(String text) {
+        String excess = PatternLimits.excess(text);
+        if (excess != null) {
+            throw new InvalidRegularExpression(excess);
+        }
         try {
-            return text == null || text.isEmpty() ? null : Pattern.compile(text);
+            return Pattern.compile(text);
         } catch (PatternSyntaxException e) {
-            throw new IllegalArgumentException(e);
+            throw new InvalidRegularExpression(e.getDescription());
         }
     }
 
     /** @param shards the ids of each partition */
     ListTransactionsResponseData answer(Collection<Map<String, TransactionState>> shards) {
         List<ListTransactionsResponseData.TransactionState> listed = new ArrayList<>();
+        long startNanos = System.nanoTime();
         shards.forEach(shard -> shard.forEach((id, state) -> {
+            if (pattern != null && System.nanoTime() - startNanos > MAX_MATCHING_NANOS) {
+                throw new InvalidRegularExpression("it takes too long to match");
+            }
             if (includes(id, state)) {
                 listed.add(new ListTransactionsResponseData.TransactionState()
                         .setTransactionalId(id)

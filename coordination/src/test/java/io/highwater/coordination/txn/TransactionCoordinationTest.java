@@ -33,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests and answers, over the library's runtime and a log in memory. */
 class TransactionCoordinationTest {
@@ -191,7 +192,12 @@ class TransactionCoordinationTest {
                 new ListTransactionsRequestData().setStateFilters(List.of("Ongoing", "Dead", "Sleeping"))));
 
         assertThat(listed.unknownStateFilters()).containsExactly("Sleeping");
-        assertThat(get(coordinator.list(new ListTransactionsRequestData().setTransactionalIdPattern("(")))
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"(", "((a?){1000}){100}", "((a{1000}){1000}){1000}"})
+    void refusesAPatternThatIsInvalidOrTooLarge(String pattern) {
+        assertThat(get(coordinator.list(new ListTransactionsRequestData().setTransactionalIdPattern(pattern)))
                         .errorCode())
                 .isEqualTo(Errors.INVALID_REGULAR_EXPRESSION.code());
     }

@@ -2,6 +2,7 @@ package io.highwater.broker.api.configs;
 
 import io.highwater.broker.config.Setting;
 import io.highwater.broker.config.SettingTable;
+import io.highwater.coordination.pattern.PatternLimits;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -61,6 +62,10 @@ final class ClientMetricsChanges {
         boolean fine = propertyAndExpression.length == 2
                 && !propertyAndExpression[1].isEmpty()
                 && CLIENT_PROPERTIES.contains(propertyAndExpression[0].trim());
+        String excess = fine ? PatternLimits.excessWithBacktracking(propertyAndExpression[1]) : null;
+        if (excess != null) {
+            throw new RefusedException(Errors.INVALID_CONFIG, "A client matching pattern is too large: " + excess);
+        }
         try {
             fine = fine && Pattern.compile(propertyAndExpression[1].trim()) != null;
         } catch (PatternSyntaxException e) {

@@ -1,6 +1,7 @@
 package io.highwater.broker.observe.telemetry;
 
 import io.highwater.controlplane.ClusterImage;
+import io.highwater.coordination.pattern.PatternLimits;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -50,6 +51,10 @@ final class Subscriptions {
             String[] parts = condition.split("=", 2);
             if (parts.length != 2) {
                 throw new IllegalArgumentException("match has no pattern in " + condition);
+            }
+            String excess = PatternLimits.excessWithBacktracking(parts[1]);
+            if (excess != null) {
+                throw new IllegalArgumentException("a pattern of match is too large: " + excess);
             }
             match.put(parts[0].trim(), Pattern.compile(parts[1].trim()));
         }

@@ -135,6 +135,7 @@ class AlterConfigsHandlersTest {
                 arguments(metrics, "m", "match", "client_id", config, "Illegal client matching pattern: client_id"),
                 arguments(metrics, "m", "match", "client_id=", config, "Illegal client matching pattern"),
                 arguments(metrics, "m", "metrics", "a,,b", config, "empty"),
+                arguments(metrics, "m", "match", "client_id=(a?|b?){50}x", config, "pattern is too large"),
                 arguments(metrics, "m", "match", "shoe_size=9", config, "Illegal client matching pattern"),
                 arguments(metrics, "m", "match", "client_id=[", config, "Illegal client matching pattern"),
                 arguments(ConfigResource.Type.UNKNOWN, "x", "a", "1", request, "cannot be changed"));

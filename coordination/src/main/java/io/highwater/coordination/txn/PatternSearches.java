@@ -1,0 +1,38 @@
+package io.highwater.coordination.txn;
+
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The thread that compiles and matches the patterns of ListTransactions. Any client may send one, so a slow pattern must
+ * delay neither an event loop nor a transaction. Any thread.
+ */
+final class PatternSearches implements AutoCloseable {
+    private static final int MAX_WAITING = 100;
+
+    private final ThreadPoolExecutor thread =
+            new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), task -> {
+                Thread daemon = new Thread(task, "transaction-coordinator-patterns");
+                daemon.setDaemon(true);
+                return daemon;
+            });
+
+    /** If too many wait, it fails with an error after which clients ask again. */
+    <T> CompletableFuture<T> run(Supplier<T> search) {
+        try {
+            return CompletableFuture.supplyAsync(search, thread);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(Errors.COORDINATOR_LOAD_IN_PROGRESS.exception());
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdown();
+    }
+}
