@@ -75,6 +75,39 @@ public final class LogMaintenance {
         });
     }
 
+    /**
+     * Begins a new segment if this replica leads and its active one is larger. Returns whether it has; not if the files
+     * cannot be created, for example on a full disk.
+     */
+    public boolean rollIfLeaderHasMore(int sizeBytes) {
+        long baseOffset = log.segmentBaseOffset(log.logEndOffset());
+        if (log.tiering().bytesBehind(baseOffset) <= sizeBytes
+                || tasks.directory().refusesRecords()) {
+            return false;
+        }
+        try {
+            log.preparation().run(() -> tryToRoll(baseOffset));
+        } catch (IOException | UncheckedIOException e) {
+            if (log.isBroken()) {
+                tasks.directory().failed(log, e instanceof UncheckedIOException unchecked ? unchecked.getCause() : e);
+            }
+            return false;
+        }
+        return log.segmentBaseOffset(log.logEndOffset()) > baseOffset;
+    }
+
+    private void tryToRoll(long baseOffset) {
+        lock.change((role, nowMs) -> {
+            try {
+                boolean hasRolled = role.leader() != null
+                        && log.tryRollBehind(baseOffset, services.clock().wallMs());
+                return hasRolled ? Completions.NOTHING : null;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
     /** Flushes the log if {@code flush.ms} has passed, or a flush for {@code flush.messages} was not done. */
     public void flushIfDue() throws IOException {
         if (!hadFlushLimit) {

@@ -100,6 +100,11 @@ public final class PartitionReads {
                 FetchOutcome.NO_OTHER);
     }
 
+    /** No records, and the last watermarks; also after the replica has stopped. */
+    public FetchOutcome nothing() {
+        return withWatermarks(Errors.NONE, NOTHING, null);
+    }
+
     /**
      * No records: the watermarks, and {@code replicaId} as the better replica to read from. {@code currentLeaderEpoch}
      * is the reader's, or -1.

@@ -321,6 +321,11 @@ public final class Partitions implements ImageListener, AutoCloseable {
         return moves.start(partition, destination);
     }
 
+    /** The leaders that stop for a moment at the end of a {@link #move}. */
+    public MovePauses movePauses() {
+        return moves.pauses();
+    }
+
     /** The log directories. */
     public List<DirectoryView> directories() {
         return directories.all().stream()

@@ -20,15 +20,20 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Moves replicas from one log directory of this broker to another. Complete segments are copied while the replica is in
- * use. Then the replica stops while the rest is copied, at most one segment, and refuses requests with
- * NOT_LEADER_OR_FOLLOWER, so that clients try again. The old files stay until the copy is complete, so a crash loses
- * nothing.
+ * use. Then the replica stops while the rest is copied; the clients of a leader wait for that, see {@link MovePauses}.
+ * The old files stay until the copy is complete, so a crash loses nothing.
  *
  * <p>Any thread can start a move; {@code num.replica.alter.log.dirs.threads} do the copying, and other moves wait for
  * them. While the replica is stopped, {@link ReplicaWork} delays new metadata for it.
  */
 final class ReplicaMoves {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaMoves.class);
+
+    /** A leader with a larger active segment closes it first, so that its clients wait for less to be copied. */
+    static final int MAX_REST_BYTES = 16 << 20;
+
+    /** Producers may be faster than the copy. */
+    private static final int MAX_ROLLS = 3;
 
     private final PartitionMap map;
     private final DataDirectories directories;
@@ -37,7 +42,9 @@ final class ReplicaMoves {
     private final ReplicaPlacement placement;
     private final ReplicaStore store;
     private final ReplicaReopening reopening;
+    private final ReplicaWork work;
     private final Executor applier;
+    private final MovePauses pauses = new MovePauses();
 
     /** Guarded by this. */
     private final Map<TopicPartition, Move> moves = new HashMap<>();
@@ -55,6 +62,7 @@ final class ReplicaMoves {
         this.placement = shared.placement();
         this.store = store;
         this.reopening = reopening;
+        this.work = shared.work();
         this.applier = applier;
     }
 
@@ -105,6 +113,10 @@ final class ReplicaMoves {
                         Math.max(
                                 0, move.partition().logEndOffset() - move.copy().copiedTo())))
                 .toList();
+    }
+
+    MovePauses pauses() {
+        return pauses;
     }
 
     /** Cancels all moves, because the broker stops. */
@@ -158,17 +170,37 @@ final class ReplicaMoves {
         while (restBytes > 0 && !stop.getAsBoolean()) {
             restBytes -= throttle.await(restBytes, stop);
         }
-        if (!stop.getAsBoolean()) {
+        int rolls = 0;
+        while (!stop.getAsBoolean()) {
             move.copy().copyFull(bytes -> stop.getAsBoolean() ? 0 : bytes);
+            if (rolls++ == MAX_ROLLS || !move.partition().maintenance().rollIfLeaderHasMore(MAX_REST_BYTES)) {
+                break;
+            }
         }
         if (isOver(move)) {
             discard(move);
-            return;
+        } else if (move.partition().role().leading()) {
+            MovePauses.Pause pause = pauses.begin(move.partition());
+            pause.drained().join();
+            finishLater(move, () -> pauses.end(pause));
+        } else {
+            finishLater(move, () -> {});
         }
+    }
+
+    /** Calls {@code then} in any case, when the replica has its role again or cannot get it. */
+    private void finishLater(Move move, Runnable then) {
         try {
-            applier.execute(() -> finish(move));
+            applier.execute(() -> {
+                try {
+                    finish(move);
+                } finally {
+                    work.ended(move.name()).onComplete(ended -> then.run());
+                }
+            });
         } catch (RejectedExecutionException e) {
             discard(move);
+            then.run();
         }
     }
 

@@ -69,6 +69,23 @@ class ReplicaMovesTest {
     }
 
     @Test
+    void aLeaderCopiesALargeActiveSegmentBeforeItStops() throws Exception {
+        try (TestNode node = new TestNode(dir("a"), dir("b"))) {
+            node.create("orders", 1, node.partitions.directories().get(0).id());
+            while (hosted(node).log().sizeBytes() <= ReplicaMoves.MAX_REST_BYTES) {
+                produce(node, "x".repeat(1_000_000));
+            }
+            long endOffset = hosted(node).logEndOffset();
+
+            node.partitions.move(ORDERS, dir("b"));
+            awaitIn(node, 1);
+
+            assertThat(hosted(node).log().segmentBaseOffset(endOffset)).isEqualTo(endOffset);
+            assertThat(hosted(node).highWatermark()).isEqualTo(endOffset);
+        }
+    }
+
+    @Test
     void knownDamageMovesAlong() throws Exception {
         try (TestNode node = new TestNode(dir("a"), dir("b"))) {
             node.configure("orders", Map.of("internal.segment.bytes", "4096"));

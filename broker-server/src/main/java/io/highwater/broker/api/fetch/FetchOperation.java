@@ -9,6 +9,7 @@ import io.highwater.broker.partition.FetchSpec;
 import io.highwater.broker.partition.Isolation;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.quota.ReplicationThrottle;
+import io.highwater.broker.replicas.MovePauses;
 import io.highwater.broker.replicas.PartitionLookup;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -62,6 +63,9 @@ final class FetchOperation {
 
     /** Null unless a consumer wants records that are in tiered storage. */
     private @Nullable RemoteReads remote;
+
+    /** The end of a pause in which a partition had nothing for this fetch; null without one. */
+    private @Nullable CompletableFuture<Void> moved;
 
     private int bytesRead;
 
@@ -199,6 +203,9 @@ final class FetchOperation {
             FetchOutcome outcome = partition == null
                     ? FetchOutcome.refused(lookup.error())
                     : read(partition, i, Math.max(0, budget - bytesRead), again);
+            if (outcome.error() != Errors.NONE) {
+                outcome = unlessMoving(i, outcome);
+            }
             outcomes[i] = outcome;
             bytesRead += outcome.slice().sizeBytes();
             if (isUnknown(lookup.error())) {
@@ -216,6 +223,21 @@ final class FetchOperation {
                         || outcome.preferredReplica() != FetchOutcome.NO_OTHER;
             }
         }
+    }
+
+    /**
+     * A leader that changes its log directory has no records for consumers, instead of an error. A follower gets the
+     * error: it would take the watermark for a sign that its log agrees with the leader's.
+     */
+    private FetchOutcome unlessMoving(int at, FetchOutcome refusal) {
+        RequestedPartition one = wanted.get(at);
+        MovePauses.Pause pause = services.partitions().movePauses().of(one.topic(), one.topicId(), one.index());
+        boolean mayRead = lookups[at].error() == Errors.NONE || lookups[at].error() == Errors.NOT_LEADER_OR_FOLLOWER;
+        if (pause == null || !pause.replica().isGone() || !mayRead || !FetchRequest.isConsumer(replicaId)) {
+            return refusal;
+        }
+        moved = pause.ended();
+        return pause.replica().reads().nothing();
     }
 
     private void decide(boolean again) {
@@ -300,6 +322,9 @@ final class FetchOperation {
             remote.whenAnyHasRecords(delayed::wake);
         } else {
             delayed.park(body.maxWaitMs());
+        }
+        if (moved != null) {
+            var unused = moved.thenRun(delayed::wake);
         }
         if (FetchRequest.isValidBrokerId(replicaId)) {
             // This is how a follower says that it wants to fetch more partitions.

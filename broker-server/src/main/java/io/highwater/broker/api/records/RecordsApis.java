@@ -5,6 +5,7 @@ import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.coordinator.txn.TransactionVerifier;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.limits.StateLimit;
+import io.highwater.broker.replicas.MovePauses;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ClusterImage;
@@ -68,17 +69,23 @@ public final class RecordsApis {
             TransactionServices transactions) {
         PartitionsPerRequest named = new PartitionsPerRequest(image);
         ProducerAdmission admission = new ProducerAdmission(limit, partitions::hosted, Clock.SYSTEM::monotonicMs);
+        MovePauses pauses = partitions.movePauses();
         router.handle(
                         ApiKeys.PRODUCE,
                         ProduceRequestData.class,
                         named.limit(ProduceRequestData::topicData, TopicProduceData::partitionData)
                                 .and(AccessRule.all(RecordsApis::transactions)), // the handler checks the topics
-                        new ProduceHandler(
-                                partitions,
-                                image,
+                        new AwaitingMoves<>(
+                                pauses,
                                 batchWorkers,
-                                new TransactionCheck(partitions, transactions.verifier(), transactions.verifies()),
-                                admission))
+                                NamedPartitions::ofProduce,
+                                new ProduceHandler(
+                                        partitions,
+                                        image,
+                                        batchWorkers,
+                                        new TransactionCheck(
+                                                partitions, transactions.verifier(), transactions.verifies()),
+                                        admission)))
                 .handle(
                         ApiKeys.LIST_OFFSETS,
                         ListOffsetsRequestData.class,
@@ -87,7 +94,11 @@ public final class RecordsApis {
                                         ListOffsetsRequestData::topics,
                                         topic -> Access.toTopic(AclOperation.DESCRIBE, topic.name()),
                                         ListOffsetsResponseData::topics)),
-                        new ListOffsetsHandler(partitions, disk))
+                        new AwaitingMoves<>(
+                                pauses,
+                                batchWorkers,
+                                NamedPartitions::ofListOffsets,
+                                new ListOffsetsHandler(partitions, disk)))
                 .handle(
                         ApiKeys.OFFSET_FOR_LEADER_EPOCH,
                         OffsetForLeaderEpochRequestData.class,
@@ -98,7 +109,11 @@ public final class RecordsApis {
                                                         Access.toTopic(AclOperation.DESCRIBE, topic.topic()),
                                                 OffsetForLeaderEpochResponseData::topics)
                                         .unlessOnCluster(AclOperation.CLUSTER_ACTION)),
-                        new OffsetForLeaderEpochHandler(partitions, disk))
+                        new AwaitingMoves<>(
+                                pauses,
+                                batchWorkers,
+                                NamedPartitions::ofOffsetForLeaderEpoch,
+                                new OffsetForLeaderEpochHandler(partitions, disk)))
                 .handle(
                         ApiKeys.DELETE_RECORDS,
                         DeleteRecordsRequestData.class,
@@ -107,7 +122,11 @@ public final class RecordsApis {
                                         DeleteRecordsRequestData::topics,
                                         topic -> Access.toTopic(AclOperation.DELETE, topic.name()),
                                         DeleteRecordsResponseData::topics)),
-                        new DeleteRecordsHandler(partitions))
+                        new AwaitingMoves<>(
+                                pauses,
+                                batchWorkers,
+                                NamedPartitions::ofDeleteRecords,
+                                new DeleteRecordsHandler(partitions)))
                 .handle(
                         ApiKeys.DESCRIBE_PRODUCERS,
                         DescribeProducersRequestData.class,
@@ -116,7 +135,11 @@ public final class RecordsApis {
                                         DescribeProducersRequestData::topics,
                                         topic -> Access.toTopic(AclOperation.READ, topic.name()),
                                         DescribeProducersResponseData::topics)),
-                        new DescribeProducersHandler(partitions, disk))
+                        new AwaitingMoves<>(
+                                pauses,
+                                batchWorkers,
+                                NamedPartitions::ofDescribeProducers,
+                                new DescribeProducersHandler(partitions, disk)))
                 .handle(
                         ApiKeys.DESCRIBE_LOG_DIRS,
                         DescribeLogDirsRequestData.class,
