@@ -95,6 +95,36 @@ class RepairIT {
         eventually().untilAsserted(() -> assertThat(segment(1, "lost")).hasSameBinaryContentAs(segment(2, "lost")));
     }
 
+    /** The batch lies behind more offsets than are asked for one by one. */
+    @Test
+    @Tag("long")
+    void anAcceptedLossSparesOneBatchAmidTheDamageOfAnotherReplica() throws Exception {
+        cluster.createTopic("amid", List.of(List.of(1, 2)), Map.of());
+        try (var producer =
+                Clients.producer(cluster.bootstrapServers(), Map.of("linger.ms", "60000", "batch.size", "100000"))) {
+            for (int batch = 0; batch < 40; batch++) {
+                for (int i = 0; i < 1_000; i++) {
+                    var unused = producer.send(new ProducerRecord<>("amid", Integer.toString(batch)));
+                }
+                producer.flush();
+            }
+        }
+        cluster.broker(2).stop();
+        damage(2, "amid", 1, 25);
+        damage(2, "amid", 26, 39);
+        damage(1, "amid", 1, 39);
+        awaitEvent("amid", "Waits for a good copy");
+        cluster.broker(2).start();
+        awaitEvent("amid", "No replica has a good copy of offsets [1000-24999, 26000-38999]");
+
+        accept(awaitEvent("amid", "No replica has a good copy of offsets [1000-38999]"));
+
+        assertThat(awaitEvent("amid", "from brokers [2]")).contains("Repaired segment");
+        assertThat(Clients.readValues(cluster.bootstrapServers(), "amid"))
+                .hasSize(3_000)
+                .containsOnly("0", "25", "39");
+    }
+
     @Test
     void abortedRecordsStayHiddenWhenTheirMarkerIsGivenUpAndTheBytesAreKept() throws Exception {
         cluster.createTopic("aborted", List.of(List.of(3)), Map.of());

@@ -13,9 +13,9 @@ public final class CopyRules {
     public enum Verdict {
         /** No damage. */
         WHOLE,
-        /** It refuses some offsets, sends bad batches, or skips some. */
+        /** It refuses some offsets, or sends bad batches. */
         DAMAGED,
-        /** It has not answered to the end, and may be whole. */
+        /** It has not answered to the end, or has skipped offsets, and may be whole. */
         SILENT,
         /** This broker may not read the topic. */
         FORBIDDEN
@@ -35,29 +35,39 @@ public final class CopyRules {
         SOURCE_DAMAGED,
         /** The leader's log could not be read to its end. */
         SOURCE_UNVERIFIED,
-        /** An in-sync replica with a lower id may need a copy too, and only one can be spared. */
+        /** In-sync replicas with lower ids may need a copy too, and not all can be spared. */
         NOT_ITS_TURN
     }
 
-    /** What the metadata have against a copy. Holds until the log is replaced. */
-    static Obstacle obstacle(ReplicaMetadata metadata) {
+    /**
+     * What the metadata have against a copy. Holds until the log is replaced.
+     *
+     * @param cannotFollow whether the replica stays out of sync without a copy. Any other one is about to rejoin the ISR
+     */
+    static Obstacle obstacle(ReplicaMetadata metadata, boolean cannotFollow) {
         if (!metadata.hasSource() || metadata.isElected()) {
             return Obstacle.NO_SOURCE;
         }
-        return metadata.isInSync() && !metadata.canSpare(1) ? Obstacle.MIN_IN_SYNC : Obstacle.NONE;
+        boolean isNeeded = metadata.isInSync() ? !metadata.canSpare(1) : !cannotFollow && !metadata.canSpare(0);
+        return isNeeded ? Obstacle.MIN_IN_SYNC : Obstacle.NONE;
     }
 
     /** The leader first, then the replicas that would go before this one. */
     static List<Integer> toVerify(ReplicaMetadata metadata) {
         List<Integer> brokers = new ArrayList<>(List.of(metadata.leaderId()));
-        if (metadata.isInSync() && !metadata.canSpare(2)) {
-            for (int other : metadata.inSync()) {
-                if (other < metadata.localId() && other != metadata.leaderId()) {
-                    brokers.add(other);
-                }
+        brokers.addAll(before(metadata));
+        return brokers;
+    }
+
+    /** The in-sync followers with lower ids; none if the ISR can spare them all together with this replica. */
+    static List<Integer> before(ReplicaMetadata metadata) {
+        List<Integer> lower = new ArrayList<>();
+        for (int other : metadata.inSync()) {
+            if (other < metadata.localId() && other != metadata.leaderId()) {
+                lower.add(other);
             }
         }
-        return brokers;
+        return metadata.isInSync() && !metadata.canSpare(lower.size() + 1) ? lower : List.of();
     }
 
     /**
@@ -67,15 +77,19 @@ public final class CopyRules {
      *     log stays until the new one is in sync
      */
     static Obstacle obstacle(ReplicaMetadata metadata, Map<Integer, Verdict> verdicts, boolean cannotFollow) {
+        int leaving = 1;
         for (int broker : toVerify(metadata)) {
             Verdict verdict = verdicts.getOrDefault(broker, Verdict.SILENT);
             if (verdict == Verdict.WHOLE || (verdict == Verdict.FORBIDDEN && cannotFollow)) {
                 continue;
             }
-            if (broker != metadata.leaderId()) {
+            if (broker == metadata.leaderId()) {
+                return verdict == Verdict.DAMAGED ? Obstacle.SOURCE_DAMAGED : Obstacle.SOURCE_UNVERIFIED;
+            }
+            leaving++;
+            if (!metadata.canSpare(leaving)) {
                 return Obstacle.NOT_ITS_TURN;
             }
-            return verdict == Verdict.DAMAGED ? Obstacle.SOURCE_DAMAGED : Obstacle.SOURCE_UNVERIFIED;
         }
         return Obstacle.NONE;
     }

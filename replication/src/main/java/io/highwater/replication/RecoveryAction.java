@@ -37,9 +37,9 @@ public record RecoveryAction(Kind kind, List<Integer> brokers) {
         REPLACE_LOG,
         /** Open the stopped log again, unchanged. */
         REOPEN,
-        /** Of the old log and its new copy, keep the one that ends later. */
+        /** Of the old log and its new copy, use the one that ends later, and keep the other aside. */
         RESTORE_LOG,
-        /** Delete the old log. */
+        /** Delete the old log. Keep it aside if the copy lacks its end. */
         DELETE_OLD_LOG
     }
 

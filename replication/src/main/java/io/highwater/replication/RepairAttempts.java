@@ -11,6 +11,12 @@ final class RepairAttempts {
     /** For so long all other replicas must lack what a crash has left unwritten: their high watermarks may be behind. */
     static final long SKIP_AFTER_MS = 10_000;
 
+    /** So long it waits for each replica that goes first. One without room, or a Kafka broker, never does. */
+    static final long TURN_MS = 300_000;
+
+    /** A repair that succeeds may bring other damage to light. If so many in a row leave some, it is hindered here. */
+    private static final int MAX_UNFINISHED = 3;
+
     private static final long MIN_PAUSE_MS = 100;
     private static final long MAX_PAUSE_MS = 10_000;
 
@@ -28,6 +34,10 @@ final class RepairAttempts {
     private RepairRules.@Nullable Outcome outcome;
 
     private long outcomeSinceMs;
+    private int outcomeCount;
+
+    /** Since when others go first, with this ISR; null if they do not. */
+    private @Nullable Long waitsSinceMs;
 
     RepairAttempts(long nowMs) {
         this.sinceMs = nowMs;
@@ -48,7 +58,9 @@ final class RepairAttempts {
         if (latest != outcome) {
             outcome = latest;
             outcomeSinceMs = nowMs;
+            outcomeCount = 0;
         }
+        outcomeCount++;
     }
 
     /** What held for the old damage need not hold for the new one. */
@@ -61,6 +73,7 @@ final class RepairAttempts {
     void onPartitionEpoch(int epoch, long nowMs) {
         if (epoch != partitionEpoch) {
             partitionEpoch = epoch;
+            waitsSinceMs = null;
             pauseMs = MIN_PAUSE_MS;
             dueMs = Math.min(dueMs, nowMs + MIN_PAUSE_MS);
         }
@@ -77,7 +90,15 @@ final class RepairAttempts {
     }
 
     boolean hasFailed() {
-        return outcome != null;
+        return outcome != null && (outcome != RepairRules.Outcome.NOTHING_MISSING || outcomeCount >= MAX_UNFINISHED);
+    }
+
+    /** Notes that so many replicas go first. Returns whether they have had their time. */
+    boolean hasWaitedFor(int replicas, long nowMs) {
+        if (waitsSinceMs == null) {
+            waitsSinceMs = nowMs;
+        }
+        return nowMs - waitsSinceMs >= replicas * TURN_MS;
     }
 
     /** Whether no other replica could read the damaged offsets either. */

@@ -85,6 +85,9 @@ public final class ReplicaRecovery {
     private long sinceMs;
     private long copiedTo = -1;
 
+    /** The last leader epoch in which an unfinished copy may stand in for the old log. */
+    private int copyEpoch = -1;
+
     /** A replica that is offline. */
     public ReplicaRecovery(Membership brokers) {
         this.brokers = brokers;
@@ -106,18 +109,6 @@ public final class ReplicaRecovery {
         isDirectoryNew = true;
         copiedTo = -1;
         rest();
-    }
-
-    /** The log is stopped or closed, for another reason than {@link Kind#STOP}. The doubt stays. */
-    public void onClosed() {
-        state = State.OFFLINE;
-        isLeading = false;
-        wasAwayTooLong = false;
-        election = null;
-        attempts = null;
-        repaired = null;
-        verdicts = null;
-        isVerifying = false;
     }
 
     /** The log has failed, or could not be opened. Another replica leads if one can. */
@@ -201,11 +192,13 @@ public final class ReplicaRecovery {
         List<RecoveryAction> actions = new ArrayList<>();
         if (state == State.LEAVING) {
             leave(metadata, nowMs, actions);
-        } else if (hasOldLog && metadata.isLastResort()) {
+        } else if (hasOldLog && (metadata.isLastResort() || mayBeCompared(metadata))) {
+            copyEpoch = metadata.leaderEpoch();
             close(Kind.RESTORE_LOG, actions);
         } else if (log == null || state == State.OFFLINE) {
             onClosed();
         } else {
+            copyEpoch = metadata.leaderEpoch();
             elect(metadata, log, nowMs, actions);
             repair(metadata, log, nowMs, actions);
             if (state != State.LEAVING && state != State.OFFLINE) {
@@ -214,6 +207,11 @@ public final class ReplicaRecovery {
             }
         }
         return actions;
+    }
+
+    /** A new leader that is alone in the ISR may ask how far this log reaches. Half a copy must not answer for it. */
+    private boolean mayBeCompared(ReplicaMetadata metadata) {
+        return isIncomplete && metadata.inSync().size() <= 1 && metadata.leaderEpoch() != copyEpoch;
     }
 
     /** Holds back a replica that is elected while in doubt, until it knows which log is the most complete. */
@@ -287,7 +285,7 @@ public final class ReplicaRecovery {
         } else if (outcome != null) {
             current.onOutcome(outcome, nowMs);
             if (outcome == RepairRules.Outcome.UNFIT || wasAwayTooLong) {
-                prepareCopy(current, metadata, nowMs, actions);
+                prepareCopy(current, metadata, isStalled, nowMs, actions);
             } else {
                 pause(current, Obstacle.NONE, metadata, nowMs, actions);
             }
@@ -297,7 +295,7 @@ public final class ReplicaRecovery {
                         metadata.replicas().size() == 1 || (current.maySkip(nowMs) && metadata.showsAllCopies());
                 actions.add(RecoveryAction.of(skips ? Kind.REPAIR_AND_SKIP : Kind.REPAIR));
             } else {
-                prepareCopy(current, metadata, nowMs, actions);
+                prepareCopy(current, metadata, isStalled, nowMs, actions);
             }
         }
     }
@@ -311,8 +309,12 @@ public final class ReplicaRecovery {
     }
 
     private void prepareCopy(
-            RepairAttempts current, ReplicaMetadata metadata, long nowMs, List<RecoveryAction> actions) {
-        Obstacle found = CopyRules.obstacle(metadata);
+            RepairAttempts current,
+            ReplicaMetadata metadata,
+            boolean isStalled,
+            long nowMs,
+            List<RecoveryAction> actions) {
+        Obstacle found = CopyRules.obstacle(metadata, wasAwayTooLong || isStalled);
         if (found == Obstacle.NONE) {
             isVerifying = true;
             verifiedLeaderId = metadata.leaderId();
@@ -342,7 +344,9 @@ public final class ReplicaRecovery {
         if (found == Obstacle.NONE) {
             found = CopyRules.obstacle(metadata, answers, wasAwayTooLong);
         }
-        if (found == Obstacle.NONE) {
+        if (found == Obstacle.NONE
+                || (found == Obstacle.NOT_ITS_TURN
+                        && current.hasWaitedFor(CopyRules.before(metadata).size(), nowMs))) {
             state = State.LEAVING;
             sinceMs = nowMs;
             actions.add(RecoveryAction.of(Kind.STOP));
@@ -353,7 +357,9 @@ public final class ReplicaRecovery {
     }
 
     private Obstacle obstacleSinceVerification(ReplicaMetadata metadata) {
-        return metadata.leaderId() == verifiedLeaderId ? CopyRules.obstacle(metadata) : Obstacle.SOURCE_UNVERIFIED;
+        return metadata.leaderId() == verifiedLeaderId
+                ? CopyRules.obstacle(metadata, wasAwayTooLong)
+                : Obstacle.SOURCE_UNVERIFIED;
     }
 
     private void pause(
@@ -370,6 +376,7 @@ public final class ReplicaRecovery {
         if (obstacle != Obstacle.NONE || nowMs - sinceMs >= HAND_OVER_MAX_MS) {
             close(Kind.REOPEN, actions);
         } else if (metadata.isRetired()) {
+            copyEpoch = metadata.leaderEpoch();
             close(Kind.REPLACE_LOG, actions);
         } else {
             handOver(metadata, actions);
@@ -430,6 +437,18 @@ public final class ReplicaRecovery {
     private void close(Kind how, List<RecoveryAction> actions) {
         onClosed();
         actions.add(RecoveryAction.of(how));
+    }
+
+    /** The log is stopped or closed, for another reason than {@link Kind#STOP}. The doubt stays. */
+    private void onClosed() {
+        state = State.OFFLINE;
+        isLeading = false;
+        wasAwayTooLong = false;
+        election = null;
+        attempts = null;
+        repaired = null;
+        verdicts = null;
+        isVerifying = false;
     }
 
     /** The state of an open replica that is not leaving. */

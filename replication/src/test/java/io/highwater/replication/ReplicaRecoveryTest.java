@@ -41,7 +41,9 @@ class ReplicaRecoveryTest {
 
     private int leaderId = 1;
     private int epoch = 1;
+    private List<Integer> replicas = ALL;
     private List<Integer> inSync = ALL;
+    private List<Integer> eligible = List.of();
     private List<Integer> handedOver = List.of();
     private boolean hasDirectories = true;
     private boolean isCurrent = true;
@@ -86,7 +88,6 @@ class ReplicaRecoveryTest {
         assertThat(machine.state()).isEqualTo(State.TRUSTED);
 
         machine.onLogRestarted();
-        machine.onClosed();
         open(false);
 
         assertThat(machine.state()).isEqualTo(State.IN_DOUBT);
@@ -151,7 +152,7 @@ class ReplicaRecoveryTest {
     }
 
     @ParameterizedTest(name = "{0}, damage up to {1}: hands over {2}")
-    @CsvSource({"NOTHING_MISSING,101,true", "WAITS,101,true", "UNFIT,101,true", "LOST,101,false", "LOST,401,true"})
+    @CsvSource({"WAITS,101,true", "UNFIT,101,true", "LOST,101,false", "LOST,401,true"})
     void aLeaderThatWritesNeedTriesARepairFirst(Outcome outcome, long end, boolean handsOver) {
         leaderId = 2;
         inSync = List.of(1, 2);
@@ -162,6 +163,92 @@ class ReplicaRecoveryTest {
         machine.onRepairEnded(outcome);
 
         assertThat(next().contains(Kind.HAND_OVER)).isEqualTo(handsOver);
+    }
+
+    @Test
+    void aRepairThatLeavesOtherDamageIsRepeatedBeforeSuchALeaderHandsOver() {
+        leaderId = 2;
+        inSync = List.of(1, 2);
+        open(false);
+        damageEnd = 101;
+        List<Kind> actions = new ArrayList<>();
+
+        for (; nowMs < 10_000 && !actions.contains(Kind.HAND_OVER); nowMs += 100) {
+            List<Kind> latest = next();
+            if (latest.contains(Kind.REPAIR)) {
+                machine.onRepairEnded(Outcome.NOTHING_MISSING);
+            }
+            actions.addAll(latest);
+        }
+
+        assertThat(actions).containsExactly(Kind.REPAIR, Kind.REPAIR, Kind.REPAIR, Kind.HAND_OVER);
+    }
+
+    @ParameterizedTest(name = "replica 0 is {0}, replica 1 is {1}: leaves {2}")
+    @CsvSource({"WHOLE,WHOLE,true", "DAMAGED,WHOLE,true", "WHOLE,SILENT,true", "DAMAGED,DAMAGED,false"})
+    void ofFourReplicasOnlyTwoLeaveTogether(Verdict first, Verdict second, boolean leaves) {
+        replicas = List.of(0, 1, 2, 3);
+        inSync = replicas;
+        leaderId = 3;
+
+        List<Kind> actions = attemptCopy(Map.of(0, first, 1, second, 3, Verdict.WHOLE), true);
+
+        assertThat(actions.contains(Kind.STOP)).isEqualTo(leaves);
+    }
+
+    @Test
+    void aReplicaThatDoesNotTakeItsTurnIsPassedOver() {
+        leaderId = 3;
+        Map<Integer, Verdict> verdicts = Map.of(1, Verdict.DAMAGED, 3, Verdict.WHOLE);
+        List<Kind> actions = attemptCopy(verdicts, true);
+        assertThat(machine.obstacle()).isEqualTo(Obstacle.NOT_ITS_TURN);
+
+        while (nowMs < 3_600_000 && !actions.contains(Kind.STOP)) {
+            nowMs += 100;
+            actions = next();
+            if (actions.contains(Kind.REPAIR)) {
+                machine.onRepairEnded(Outcome.UNFIT);
+            } else if (actions.contains(Kind.VERIFY)) {
+                machine.onVerified(verdicts, true);
+            }
+        }
+
+        assertThat(nowMs).isBetween(300_000L, 320_000L);
+    }
+
+    @ParameterizedTest(name = "leader {0}, in sync {1}, new epoch {2}: {3}")
+    @CsvSource({"1,1,false,false", "1,1,true,true", "3,1,true,true", "-1,0,true,true", "3,2,true,false"})
+    void theOldLogReturnsForAnElectionInWhichLogsMayBeCompared(
+            int leader, int inSyncCount, boolean isNewEpoch, boolean returns) {
+        attemptCopy(Map.of(1, Verdict.WHOLE), true);
+        handedOver = List.of(2);
+        decide(1, List.of(1, 3));
+        damageEnd = -1;
+        machine.onOldLog(true);
+        machine.onOpened(false, true);
+
+        leaderId = leader;
+        inSync = List.of(leader, 1).subList(0, inSyncCount);
+        eligible = inSyncCount == 0 ? List.of(1) : List.of();
+        epoch += isNewEpoch ? 1 : 0;
+
+        assertThat(next().contains(Kind.RESTORE_LOG)).isEqualTo(returns);
+    }
+
+    @Test
+    void aStalledCopyVerifiesItsLeaderAlsoBelowTheMinimum() {
+        attemptCopy(Map.of(1, Verdict.WHOLE), true);
+        handedOver = List.of(2);
+        decide(1, List.of(1, 3));
+        damageEnd = -1;
+        machine.onOldLog(true);
+        machine.onOpened(false, true);
+        inSync = List.of(1);
+        next();
+
+        nowMs += ReplicaRecovery.COPY_STALL_MS;
+
+        assertThat(next()).containsExactly(Kind.VERIFY);
     }
 
     /** Walks the product of what decides about a copy. */
@@ -176,7 +263,7 @@ class ReplicaRecoveryTest {
                             leaderId = leader;
                             inSync = isr;
                             Map<Integer, Verdict> verdicts = Map.of(1, first, 3, third);
-                            boolean isSpared = !isr.contains(2) || (isr.size() == 3 && first == Verdict.WHOLE);
+                            boolean isSpared = isr.equals(List.of(1, 3)) || (isr.size() == 3 && first == Verdict.WHOLE);
                             boolean expected =
                                     hasRoom && leader != 2 && verdicts.get(leader) == Verdict.WHOLE && isSpared;
 
@@ -222,8 +309,17 @@ class ReplicaRecoveryTest {
     }
 
     @Test
-    void aReplicaThatCannotFollowCopiesWithoutTheRightToVerify() {
-        inSync = List.of(1, 3);
+    void theLogStaysIfAnotherReplicaHasLeftAtTheSameTime() {
+        attemptCopy(Map.of(1, Verdict.WHOLE), true);
+        handedOver = List.of(2, 3);
+
+        assertThat(decide(1, List.of(1))).containsExactly(Kind.REOPEN);
+        assertThat(machine.obstacle()).isEqualTo(Obstacle.MIN_IN_SYNC);
+    }
+
+    @Test
+    void aReplicaThatCannotFollowCopiesBelowTheMinimumAndWithoutTheRightToVerify() {
+        inSync = List.of(1);
         open(false);
         machine.onAwayTooLong();
         assertThat(next()).containsExactly(Kind.VERIFY);
@@ -332,9 +428,9 @@ class ReplicaRecoveryTest {
                 leaderId,
                 epoch,
                 epoch,
-                ALL,
+                replicas,
                 inSync,
-                List.of(),
+                eligible,
                 List.of(),
                 handedOver,
                 List.of(),

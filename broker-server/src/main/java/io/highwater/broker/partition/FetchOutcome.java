@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param aborted transactions to skip, for read_committed only, else null
  * @param diverging where the follower's log differs from this one; null if it does not
  * @param preferredReplica a better broker for this reader; {@link #NO_OTHER} if there is none
+ * @param damageEndOffset if known damage has caused the error, where that ends; otherwise -1
  */
 public record FetchOutcome(
         Errors error,
@@ -27,7 +28,8 @@ public record FetchOutcome(
         LogSlice slice,
         @Nullable List<AbortedTxn> aborted,
         @Nullable EpochEnd diverging,
-        int preferredReplica) {
+        int preferredReplica,
+        long damageEndOffset) {
     /** There is no better broker. */
     public static final int NO_OTHER = -1;
 
@@ -38,6 +40,10 @@ public record FetchOutcome(
 
     /** Nothing, because of {@code error}. */
     public static FetchOutcome refused(Errors error) {
-        return new FetchOutcome(error, -1, -1, -1, LogSlice.empty(-1, -1, -1), null, null, NO_OTHER);
+        return refused(error, -1);
+    }
+
+    static FetchOutcome refused(Errors error, long damageEndOffset) {
+        return new FetchOutcome(error, -1, -1, -1, LogSlice.empty(-1, -1, -1), null, null, NO_OTHER, damageEndOffset);
     }
 }

@@ -87,7 +87,7 @@ public final class LogRepairing implements RepairableLog {
                 .aside()
                 .keep(
                         new TopicIdPartition(topicId, log.topicPartition()),
-                        "the loss of damaged records was accepted",
+                        "damaged records that no source had were given up",
                         file);
     }
 

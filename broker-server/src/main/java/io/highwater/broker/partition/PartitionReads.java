@@ -4,6 +4,7 @@ import io.highwater.replication.EpochEnd;
 import io.highwater.replication.LeaderAnswer;
 import io.highwater.replication.Refusal;
 import io.highwater.replication.ReplicaLog;
+import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.DamagedReadException;
 import io.highwater.storage.log.LogTiering;
 import io.highwater.storage.log.PartitionLog;
@@ -74,9 +75,12 @@ public final class PartitionReads {
                     slice,
                     aborted,
                     answer.diverging(),
-                    FetchOutcome.NO_OTHER);
+                    FetchOutcome.NO_OTHER,
+                    -1);
         } catch (IOException | KafkaStorageException e) {
-            return FetchOutcome.refused(failed(e));
+            Damage known = log.damage().from(spec.fetchOffset(), Damage.Kind.RECORDS);
+            return FetchOutcome.refused(
+                    failed(e), known != null && known.contains(spec.fetchOffset()) ? known.endOffset() : -1);
         }
     }
 
@@ -97,7 +101,8 @@ public final class PartitionReads {
                 slice,
                 aborted,
                 null,
-                FetchOutcome.NO_OTHER);
+                FetchOutcome.NO_OTHER,
+                -1);
     }
 
     /** No records, and the last watermarks; also after the replica has stopped. */
@@ -121,7 +126,8 @@ public final class PartitionReads {
                         NOTHING,
                         null,
                         null,
-                        replicaId);
+                        replicaId,
+                        -1);
     }
 
     /**

@@ -23,6 +23,7 @@ final class RequestBatch {
 
     RequestBatch(ApiMessage first) {
         this.body = (ApiMessage) first.duplicate();
+        body.unknownTaggedFields().addAll(first.unknownTaggedFields()); // a duplicate lacks them
         this.transactions = new HashSet<>(transactionsOf(first));
     }
 

@@ -3,6 +3,7 @@ package io.highwater.broker.recovery;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.peer.PeerRequests;
 import io.highwater.storage.repair.RepairAbortedException;
+import io.highwater.wire.frame.DamageEndField;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -62,6 +63,7 @@ final class FetchedPeerLog implements PeerLog {
                 .setTopics(List.of(new FetchRequestData.FetchTopic()
                         .setTopicId(partition.topicId())
                         .setPartitions(List.of(wanted))));
+        DamageEndField.ask(request);
         for (int i = 0; i < MAX_THROTTLED; i++) {
             FetchResponseData response = isSilent ? null : send(request);
             if (response == null) {
@@ -72,7 +74,7 @@ final class FetchedPeerLog implements PeerLog {
                 FetchResponseData.PartitionData data =
                         response.responses().get(0).partitions().get(0);
                 return data.errorCode() != Errors.NONE.code()
-                        ? Read.refused(Errors.forCode(data.errorCode()))
+                        ? Read.refused(Errors.forCode(data.errorCode()), DamageEndField.read(data))
                         : Read.of(data.logStartOffset(), data.highWatermark(), (MemoryRecords)
                                 FetchResponse.recordsOrFail(data));
             }

@@ -1,5 +1,6 @@
 package io.highwater.broker.recovery;
 
+import io.highwater.broker.recovery.BatchSearch.Certainty;
 import io.highwater.replication.OfferedBatch;
 import io.highwater.replication.RepairRules;
 import io.highwater.storage.damage.AsideBatches;
@@ -8,7 +9,6 @@ import io.highwater.storage.repair.BatchSource;
 import io.highwater.storage.repair.Hole;
 import io.highwater.storage.repair.RepairAbortedException;
 import java.io.IOException;
-import java.lang.annotation.Target;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +27,7 @@ final class PeerCopies implements BatchSource {
 
     private final PartitionLog log;
     private final List<PeerLog> peers;
+    private final List<BatchSearch> searches;
     private final @Nullable AsideBatches aside;
     private final Predicate<Hole> isAccepted;
     private final Predicate<Hole> mayBeSkipped;
@@ -57,6 +57,7 @@ final class PeerCopies implements BatchSource {
         this.mayBeSkipped = mayBeSkipped;
         this.log = log;
         this.peers = peers;
+        this.searches = peers.stream().map(BatchSearch::new).toList();
         this.isAccepted = isAccepted;
     }
 
@@ -80,21 +81,35 @@ final class PeerCopies implements BatchSource {
         while (startOf(rest) < rest.endOffset()) {
             long next = copyStart(rest, target);
             if (next < 0) {
-                Hole part = new Hole(startOf(rest), nextAvailable(rest));
-                if (isAccepted.test(part)) {
-                    target.onLoss(part);
-                    givenUp.add(part);
-                } else if (mayBeSkipped.test(part) && RepairRules.outcome(shortfalls) == RepairRules.Outcome.LOST) {
-                    target.onLoss(part);
-                    skipped.add(part);
-                } else {
-                    target.onMissing(part);
-                }
-                next = part.endOffset();
+                next = passLacking(rest, target);
             }
             rest = new Hole(next, hole.endOffset());
         }
     }
+
+    /** Gives up the start of a hole, which no source has given, or names it as missing. Returns the end of that part. */
+    private long passLacking(Hole hole, Target target) throws IOException {
+        Hole first = new Hole(startOf(hole), startOf(hole) + 1);
+        boolean isSearched = (isAccepted.test(first) && mayBeMixed(hole)) || isSkipped(first);
+        Lack lack = isSearched ? search(hole) : new Lack(estimate(hole), Set.of(Certainty.SAMPLED));
+        if (isSearched && isAccepted.test(lack.part) && !lack.doubts.contains(Certainty.INTERRUPTED)) {
+            target.onLoss(lack.part);
+            givenUp.add(lack.part);
+        } else if (lack.doubts.isEmpty() && isSkipped(lack.part)) {
+            target.onLoss(lack.part);
+            skipped.add(lack.part);
+        } else {
+            target.onMissing(lack.part);
+        }
+        return lack.part.endOffset();
+    }
+
+    private boolean isSkipped(Hole part) {
+        return mayBeSkipped.test(part) && RepairRules.outcome(shortfalls) == RepairRules.Outcome.LOST;
+    }
+
+    /** Offsets for which no source has shown a batch, and why one may have some all the same. */
+    private record Lack(Hole part, Set<Certainty> doubts) {}
 
     /** A compacted range is taken from one replica, whole or not at all. It is read twice: first only its size counts. */
     private void fillCompacted(Hole hole, Target target) throws IOException {
@@ -202,52 +217,53 @@ final class PeerCopies implements BatchSource {
         return sizeBytes;
     }
 
-    /** Notes why the replicas have not given an offset. One that is offline, or whose high watermark is behind, may yet have it. */
+    /** Notes why the replicas have not given an offset. */
     private void note(Map<PeerLog, PeerLog.Read> useless, long offset) throws IOException {
         for (Map.Entry<PeerLog, PeerLog.Read> each : useless.entrySet()) {
-            PeerLog peer = each.getKey();
-            PeerLog.Read read = each.getValue();
-            if (read.error() == Errors.NONE
-                    && read.highWatermark() <= offset
-                    && peer.read(offset + 1, 1).error() != Errors.OFFSET_OUT_OF_RANGE) {
-                read = PeerLog.Read.refused(Errors.OFFSET_NOT_AVAILABLE);
-            } else if (read.error() == Errors.KAFKA_STORAGE_ERROR
-                    && peer.read(Long.MAX_VALUE, 1).error() != Errors.OFFSET_OUT_OF_RANGE) {
-                read = PeerLog.Read.refused(Errors.REPLICA_NOT_AVAILABLE);
-            }
-            shortfalls.add(read.shortfall());
-            reasons.add("broker " + peer.brokerId() + " " + read.reason());
+            note(each.getKey(), BatchSearch.explain(each.getKey(), each.getValue(), offset));
         }
     }
 
-    /** The first offset behind the start of a hole for which a replica has a batch; the hole's end if there is none. */
-    private long nextAvailable(Hole hole) throws IOException {
+    private void note(PeerLog peer, PeerLog.Read read) {
+        shortfalls.add(read.shortfall());
+        reasons.add("broker " + peer.brokerId() + " " + read.reason());
+    }
+
+    /** The start of a hole, up to the first batch that any source has. Before a loss. */
+    private Lack search(Hole hole) throws IOException {
+        long start = startOf(hole);
+        long next = aside == null ? hole.endOffset() : aside.firstBehind(start, hole.endOffset());
+        Set<Certainty> doubts = EnumSet.noneOf(Certainty.class);
+        for (BatchSearch search : searches) {
+            BatchSearch.Found found = search.first(start, next);
+            next = found.offset();
+            doubts.add(found.certainty());
+            if (found.certainty() == Certainty.SAMPLED) {
+                reasons.add("broker " + search.peer().brokerId()
+                        + " does not tell where its damage ends, and was asked for only " + BatchSearch.MAX_BLIND_PROBES
+                        + " single offsets");
+            } else if (found.certainty() != Certainty.SURE) {
+                note(search.peer(), found.last());
+            }
+        }
+        doubts.remove(Certainty.SURE);
+        return new Lack(new Hole(start, next), doubts);
+    }
+
+    /** The start of a hole, at least as far as no replica has a batch. For a report. */
+    private Hole estimate(Hole hole) throws IOException {
         long next = hole.endOffset();
-        RepairRules.Fit fit = fit(hole);
-        if (fit == RepairRules.Fit.ANY || (fit == RepairRules.Fit.COMPLETE && !isCompacted())) {
-            for (PeerLog peer : peers) {
-                next = nextAvailable(peer, startOf(hole), next);
+        if (mayBeMixed(hole)) {
+            for (BatchSearch search : searches) {
+                next = search.estimate(startOf(hole), next);
             }
         }
-        return next;
+        return new Hole(startOf(hole), next);
     }
 
-    /** No request tells where the damage of another replica ends. So the steps double, and then halve. */
-    private static long nextAvailable(PeerLog peer, long start, long end) throws IOException {
-        long bad = start;
-        long good = end;
-        while (good - bad > 1) {
-            long offset = bad + Math.min(bad - start + 1, (good - bad) / 2);
-            List<RecordBatch> found = peer.read(offset, 1).batches();
-            if (!found.isEmpty()
-                    && found.get(0).baseOffset() > bad
-                    && found.get(0).baseOffset() <= offset) {
-                good = found.get(0).baseOffset();
-            } else {
-                bad = offset;
-            }
-        }
-        return good;
+    /** In a compacted topic, an operator has to accept the whole hole: then batches that were compacted fit too. */
+    private boolean mayBeMixed(Hole hole) {
+        return fit(hole) == RepairRules.Fit.ANY || !isCompacted();
     }
 
     private OfferedBatch offer(RecordBatch batch) {

@@ -28,8 +28,15 @@ public interface PeerLog {
      * @param error NETWORK_EXCEPTION if there was none
      * @param bytes as they came
      * @param batches those at the start of the bytes whose checksums are right
+     * @param damageEndOffset where the damage ends for which the offset is refused; -1 if the replica does not tell
      */
-    record Read(Errors error, long logStartOffset, long highWatermark, ByteBuffer bytes, List<RecordBatch> batches) {
+    record Read(
+            Errors error,
+            long logStartOffset,
+            long highWatermark,
+            ByteBuffer bytes,
+            List<RecordBatch> batches,
+            long damageEndOffset) {
         private static final Set<Errors> LACKING = EnumSet.of(
                 Errors.NONE,
                 Errors.CORRUPT_MESSAGE,
@@ -39,7 +46,12 @@ public interface PeerLog {
 
         /** A response without records. */
         public static Read refused(Errors error) {
-            return new Read(error, -1, -1, ByteBuffer.allocate(0), List.of());
+            return refused(error, -1);
+        }
+
+        /** The same from a replica that may know its damage. */
+        public static Read refused(Errors error, long damageEndOffset) {
+            return new Read(error, -1, -1, ByteBuffer.allocate(0), List.of(), damageEndOffset);
         }
 
         /** A response with these records. */
@@ -54,7 +66,7 @@ public interface PeerLog {
             } catch (RuntimeException e) {
                 error = Errors.CORRUPT_MESSAGE; // the loop uses nothing but the bytes
             }
-            return new Read(error, logStartOffset, highWatermark, records.buffer(), valid);
+            return new Read(error, logStartOffset, highWatermark, records.buffer(), valid, -1);
         }
 
         /** Whether the replica refuses the offset, or sends a bad batch for it. */

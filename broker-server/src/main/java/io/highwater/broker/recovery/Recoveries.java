@@ -103,9 +103,9 @@ public final class Recoveries {
     public boolean onFailed(PartitionView view, ReplicaRecovery.Failure failure) {
         RecoveringReplica replica = replicaOf(idOf(view));
         ReplicaMetadata metadata = host.describe(view);
-        List<RecoveryAction> todo = replica.ask(machine -> machine.onFailed(failure, metadata));
-        todo.forEach(action -> actions.perform(action, replica, view));
-        return !todo.isEmpty();
+        List<RecoveryAction> wanted = replica.ask(machine -> machine.onFailed(failure, metadata));
+        wanted.forEach(action -> actions.perform(action, replica, view));
+        return !wanted.isEmpty();
     }
 
     /** This broker should not have the replica any more. */
@@ -130,11 +130,11 @@ public final class Recoveries {
         LocalLog log = working == null ? null : describe(working, view, stateOf(replica) == State.COMPARING);
         boolean hasOldLog = host.hasOldLog(view.topicPartition());
         long nowMs = services.clock().monotonicMs();
-        List<RecoveryAction> todo = replica.ask(machine -> {
+        List<RecoveryAction> wanted = replica.ask(machine -> {
             machine.onOldLog(hasOldLog);
             return machine.next(metadata, log, nowMs);
         });
-        todo.forEach(action -> actions.perform(action, replica, view));
+        wanted.forEach(action -> actions.perform(action, replica, view));
 
         State state = stateOf(replica);
         if (replica.ask(ReplicaRecovery::isBusy) || (hasOldLog && state == State.COPYING)) {

@@ -2,6 +2,7 @@ package io.highwater.broker.replicas;
 
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
+import io.highwater.storage.damage.LogReach;
 import io.highwater.storage.dir.PartitionDirectory;
 import io.highwater.storage.dir.PartitionDirectory.Kind;
 import io.highwater.storage.dir.PartitionMetadata;
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Chooses a log if two log directories have the same replica. This happens if a move between them was interrupted, or
  * if {@code log.dirs} contains a directory again that was missing for a while. The log that ends last is used, see
- * {@link LogEnd}; if they are equal, the one that the controller knows. The others are renamed, not deleted.
+ * {@link LogReach}; if they are equal, the one that the controller knows. The others are renamed, not deleted.
  */
 final class DuplicateReplicas {
     private static final Logger LOG = LoggerFactory.getLogger(DuplicateReplicas.class);
@@ -30,7 +31,7 @@ final class DuplicateReplicas {
     /**
      * One of the logs, with its end, and whether the controller knows that the replica is in this directory.
      */
-    private record Found(DataDirectory directory, PartitionDirectory files, LogEnd end, boolean isKnown) {}
+    private record Found(DataDirectory directory, PartitionDirectory files, LogReach end, boolean isKnown) {}
 
     DuplicateReplicas(int nodeId, ClusterImage image) {
         this.nodeId = nodeId;
@@ -72,7 +73,7 @@ final class DuplicateReplicas {
                 // Logs of a deleted topic with the same name are different replicas.
                 if (view != null) {
                     boolean isKnown = directory.id().equals(view.directoryOf(nodeId));
-                    same.add(new Found(directory, files, LogEnd.read(files.path()), isKnown));
+                    same.add(new Found(directory, files, LogReach.read(files.path(), view.leaderEpoch()), isKnown));
                 }
             }
         }
@@ -99,10 +100,10 @@ final class DuplicateReplicas {
                         + " {}) is kept as {}",
                 other.files().partition(),
                 kept.directory(),
-                kept.end().offset(),
+                kept.end().endOffset(),
                 kept.end().leaderEpoch(),
                 other.directory(),
-                other.end().offset(),
+                other.end().endOffset(),
                 other.end().leaderEpoch(),
                 aside.getFileName());
     }

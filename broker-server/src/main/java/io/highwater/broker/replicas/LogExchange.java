@@ -2,10 +2,14 @@ package io.highwater.broker.replicas;
 
 import io.highwater.broker.partition.Partition;
 import io.highwater.controlplane.PartitionView;
+import io.highwater.storage.damage.KnownDamage;
+import io.highwater.storage.damage.LogReach;
 import io.highwater.storage.dir.DiskSpace;
 import io.highwater.storage.dir.PartitionDirectory;
 import io.highwater.storage.dir.PartitionMetadata;
 import io.highwater.storage.dir.ReplacedLogs;
+import io.highwater.storage.log.LogSettings;
+import io.highwater.storage.log.PartitionLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Exchanges a log for a new copy. The log moves to the {@link ReplacedLogs}; an {@link IncompleteCopy} follows the leader;
- * then one of the two is deleted. After a crash, the files tell how far that has come. For the thread that applies images.
+ * then one of the two is deleted or kept aside. After a crash, the files tell how far that has come. For the thread that applies images.
  */
 final class LogExchange {
     private static final Logger LOG = LoggerFactory.getLogger(LogExchange.class);
@@ -96,11 +100,7 @@ final class LogExchange {
     void replace(PartitionView view, Partition stopped, String cause) {
         DataDirectory directory = shared.directories().of(stopped);
         if (directory != null && directory.isOnline()) {
-            changeFiles(
-                    view,
-                    stopped,
-                    directory,
-                    () -> replace(view, directory, stopped.log().sizeBytes(), cause));
+            changeFiles(view, stopped, directory, () -> replace(view, directory, stopped.log(), cause));
         }
     }
 
@@ -108,8 +108,9 @@ final class LogExchange {
     void restore(PartitionView view) {
         DataDirectory holder = holderOf(view.topicPartition());
         if (holder != null) {
-            changeFiles(view, shared.map().find(view.topicPartition()), holder, () -> {
-                keepBetterLog(view, holder);
+            Partition copy = shared.map().find(view.topicPartition());
+            changeFiles(view, copy, holder, () -> {
+                keepBetterLog(view, holder, copy);
                 oldLogs.remove(view.topicPartition());
             });
         }
@@ -119,7 +120,11 @@ final class LogExchange {
         DataDirectory holder = holderOf(name);
         if (holder != null) {
             try {
+                Partition copy = shared.map().find(name);
                 if (holder.replaced().has(name)) {
+                    if (copy != null) {
+                        keepIfEndIsMissing(new TopicIdPartition(copy.topicId(), name), holder, copy.log());
+                    }
                     delete(holder, holder.replaced().pathOf(name), name);
                 }
                 oldLogs.remove(name);
@@ -181,7 +186,8 @@ final class LogExchange {
     }
 
     /** On a disk worker. A copy that is given up half-way does not take the place of the old log. */
-    private void replace(PartitionView view, DataDirectory directory, long sizeBytes, String cause) throws IOException {
+    private void replace(PartitionView view, DataDirectory directory, PartitionLog log, String cause)
+            throws IOException {
         TopicPartition name = view.topicPartition();
         Path current = directory.files().pathOf(name);
         DataDirectory holder = holderOf(name);
@@ -189,10 +195,12 @@ final class LogExchange {
             delete(directory, current, name);
         } else {
             if (holder != null) {
+                keepIfEndIsMissing(idOf(view), holder, log);
                 delete(holder, holder.replaced().pathOf(name), name);
             }
+            new ReplacedOffsets(Objects.requireNonNull(directory.closedLog(idOf(view))), reachOf(log)).write(current);
             directory.replaced().add(name);
-            oldLogs.put(name, new OldLog(directory, sizeBytes));
+            oldLogs.put(name, new OldLog(directory, log.sizeBytes()));
         }
         directory.removeClosedLog(idOf(view));
         directory.forgetHighWatermark(name);
@@ -200,46 +208,107 @@ final class LogExchange {
         shared.partitions().events().onCopyingAnew(name, cause);
     }
 
-    /** On a disk worker. Of the old log and the new one, the one that ends later stays. */
-    private void keepBetterLog(PartitionView view, DataDirectory holder) throws IOException {
+    /** A leader may have lost what the old log has behind the end of its copy. */
+    private static void keepIfEndIsMissing(TopicIdPartition replica, DataDirectory holder, PartitionLog copy)
+            throws IOException {
+        Path old = holder.replaced().pathOf(replica.topicPartition());
+        ReplacedOffsets stored = ReplacedOffsets.read(old);
+        boolean isContained = stored != null
+                && stored.reach().endOffset() <= copy.logEndOffset()
+                && stored.reach().leaderEpoch() == copy.epochAt(stored.reach().endOffset() - 1);
+        if (!isContained && PartitionMetadata.match(old, replica.topicId()) != PartitionMetadata.Match.OTHER) {
+            Path kept = holder.aside().keep(replica, "an old log whose end its copy may lack", new AbandonedLog(old));
+            if (kept != null) {
+                LOG.warn("{} may lack the end of its old log, which is kept in {}", replica.topicPartition(), kept);
+            }
+        }
+    }
+
+    /**
+     * On a disk worker. Of the old log and the new one, the one that ends later stays, and the other is kept aside.
+     *
+     * @param copy null if the new log was not open
+     */
+    private void keepBetterLog(PartitionView view, DataDirectory holder, @Nullable Partition copy) throws IOException {
         TopicPartition name = view.topicPartition();
         Path old = holder.replaced().pathOf(name);
         if (PartitionMetadata.match(old, view.topicId()) == PartitionMetadata.Match.OTHER) {
             delete(holder, old, name);
             return;
         }
-        LogEnd oldEnd = LogEnd.read(old);
+        ReplacedOffsets stored = ReplacedOffsets.read(old);
+        LogReach oldReach = stored != null ? stored.reach() : LogReach.read(old, view.leaderEpoch());
         DataDirectory directory = shared.directories().ofClosedLog(idOf(view));
         if (directory != null && Files.exists(directory.files().pathOf(name))) {
             Path current = directory.files().pathOf(name);
-            if (LogEnd.read(current).compareTo(oldEnd) >= 0) {
+            LogReach reach = copy != null ? reachOf(copy.log()) : LogReach.read(current, view.leaderEpoch());
+            if (reach.compareTo(oldReach) >= 0) {
                 if (!IncompleteCopy.isMarked(old)) {
                     IncompleteCopy.unmark(current);
                 }
+                keepAside(view, holder, old, "an old log that was given up for its copy");
                 delete(holder, old, name);
                 return;
             }
-            keepAside(view, holder, current);
+            keepAside(view, holder, current, "a copy that was given up for the old log");
             delete(directory, current, name);
             directory.removeClosedLog(idOf(view));
         }
-        holder.addClosedLog(idOf(view), new ClosedLog(oldEnd.offset(), 0, 0, 0, true, null));
-        holder.checkpoints().writeAll();
-        holder.caughtUpTimes().write(holder.partitions());
-        holder.replaced().restore(name);
+        bringBack(view, holder, stored != null ? stored.closed() : assumeOffsets(view, holder, oldReach));
         LOG.warn(
-                "{} has no whole leader to copy from, and goes back to its old log, which ends at {}",
+                "{} cannot rely on a leader to copy from, and goes back to its old log, which ends at {}",
                 name,
-                oldEnd.offset());
+                oldReach.endOffset());
     }
 
-    /** A full disk must not keep the old log from returning. */
-    private static void keepAside(PartitionView view, DataDirectory holder, Path copy) {
-        try {
-            holder.aside().keep(idOf(view), "a copy that was given up for the old log", new AbandonedCopy(copy));
-        } catch (IOException e) {
-            LOG.warn("{} cannot keep its unfinished copy aside: {}", view.topicPartition(), e.toString());
+    /** Nothing tells how far such a log was compacted, so a repair has to reckon with compaction everywhere. */
+    private ClosedLog assumeOffsets(PartitionView view, DataDirectory holder, LogReach reach) {
+        LogSettings settings = shared.settings().ifUsable(view.topic());
+        if (settings != null && settings.compaction().compact()) {
+            Path old = holder.replaced().pathOf(view.topicPartition());
+            boolean hasFile = Files.exists(old.resolve(KnownDamage.FILE_NAME));
+            KnownDamage known = KnownDamage.open(old, hasFile ? List.of(KnownDamage.FILE_NAME) : List.of());
+            known.allowGapsBelow(reach.endOffset());
+            evenIfFull(holder, known::store);
         }
+        return new ClosedLog(reach.endOffset(), 0, 0, 0, true, null);
+    }
+
+    /** The checkpoints come first: after a crash, the old log would be opened with those of its copy. */
+    private static void bringBack(PartitionView view, DataDirectory holder, ClosedLog known) throws IOException {
+        holder.addClosedLog(idOf(view), known);
+        evenIfFull(holder, holder.checkpoints()::writeAll);
+        evenIfFull(holder, () -> holder.caughtUpTimes().write(holder.partitions()));
+        try {
+            holder.replaced().restore(view.topicPartition());
+        } finally {
+            if (holder.replaced().has(view.topicPartition())) {
+                holder.removeClosedLog(idOf(view));
+            }
+        }
+        evenIfFull(holder, () -> ReplacedOffsets.delete(holder.files().pathOf(view.topicPartition())));
+    }
+
+    /** A full disk must not keep the old log from returning. The directory reports the failure. */
+    private static void evenIfFull(DataDirectory directory, FileChange change) {
+        try {
+            change.run();
+        } catch (IOException e) {
+            directory.failed(e);
+        }
+    }
+
+    /** A full disk must not keep the better log from being used. */
+    private static void keepAside(PartitionView view, DataDirectory holder, Path log, String what) {
+        try {
+            holder.aside().keep(idOf(view), what, new AbandonedLog(log));
+        } catch (IOException e) {
+            LOG.warn("{} cannot keep aside {}: {}", view.topicPartition(), what, e.toString());
+        }
+    }
+
+    private static LogReach reachOf(PartitionLog log) {
+        return new LogReach(log.epochAt(log.logEndOffset() - 1), log.logEndOffset());
     }
 
     private void delete(DataDirectory directory, Path log, TopicPartition name) throws IOException {

@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -236,6 +237,98 @@ class GoodCopyTest {
         assertThat(folders.get(0).resolve("0".repeat(20) + ".log"))
                 .isNotEmptyFile()
                 .hasBinaryContent(copied);
+    }
+
+    @ParameterizedTest(name = "the note of its offsets is {0}")
+    @ValueSource(strings = {"whole", "missing", "wrong"})
+    void badBytesDoNotHideWhereTheOldLogEnds(String note) throws IOException {
+        fetch(3, 4);
+        copyAnew();
+        decide(2, List.of(2), LOST);
+        for (int offset = 0; offset < 3; offset++) {
+            fetch(offset, 4);
+        }
+        Files.write(old.resolve("00000000000000000002.log"), new byte[20], StandardOpenOption.WRITE);
+        Path file = old.resolve(".highwater-replaced");
+        if (note.equals("missing")) {
+            Files.deleteIfExists(file);
+        } else if (note.equals("wrong") && Files.exists(file)) {
+            Files.writeString(file, Files.readString(file).replace('4', '2'));
+        }
+
+        decide(-1, List.of(1), LOST);
+        node.retryWithRoom();
+
+        assertThat(hosted().logEndOffset()).isEqualTo(4);
+        assertThat(data.resolve("orders-0/.highwater-replaced")).doesNotExist();
+        assertThat(hosted().log().damage().gapsBelow())
+                .as("without the note, all may have been compacted")
+                .isGreaterThanOrEqualTo(note.equals("whole") ? 0 : 4);
+    }
+
+    @Test
+    void anOldLogThatEndsBeforeItsCopyIsKeptAside() throws IOException {
+        copyAnew();
+        decide(2, List.of(2), LOST);
+        fetch(3, 9);
+
+        decide(-1, List.of(1), LOST);
+        node.retryWithRoom();
+
+        assertThat(hosted().logEndOffset()).isEqualTo(4);
+        assertThat(old).doesNotExist();
+        assertThat(valuesAside()).containsExactly("0", "1", "2");
+    }
+
+    @ParameterizedTest(name = "the copy ends with offset {0} of epoch {1}")
+    @CsvSource({"1,1,true", "2,2,true", "2,1,false"})
+    void anOldLogIsDeletedOnlyIfTheCopyHasItsEnd(long offset, int leaderEpoch, boolean isKept) throws IOException {
+        copyAnew();
+        decide(2, List.of(2), LOST);
+        answer(
+                new LeaderAnswer(null, offset + 1, 0, null),
+                MemoryRecords.withRecords(offset, Compression.NONE, leaderEpoch, new SimpleRecord(new byte[1])));
+
+        decide(2, List.of(1, 2), LOST);
+        decide(2, List.of(1, 2), here);
+        node.retryWithRoom();
+
+        assertThat(old).doesNotExist();
+        assertThat(valuesAside()).isEqualTo(isKept ? List.of("0", "1", "2") : List.of());
+    }
+
+    @ParameterizedTest(name = "after a restart: {0}")
+    @ValueSource(booleans = {false, true})
+    void theOldLogReturnsWithItsOffsets(boolean restarts) throws Exception {
+        node.close();
+        Files.writeString(data.resolve("cleaner-offset-checkpoint"), "0\n1\norders 0 2\n");
+        start();
+        copyAnew();
+        decide(2, List.of(2), LOST);
+        if (restarts) {
+            node.kill();
+            start();
+        }
+
+        decide(-1, List.of(1), LOST);
+        node.retryWithRoom();
+
+        assertThat(hosted().highWatermark()).isEqualTo(3);
+        assertThat(hosted().log().firstDirtyOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void theOldLogReturnsAlthoughNoCheckpointCanBeWritten() throws IOException {
+        copyAnew();
+        decide(2, List.of(2), LOST);
+        Path obstacle = Files.createDirectories(data.resolve("recovery-point-offset-checkpoint.tmp/full"));
+
+        decide(-1, List.of(1), LOST);
+        node.retryWithRoom();
+
+        assertThat(old).doesNotExist();
+        assertThat(hosted().logEndOffset()).isEqualTo(3);
+        FileTree.delete(obstacle.getParent());
     }
 
     @Test

@@ -46,7 +46,7 @@ public final class AsideBatches {
      */
     public ByteBuffer read(long offset, int maxBytes) throws IOException {
         for (Path file : files()) {
-            ByteBuffer batches = baseOffsetOf(file) <= offset ? read(file, offset, maxBytes) : null;
+            ByteBuffer batches = baseOffsetOf(file) <= offset ? walk(file, new Run(offset, maxBytes)) : null;
             if (batches != null) {
                 return batches;
             }
@@ -54,16 +54,30 @@ public final class AsideBatches {
         return ByteBuffer.allocate(0);
     }
 
-    private @Nullable ByteBuffer read(Path file, long offset, int maxBytes) throws IOException {
+    /** Where the first good batch begins that lies behind {@code offset}; {@code end} if none begins before that. */
+    public long firstBehind(long offset, long end) throws IOException {
+        long first = end;
+        for (Path file : files()) {
+            if (baseOffsetOf(file) < first) {
+                Run run = new Run(offset, 0);
+                walk(file, run);
+                first = Math.min(first, run.firstBehind);
+            }
+        }
+        return first;
+    }
+
+    /** Returns the batches that the run has collected; null if there are none. */
+    private @Nullable ByteBuffer walk(Path file, Run run) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             SegmentBytes bytes = SegmentReader.throughCache(SegmentReader.Pace.FREE)
                     .bytesOf(channel, (int) Math.min(channel.size(), Integer.MAX_VALUE));
             StoredBatch start = lastRead.get(file);
-            if (start == null || start.firstOffset() > offset) {
+            if (start == null || start.firstOffset() > run.offset) {
                 start = firstBatch(bytes, baseOffsetOf(file));
             }
             long startOffset = start == null ? baseOffsetOf(file) : start.firstOffset();
-            Run run = new Run(startOffset, offset, maxBytes);
+            run.nextOffset = startOffset;
             new SegmentWalk(bytes, startOffset, SegmentWalk.UNKNOWN_END, List.of())
                     .runFrom(start == null ? 0 : start.position(), run);
             if (run.last != null) {
@@ -110,8 +124,10 @@ public final class AsideBatches {
         private int sizeBytes;
         private boolean isDone;
 
-        Run(long startOffset, long offset, int maxBytes) {
-            this.nextOffset = startOffset;
+        /** The first offset of the first batch that begins behind {@link #offset}. */
+        private long firstBehind = Long.MAX_VALUE;
+
+        Run(long offset, int maxBytes) {
             this.offset = offset;
             this.maxBytes = maxBytes;
         }
@@ -129,6 +145,7 @@ public final class AsideBatches {
         }
 
         private void take(StoredBatch batch) {
+            firstBehind = batch.firstOffset() > offset ? Math.min(firstBehind, batch.firstOffset()) : firstBehind;
             isDone |= sizeBytes == 0
                     ? batch.firstOffset() > offset
                     : batch.position() != position + sizeBytes || batch.sizeBytes() > maxBytes - sizeBytes;

@@ -59,8 +59,13 @@ public final class KnownDamage {
 
     /** The first damage with offsets at or behind {@code offset}; null if there is none. */
     public @Nullable Damage from(long offset) {
+        return from(offset, null);
+    }
+
+    /** The same for one kind of damage, or with null for any. */
+    public @Nullable Damage from(long offset, Damage.@Nullable Kind kind) {
         for (Damage damage : now.found()) {
-            if (damage.endOffset() > offset && !damage.isEmpty()) {
+            if ((kind == null || damage.kind() == kind) && damage.endOffset() > offset && !damage.isEmpty()) {
                 return damage;
             }
         }

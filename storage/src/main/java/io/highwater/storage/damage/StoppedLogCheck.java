@@ -36,6 +36,14 @@ public record StoppedLogCheck(Path directory, StoredOffsets stored) {
         return new Run(directory, stored, reader).all();
     }
 
+    static LeaderEpochHistory epochsIn(Path directory) {
+        try {
+            return LeaderEpochHistory.open(directory);
+        } catch (IOException e) {
+            return LeaderEpochHistory.lost(directory);
+        }
+    }
+
     private static final class Run {
         private final StoredOffsets stored;
         private final SegmentReader reader;
@@ -143,14 +151,6 @@ public record StoppedLogCheck(Path directory, StoredOffsets stored) {
             Damage harm = damage == null ? null : damage.within(log.logStartOffset(), endOffset);
             if (harm != null) {
                 found.add(harm);
-            }
-        }
-
-        private static LeaderEpochHistory epochsIn(Path directory) {
-            try {
-                return LeaderEpochHistory.open(directory);
-            } catch (IOException e) {
-                return LeaderEpochHistory.lost(directory);
             }
         }
     }

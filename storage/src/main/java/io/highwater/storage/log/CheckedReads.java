@@ -25,27 +25,16 @@ final class CheckedReads {
 
     /** Where damaged records end a read; refuses one that begins in them. Any thread. */
     long boundBeforeDamage(long fetchOffset, long upperBound) {
-        Damage next = next(fetchOffset, Damage.Kind.RECORDS);
+        Damage next = state.damage.from(fetchOffset, Damage.Kind.RECORDS);
         if (next != null && next.contains(fetchOffset)) {
             throw refusal(next);
         }
         return next == null ? upperBound : Math.min(upperBound, next.firstOffset());
     }
 
-    /** The first known damage of a kind with offsets at or behind this one; null if there is none. Any thread. */
-    @Nullable
-    Damage next(long offset, Damage.Kind kind) {
-        for (Damage damage : state.damage.list()) {
-            if (damage.kind() == kind && damage.endOffset() > offset && !damage.isEmpty()) {
-                return damage;
-            }
-        }
-        return null;
-    }
-
     /** Refuses to tell the aborted transactions among offsets whose index is known to be wrong. Any thread. */
     void checkIndexed(long start, long end) {
-        Damage next = next(start, Damage.Kind.INDEX);
+        Damage next = state.damage.from(start, Damage.Kind.INDEX);
         if (next != null && next.firstOffset() < end) {
             throw refusal(next);
         }

@@ -106,7 +106,7 @@ final class LogReader {
         if (state.damage.isEmpty()) {
             return Long.MAX_VALUE;
         }
-        Damage next = committedOnly ? state.damage.from(offset) : checked.next(offset, Damage.Kind.RECORDS);
+        Damage next = state.damage.from(offset, committedOnly ? null : Damage.Kind.RECORDS);
         return next == null ? Long.MAX_VALUE : Math.max(offset, next.firstOffset());
     }
 

@@ -7,6 +7,7 @@ import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.EpochEnd;
 import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.LogSlice;
+import io.highwater.wire.frame.DamageEndField;
 import io.highwater.wire.frame.LeasedRecords;
 import java.io.IOException;
 import java.util.List;
@@ -118,6 +119,9 @@ final class FetchAnswer {
         if (diverging != null) {
             data.setDivergingEpoch(
                     new EpochEndOffset().setEpoch(diverging.epoch()).setEndOffset(diverging.offset()));
+        }
+        if (outcome.damageEndOffset() >= 0) {
+            DamageEndField.tell(request.body(), data, outcome.damageEndOffset());
         }
         if (request.version() >= LEADER_FROM) {
             addLeader(of, outcome.error(), data);

@@ -21,6 +21,7 @@ import io.highwater.replication.InSyncReplicasProposal;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.validation.ValidationBudget;
+import io.highwater.wire.frame.DamageEndField;
 import io.highwater.wire.frame.LeasedRecords;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -146,6 +147,21 @@ class FetchHandlerTest {
         node.clock.advance(500);
 
         assertThat(part(answer.result(), 0).errorCode()).isEqualTo(Errors.KAFKA_STORAGE_ERROR.code());
+    }
+
+    @Test
+    void onlyAFetchThatAsksIsToldWhereDamageEnds() {
+        produce(0, "a", "b");
+        Objects.requireNonNull(node.partitions.lookup("orders", 0).partition())
+                .log()
+                .damage()
+                .add(new Damage(Damage.Kind.RECORDS, 0, 0, 2, "a wrong checksum"));
+        FetchRequestData request = request(NO_WAIT, 1, want(0, 0));
+        assertThat(part(fetch(request).result(), 0).unknownTaggedFields()).isEmpty();
+
+        DamageEndField.ask(request);
+
+        assertThat(DamageEndField.read(part(fetch(request).result(), 0))).isEqualTo(2);
     }
 
     @Test

@@ -31,10 +31,7 @@ record History(
                 new SimulatedCluster(root, new SimulatedController(kind.settings()), new SimulatedStore(), 0);
         Map<Integer, List<Map<String, byte[]>>> versions = new TreeMap<>();
         for (int id : NODES) {
-            Files.writeString(
-                    Files.createDirectories(cluster.directoryOf(id)).resolve("meta.properties"),
-                    "version=1\ncluster.id=sweep\nnode.id=" + id + "\ndirectory.id="
-                            + SimulatedController.directoryOf(id) + "\n");
+            cluster.format(id);
             versions.put(id, new ArrayList<>());
             cluster.start(id, false);
         }

@@ -12,6 +12,7 @@ import io.highwater.replication.ReplicaRecovery;
 import io.highwater.storage.damage.Damage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -59,6 +60,13 @@ final class SimulatedCluster {
 
     Path directoryOf(int id) {
         return root.resolve("node-" + id);
+    }
+
+    void format(int id) throws IOException {
+        Files.writeString(
+                Files.createDirectories(directoryOf(id)).resolve("meta.properties"),
+                "version=1\ncluster.id=sweep\nnode.id=" + id + "\ndirectory.id=" + SimulatedController.directoryOf(id)
+                        + "\n");
     }
 
     /** Null if it does not run. */

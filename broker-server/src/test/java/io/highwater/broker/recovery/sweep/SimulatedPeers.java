@@ -67,7 +67,7 @@ record SimulatedPeers(SimulatedCluster cluster) implements PeerLogs {
                 MemoryRecords records = outcome.isRemote() ? cluster.store.read(other, offset) : take(outcome);
                 return outcome.error() == Errors.NONE || outcome.isRemote()
                         ? Read.of(outcome.logStartOffset(), outcome.highWatermark(), records)
-                        : Read.refused(outcome.error());
+                        : Read.refused(outcome.error(), outcome.damageEndOffset());
             }
         };
     }

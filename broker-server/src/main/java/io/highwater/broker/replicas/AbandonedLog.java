@@ -8,22 +8,32 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.List;
 
-/** The segments of an unfinished copy. They may have the only good version of what is damaged in the old log. */
-record AbandonedCopy(Path directory) implements AsideFiles.Content {
+/**
+ * The segments of an old log or of its copy, whichever is given up. They may have the only good version of what the other
+ * one lacks. If not all fit, the newest go first.
+ */
+record AbandonedLog(Path directory) implements AsideFiles.Content {
     @Override
     public boolean writeTo(Path folder, long maxBytes) throws IOException {
+        List<Path> newestFirst = AsideFiles.list(directory).stream()
+                .filter(file -> file.toString().endsWith(SegmentFiles.LOG))
+                .sorted(Comparator.reverseOrder())
+                .toList();
         long leftBytes = maxBytes;
-        for (Path file : AsideFiles.list(directory).stream().sorted().toList()) {
-            if (file.toString().endsWith(SegmentFiles.LOG)) {
-                leftBytes -= Files.size(file);
-                if (leftBytes < 0) {
-                    return false;
-                }
+        boolean isWhole = true;
+        for (Path file : newestFirst) {
+            long sizeBytes = Files.size(file);
+            if (sizeBytes <= leftBytes) {
+                leftBytes -= sizeBytes;
                 keep(file, folder.resolve(file.getFileName()));
+            } else {
+                isWhole = false;
             }
         }
-        return true;
+        return isWhole;
     }
 
     private static void keep(Path file, Path kept) throws IOException {
