@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -155,6 +156,13 @@ class ShareGroupsIT {
                         values.get(1) + ": " + name + " 0 1 " + name + " 1 Offset rejected by client.",
                         values.get(2) + ": " + name + " 0 2 " + name
                                 + " 2 Offset delivery count exceeded the threshold.");
+        Scrape scrape = Scrape.of(cluster.broker(1));
+        ToDoubleFunction<String> ofGroup = series ->
+                scrape.value("kafka_server_sharegroupmetrics_deadletterqueue" + series + "{group=\"" + name + "\"}");
+        assertThat(ofGroup.applyAsDouble("recordcount_count")).isEqualTo(2);
+        assertThat(ofGroup.applyAsDouble("totalproducerequests_total")
+                        - ofGroup.applyAsDouble("failedproducerequests_total"))
+                .isBetween(1.0, 2.0);
     }
 
     @Test

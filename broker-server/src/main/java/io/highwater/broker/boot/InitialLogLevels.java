@@ -2,6 +2,7 @@ package io.highwater.broker.boot;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
+import io.highwater.broker.config.KafkaLoggers;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +52,7 @@ final class InitialLogLevels {
     }
 
     private static boolean isOnlyInKafka(String name) {
-        return name.equals("state.change.logger") || (name.startsWith("kafka.") && !Logging.AUDIT.startsWith(name));
+        return name.startsWith("kafka.") && !Logging.AUDIT.startsWith(name) && !KafkaLoggers.REQUESTS.startsWith(name);
     }
 
     private static @Nullable Level parse(String level) {

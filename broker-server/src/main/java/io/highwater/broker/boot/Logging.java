@@ -9,6 +9,7 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.spi.FilterReply;
+import io.highwater.broker.config.KafkaLoggers;
 import io.highwater.broker.security.LogEscaping;
 import org.slf4j.Logger;
 
@@ -66,6 +67,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
         String target = System.getProperty(TARGET, "System.out");
         toConsole(context, target, Level.INFO, Level.WARN);
         context.getLogger(AUDIT).setLevel(Level.INFO);
+        context.getLogger(KafkaLoggers.REQUESTS).setLevel(Level.WARN); // as in Kafka, also if the root has DEBUG
         InitialLogLevels.apply(context, System.getProperty(LEVEL, "INFO"), System.getProperty(LOGGERS, ""))
                 .forEach(problem -> System.err.println("highwater: " + problem));
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;

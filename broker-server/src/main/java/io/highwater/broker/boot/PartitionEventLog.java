@@ -1,5 +1,6 @@
 package io.highwater.broker.boot;
 
+import io.highwater.broker.config.KafkaLoggers;
 import io.highwater.broker.metrics.IsrChangeMetrics.ChangeCause;
 import io.highwater.broker.metrics.ReplicaMetrics;
 import io.highwater.broker.observe.journal.IsrHistory;
@@ -25,10 +26,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Adds the events of partitions to the journal, the log and the metrics. Frequent events, such as the roles after a
- * start, are only logged at DEBUG. Any thread.
+ * start, are only logged at DEBUG, or by Kafka's {@code state.change.logger}. Any thread.
  */
 final class PartitionEventLog implements PartitionEvents {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionEventLog.class);
+    private static final Logger STATE_CHANGES = LoggerFactory.getLogger(KafkaLoggers.STATE_CHANGES);
 
     private final Journal journal;
     private final IsrHistory isrHistory;
@@ -46,7 +48,7 @@ final class PartitionEventLog implements PartitionEvents {
                 "Leading in epoch " + leaderEpoch + ", log end " + logEndOffset + ", high watermark " + highWatermark;
         metrics.ledAnew();
         journal.add(Kind.LEADING, partition, leaderEpoch, text);
-        LOG.debug("[{}] {}", partition, text);
+        logStateChange(partition, text);
     }
 
     @Override
@@ -54,7 +56,7 @@ final class PartitionEventLog implements PartitionEvents {
         String text = (leaderId < 0 ? "No leader" : "Following broker " + leaderId) + " in epoch " + leaderEpoch
                 + ", log end " + logEndOffset;
         journal.add(Kind.FOLLOWING, partition, leaderEpoch, text);
-        LOG.debug("[{}] {}", partition, text);
+        logStateChange(partition, text);
     }
 
     @Override
@@ -204,6 +206,10 @@ final class PartitionEventLog implements PartitionEvents {
     public void onRemoved(TopicPartition partition) {
         metrics.isrChanges().forget(partition);
         journal.add(Kind.REMOVED, partition, -1, "Removed from this broker");
-        LOG.debug("[{}] was removed", partition);
+        logStateChange(partition, "was removed");
+    }
+
+    private static void logStateChange(TopicPartition partition, String text) {
+        (STATE_CHANGES.isInfoEnabled() ? STATE_CHANGES.atInfo() : LOG.atDebug()).log("[{}] {}", partition, text);
     }
 }

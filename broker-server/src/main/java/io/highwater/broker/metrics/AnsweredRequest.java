@@ -12,6 +12,12 @@ public interface AnsweredRequest {
     /** Its version. */
     short version();
 
+    /** The name of the listener that has received it. */
+    String listener();
+
+    /** Its size, without the length in front. */
+    int sizeBytes();
+
     /** Its message. */
     ApiMessage body();
 

@@ -3,9 +3,10 @@ package io.highwater.broker.metrics;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.ToDoubleBiFunction;
 
-/** Connections, by listener and by client software. Any thread. */
+/** Connections and their traffic, by listener and by client software. Any thread. Hot: {@link #answered}. */
 final class ConnectionMetrics implements SeriesSource {
     /**
      * The maximum number of names of client software. Further ones are counted as {@link #OTHER}, because clients can
@@ -30,6 +31,27 @@ final class ConnectionMetrics implements SeriesSource {
         private volatile boolean accepts = true;
         private final ScrapeRate openedRate = new ScrapeRate(System.nanoTime());
         private final ScrapeRate closedRate = new ScrapeRate(System.nanoTime());
+        private final Traffic received = new Traffic();
+        private final Traffic sent = new Traffic();
+        private final Traffic bytesIn = new Traffic();
+        private final Traffic bytesOut = new Traffic();
+    }
+
+    private record Traffic(LongAdder total, ScrapeRate rate) {
+        Traffic() {
+            this(new LongAdder(), new ScrapeRate(System.nanoTime()));
+        }
+    }
+
+    /** Both sizes include the length in front; {@code responseBytes} is 0 if there is no response. */
+    void answered(String listener, long requestBytes, long responseBytes) {
+        Listener of = of(listener);
+        of.received.total().increment();
+        of.bytesIn.total().add(requestBytes);
+        if (responseBytes > 0) {
+            of.sent.total().increment();
+            of.bytesOut.total().add(responseBytes);
+        }
     }
 
     void opened(String listener) {
@@ -69,6 +91,11 @@ final class ConnectionMetrics implements SeriesSource {
                 (of, now) -> of.closed.sum(),
                 nowNanos);
         rates(out, J, nowNanos);
+        // Kafka's names are those of a client: what is sent is a request, and what is received is a response.
+        traffic(out, "request", "Responses sent", of -> of.sent, nowNanos);
+        traffic(out, "response", "Requests handled", of -> of.received, nowNanos);
+        traffic(out, "outgoing_byte", "Bytes of responses sent", of -> of.bytesOut, nowNanos);
+        traffic(out, "incoming_byte", "Bytes of requests handled", of -> of.bytesIn, nowNanos);
         software(
                 out.gauge(J + "connections_software", "Connections by client software"),
                 "clientSoftware",
@@ -99,6 +126,19 @@ final class ConnectionMetrics implements SeriesSource {
         each(
                 out.gauge(prefix + "connection_close_rate", "Connections ended per second"),
                 (of, now) -> of.closedRate.at(of.closed.sum(), now),
+                nowNanos);
+    }
+
+    private void traffic(
+            SeriesWriter out, String name, String help, Function<Listener, Traffic> traffic, long nowNanos) {
+        each(
+                out.counter(J + name + "_total", help),
+                (of, now) -> traffic.apply(of).total().sum(),
+                nowNanos);
+        each(
+                out.gauge(J + name + "_rate", help + " per second"),
+                (of, now) ->
+                        traffic.apply(of).rate().at(traffic.apply(of).total().sum(), now),
                 nowNanos);
     }
 

@@ -138,6 +138,7 @@ public final class NetworkMetrics implements SeriesSource, MeterBinder {
      */
     public void answered(AnsweredRequest request, long writtenNanos, long sizeBytes) {
         bytesOut.add(sizeBytes);
+        connections.answered(request.listener(), request.sizeBytes() + (long) Integer.BYTES, sizeBytes);
         RequestCounts ofApi = countsAt(request.api().id);
         ofApi.answered(request, writtenNanos);
         ApiMessage answer = request.answer();

@@ -130,6 +130,16 @@ final class InFlightRequest implements Runnable, Handler<AsyncResult<@Nullable A
     }
 
     @Override
+    public String listener() {
+        return connection.client().listener();
+    }
+
+    @Override
+    public int sizeBytes() {
+        return request.sizeBytes();
+    }
+
+    @Override
     public ApiMessage body() {
         return request.body();
     }

@@ -69,6 +69,7 @@ final class ResponseWriter {
             ApiMessage answer = next.answer();
             long sizeBytes = answer == null ? 0 : write(ctx, next, answer);
             metrics.answered(next, clock.nanos(), sizeBytes);
+            RequestLog.onAnswered(next, sizeBytes);
         }
         if (!reading && !flushScheduled) {
             // Flush later, so that several responses need only one system call.

@@ -22,6 +22,16 @@ class InitialLogLevelsTest {
     }
 
     @Test
+    void takesKafkasLoggersOfRequestsAndStateChanges() {
+        List<String> problems =
+                InitialLogLevels.apply(context, "INFO", "kafka.request.logger=DEBUG,state.change.logger=TRACE");
+
+        assertThat(problems).isEmpty();
+        assertThat(context.getLogger("kafka.request.logger").getLevel()).isEqualTo(Level.DEBUG);
+        assertThat(context.getLogger("state.change.logger").getLevel()).isEqualTo(Level.TRACE);
+    }
+
+    @Test
     void namesWhatHasNoEffect() {
         List<String> problems = InitialLogLevels.apply(context, "LOUD", "kafka.controller=INFO,DEBUG,io.netty=3");
 

@@ -72,6 +72,18 @@ class MetricsTest {
     }
 
     @Test
+    void trafficIsCountedByListenerUnderKafkasNames() {
+        fetch(CONSUMER, Errors.NONE);
+        fetch(FOLLOWER, Errors.NONE);
+
+        assertThat(metrics.scrape())
+                .contains("kafka_server_socket_server_metrics_request_total{listener=\"PLAINTEXT\"} 2\n")
+                .contains("kafka_server_socket_server_metrics_response_total{listener=\"PLAINTEXT\"} 2\n")
+                .contains("kafka_server_socket_server_metrics_incoming_byte_total{listener=\"PLAINTEXT\"} 200\n")
+                .contains("kafka_server_socket_server_metrics_outgoing_byte_total{listener=\"PLAINTEXT\"} 2000\n");
+    }
+
+    @Test
     void errorsAreCountedByCodeAndApi() {
         fetch(CONSUMER, Errors.NOT_LEADER_OR_FOLLOWER);
         fetch(FOLLOWER, Errors.NONE);
@@ -97,6 +109,16 @@ class MetricsTest {
         @Override
         public short version() {
             return 18;
+        }
+
+        @Override
+        public String listener() {
+            return "PLAINTEXT";
+        }
+
+        @Override
+        public int sizeBytes() {
+            return 96;
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.highwater.broker.api.configs;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
+import io.highwater.broker.config.KafkaLoggers;
 import java.util.List;
 import java.util.Locale;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
@@ -24,7 +25,7 @@ final class LogLevels {
     private LogLevels() {}
 
     static void write(EntryWriter entries) {
-        for (Logger logger : context().getLoggerList()) {
+        for (Logger logger : all()) {
             String name = kafkaName(logger);
             if (entries.wants(name)) {
                 String level = logger.getEffectiveLevel().toString();
@@ -75,8 +76,12 @@ final class LogLevels {
     }
 
     private static boolean exists(String name) {
-        return context().getLoggerList().stream()
-                .anyMatch(logger -> kafkaName(logger).equals(name));
+        return all().stream().anyMatch(logger -> kafkaName(logger).equals(name));
+    }
+
+    private static List<Logger> all() {
+        KafkaLoggers.ALL.forEach(context()::getLogger);
+        return context().getLoggerList();
     }
 
     private static Logger find(String name) {

@@ -113,8 +113,10 @@ public final class DeadLetterQueue {
                     topic.name());
         }
         int index = source.topicPartition().partition() % topic.partitions().size();
-        return producer.send(group, topic, index, batch.records())
-                .thenApply(error -> new Attempt(batch.covered(), error));
+        return producer.send(group, topic, index, batch.records()).thenApply(error -> {
+            metrics.deadLettersSent(group, count(batch.covered()), error.isSuccess());
+            return new Attempt(batch.covered(), error);
+        });
     }
 
     private void giveUp(String group, Partition source, Attempt attempt) {

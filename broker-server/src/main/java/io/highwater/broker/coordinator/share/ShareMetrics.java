@@ -26,6 +26,7 @@ public final class ShareMetrics {
     private final LongAdder failedWrites = new LongAdder();
     private final LongAdder deadLetters = new LongAdder();
     private final LongAdder lostDeadLetters = new LongAdder();
+    private final DeadLetterCounts deadLettersByGroup = new DeadLetterCounts();
 
     @SuppressWarnings("EnumOrdinal") // only an index
     void acknowledged(Acknowledgement range) {
@@ -42,6 +43,10 @@ public final class ShareMetrics {
 
     void deadLettersWritten(long records) {
         deadLetters.add(records);
+    }
+
+    void deadLettersSent(String group, long records, boolean hasSucceeded) {
+        deadLettersByGroup.onWrite(group, records, hasSucceeded);
     }
 
     void deadLettersLost(long records) {
@@ -64,6 +69,7 @@ public final class ShareMetrics {
         out.counter("highwater_share_dead_letters_total", "Records for dead-letter topics")
                 .sample(deadLetters.sum(), "result", "written")
                 .sample(lostDeadLetters.sum(), "result", "lost");
+        deadLettersByGroup.writeTo(out);
         out.gauge("highwater_share_partition_lag", "Records that a share group with members here has not finished");
         partitions.forEach(each -> sample(out, each, each.lag()));
         out.gauge(
