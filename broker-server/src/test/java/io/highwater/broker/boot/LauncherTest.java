@@ -15,11 +15,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests single functions of {@code bin/highwater} and {@code bin/cluster.bash}. */
 class LauncherTest {
     private static final Path LAUNCHER =
             Path.of("../bin/highwater").toAbsolutePath().normalize();
+
+    /** A JVM that refuses {@code -Xtypo}, whose training fails with {@code -Dfails}, and otherwise writes an archive. */
+    private static final String TRAINING = """
+        echo 1 > built; dist=$PWD; java_in_use=17; jvm=(fake_java); unset HIGHWATER_CACHE
+        fake_java() {
+            case $* in *-Xtypo* | *-Dfails*train) return 1 ;; *train) echo classes > "${1#*=}" ;; esac
+        }
+        """;
 
     @TempDir
     Path directory;
@@ -46,6 +55,90 @@ class LauncherTest {
         bash("echo 2 > built; " + use.formatted(21));
 
         assertThat(bash("ls *.jsa")).startsWith("classes-2-").doesNotContain("classes-1-");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "truncate -s 3 $a",
+                ": > $a",
+                "echo more >> $a",
+                "echo Classes > $a",
+                "rm $a",
+                "rm $a.sum",
+                ": > $a.sum"
+            })
+    void aDamagedClassArchiveIsMadeAgain(String damage) throws Exception {
+        bash(TRAINING + "use_archive; a=$(archive_path); " + damage);
+
+        assertThat(bash(TRAINING + "use_archive; echo \"${jvm[*]}\"; cat *.jsa"))
+                .contains("making", "SharedArchiveFile")
+                .endsWith("\nclasses");
+        assertThat(bash(TRAINING + "use_archive")).isEmpty();
+    }
+
+    @Test
+    void aDamagedClassArchiveThatCannotBeMadeAgainIsNotUsed() throws Exception {
+        bash(TRAINING + "use_archive; truncate -s 3 *.jsa");
+
+        assertThat(bash(TRAINING + "jvm+=(-Dfails); use_archive; echo \"${jvm[*]}\""))
+                .contains("is damaged", "starting without a class archive")
+                .doesNotContain("SharedArchiveFile");
+    }
+
+    @Test
+    void onlyTheArchivesOfOtherBuildsAreDeleted() throws Exception {
+        String[] others = {"classes-2026.csv", "classes-7-8.jsa.mine", "classes-app.jsa", "classes-7-8"};
+        bash("touch classes-7-8.jsa{,.log,.sum,.failed,.123} " + String.join(" ", others));
+
+        bash(TRAINING + "use_archive");
+
+        assertThat(bash("ls | grep -v '^classes-1-' | grep classes").lines()).containsExactlyInAnyOrder(others);
+    }
+
+    @Test
+    void aWrongOptionLeavesNoMark() throws Exception {
+        assertThat(bash(TRAINING + "jvm+=(-Xtypo); use_archive; ls")).doesNotContain(".failed");
+    }
+
+    @Test
+    void aFailedTrainingIsRepeatedWithOtherOptionsOrADayLater() throws Exception {
+        String failing = TRAINING + "jvm+=(-Dfails); use_archive";
+        bash(failing);
+
+        assertThat(bash(failing)).contains("starting without").doesNotContain("making");
+        assertThat(bash("touch -t 202001010000 *.failed; " + failing)).contains("making");
+        assertThat(bash(TRAINING + "use_archive; echo \"${jvm[*]}\"; ls"))
+                .contains("SharedArchiveFile")
+                .doesNotContain(".failed");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "JAVA_OPTS=@options, -XX:",
+        "KAFKA_OPTS=@options, -XX:",
+        "JDK_JAVA_OPTIONS=@options, -XX:",
+        "JAVA_OPTS=-XX:VMOptionsFile=options, -XX:",
+        "JAVA_TOOL_OPTIONS=-XX:VMOptionsFile=options, -XX:",
+        "JAVA_OPTS=-XX:Flags=options, ''"
+    })
+    void optionsInAFileWinToo(String variable, String prefix) throws Exception {
+        Files.writeString(
+                directory.resolve("options"),
+                "# -Xmx32m\n\"" + prefix + "+UseZGC\"\r\n" + prefix + "MaxHeapSize=300m # not -Xmx33m\n");
+
+        assertThat(bash("unset HIGHWATER_HEAP; " + variable + "; flags; echo \"${jvm[@]}\""))
+                .contains("-Xmx300m")
+                .doesNotContain("G1", "Serial");
+    }
+
+    @Test
+    void theTrainingGetsNoAgentFromAFile() throws Exception {
+        Files.writeString(directory.resolve("plain"), "\"-Da=b c\"\n");
+        Files.writeString(directory.resolve("agent"), "-javaagent:a.jar -Dlogin=a\n");
+
+        assertThat(bash("jvm=(java @plain @agent -Xlog:gc); training_flags; echo \"${training[*]}\""))
+                .isEqualTo("java @plain -Dlogin=a");
     }
 
     @ParameterizedTest
