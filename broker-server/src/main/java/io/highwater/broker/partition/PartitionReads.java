@@ -4,6 +4,7 @@ import io.highwater.replication.EpochEnd;
 import io.highwater.replication.LeaderAnswer;
 import io.highwater.replication.Refusal;
 import io.highwater.replication.ReplicaLog;
+import io.highwater.storage.codec.CodecUnavailableException;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.DamagedReadException;
 import io.highwater.storage.log.LogTiering;
@@ -254,6 +255,8 @@ public final class PartitionReads {
             return behind ? OffsetOutcome.refused(Errors.OFFSET_NOT_AVAILABLE) : OffsetOutcome.NOTHING;
         } catch (IOException | KafkaStorageException e) {
             return OffsetOutcome.refused(failed(e));
+        } catch (CodecUnavailableException e) {
+            return OffsetOutcome.refused(Errors.UNKNOWN_SERVER_ERROR);
         }
     }
 

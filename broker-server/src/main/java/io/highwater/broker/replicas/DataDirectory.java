@@ -8,6 +8,7 @@ import io.highwater.broker.partition.PartitionServices;
 import io.highwater.broker.partition.ReplicaDirectory;
 import io.highwater.broker.recovery.CaughtUpTimes;
 import io.highwater.broker.recovery.LogsInDoubt;
+import io.highwater.storage.codec.CodecUnavailableException;
 import io.highwater.storage.dir.AsideFiles;
 import io.highwater.storage.dir.DirectoryIdentity;
 import io.highwater.storage.dir.LogDirectory;
@@ -314,6 +315,7 @@ final class DataDirectory implements ReplicaDirectory {
         return DiskFull.causes(cause)
                 || DiskErrors.isLimitOfProcess(cause)
                 || cause instanceof CorruptRecordException
+                || cause instanceof CodecUnavailableException
                 || cause instanceof RejectedExecutionException;
     }
 

@@ -8,6 +8,7 @@ import io.highwater.broker.partition.PartitionServices;
 import io.highwater.broker.recovery.Recoveries;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.ReplicaRecovery;
+import io.highwater.storage.codec.CodecUnavailableException;
 import io.highwater.storage.dir.FileTree;
 import io.highwater.storage.dir.PartitionDirectory.Kind;
 import io.highwater.storage.dir.PartitionMetadata;
@@ -180,7 +181,8 @@ final class ReplicaStore {
         }
         ReplicaRecovery.Failure ofFiles =
                 DiskFull.causes(cause) ? ReplicaRecovery.Failure.FULL_DISK : ReplicaRecovery.Failure.FILES;
-        recoveries.onFailed(view, cause instanceof ConfigException ? ReplicaRecovery.Failure.SETTINGS : ofFiles);
+        boolean filesAreGood = cause instanceof ConfigException || cause instanceof CodecUnavailableException;
+        recoveries.onFailed(view, filesAreGood ? ReplicaRecovery.Failure.SETTINGS : ofFiles);
     }
 
     /** Keeps what is left of a closed log under another name, so that the replica can be created anew. */

@@ -1,5 +1,6 @@
 package io.highwater.storage.compaction;
 
+import io.highwater.storage.codec.Codecs;
 import io.highwater.storage.log.LogCompaction;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.segment.AbortedTxn;
@@ -152,6 +153,7 @@ public final class Cleaner {
     }
 
     private boolean putAll(RecordBatch batch, OffsetMap newest) {
+        Codecs.requireForRecords(batch);
         int mostBytes = logSettings.messages().maxDecompressedBytes();
         try (CloseableIterator<Record> records = batch.streamingIterator(decompression, mostBytes)) {
             while (records.hasNext()) {
@@ -241,6 +243,7 @@ public final class Cleaner {
         int position = 0;
         for (MemoryRecords batches = read(source, position); batches != null; batches = read(source, position)) {
             batches.batches().forEach(RecordBatch::ensureValid); // a rewritten batch gets a new checksum
+            batches.batches().forEach(Codecs::requireForRecords);
             FilterResult result = batches.filterTo(
                     retention,
                     output.clear(),

@@ -1,5 +1,6 @@
 package io.highwater.storage.damage;
 
+import io.highwater.storage.codec.Codecs;
 import io.highwater.storage.producer.TransactionMarker;
 import io.highwater.storage.segment.BatchHeader;
 import io.highwater.storage.segment.SegmentLease;
@@ -190,7 +191,7 @@ public final class SegmentBytes {
             return null;
         }
         try {
-            long first = compressed ? decode(position, size).baseOffset() : last;
+            long first = compressed ? firstOffsetInRecords(position, size) : last;
             return new StoredBatch(
                     position,
                     size,
@@ -204,6 +205,12 @@ public final class SegmentBytes {
         } catch (KafkaException e) {
             return null; // the offset in its header contradicts those of its records
         }
+    }
+
+    private long firstOffsetInRecords(int position, int size) throws IOException {
+        RecordBatch batch = decode(position, size);
+        Codecs.requireForBaseOffset(batch);
+        return batch.baseOffset();
     }
 
     private StoredBatch.Type type(short attributes, int position, int size) throws IOException {

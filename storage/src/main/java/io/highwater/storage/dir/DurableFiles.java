@@ -1,12 +1,12 @@
 package io.highwater.storage.dir;
 
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /** Writes small files so that a crash leaves the old one or the new one. Blocking: for start, stop and disk workers. */
@@ -49,7 +49,7 @@ public final class DurableFiles {
                 }
                 channel.force(true);
             }
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            FileRules.rename(temporary, file);
         } catch (IOException e) {
             deleteQuietly(temporary, e);
             throw e;
@@ -62,9 +62,7 @@ public final class DurableFiles {
      * @throws IOException if the disk failed
      */
     public static void syncDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        FileRules.syncDirectory(directory);
     }
 
     private static void deleteQuietly(Path file, IOException cause) {

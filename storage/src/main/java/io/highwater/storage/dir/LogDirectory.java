@@ -2,12 +2,12 @@ package io.highwater.storage.dir;
 
 import io.highwater.storage.dir.DirectoryRefusedException.Reason;
 import io.highwater.storage.dir.PartitionDirectory.Kind;
+import io.highwater.storage.system.FileRules;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -224,7 +224,7 @@ public final class LogDirectory implements AutoCloseable {
                     "a directory of " + partition + " cannot be renamed to a fresh live name");
         }
         Path renamed = path.resolve(PartitionDirectory.freshName(partition, kind));
-        Files.move(partitionDirectory, renamed, StandardCopyOption.ATOMIC_MOVE);
+        FileRules.rename(partitionDirectory, renamed);
         DurableFiles.syncDirectory(path);
         return renamed;
     }
@@ -252,7 +252,7 @@ public final class LogDirectory implements AutoCloseable {
         if (Files.exists(live)) {
             throw new FileAlreadyExistsException(live.toString());
         }
-        Files.move(futureDirectory, live, StandardCopyOption.ATOMIC_MOVE);
+        FileRules.rename(futureDirectory, live);
         DurableFiles.syncDirectory(path);
         return live;
     }

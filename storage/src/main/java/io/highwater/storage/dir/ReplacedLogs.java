@@ -1,9 +1,9 @@
 package io.highwater.storage.dir;
 
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
@@ -55,7 +55,7 @@ public final class ReplacedLogs {
     }
 
     private void move(Path from, Path to) throws IOException {
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        FileRules.rename(from, to);
         DurableFiles.syncDirectory(root);
         DurableFiles.syncDirectory(directory.path());
     }

@@ -2,12 +2,12 @@ package io.highwater.storage.log;
 
 import io.highwater.storage.segment.BatchHeader;
 import io.highwater.storage.segment.SegmentFiles;
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Collection;
 import java.util.List;
@@ -84,7 +84,7 @@ final class LeftoverFiles {
                         directory,
                         name);
                 String finished = name.substring(0, name.length() - SegmentFiles.SWAP.length());
-                Files.move(directory.resolve(name), directory.resolve(finished), StandardCopyOption.ATOMIC_MOVE);
+                FileRules.rename(directory.resolve(name), directory.resolve(finished));
             }
         }
     }

@@ -3,12 +3,11 @@ package io.highwater.storage.log;
 import io.highwater.storage.dir.DurableFiles;
 import io.highwater.storage.segment.BatchHeader;
 import io.highwater.storage.segment.SegmentFiles;
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,10 +37,7 @@ final class SegmentSplit {
             }
         }
         for (int i = parts.size() - 1; i >= 0; i--) {
-            Files.move(
-                    file(parts.get(i), SegmentFiles.CLEANED),
-                    file(parts.get(i), SegmentFiles.SWAP),
-                    StandardCopyOption.ATOMIC_MOVE);
+            FileRules.rename(file(parts.get(i), SegmentFiles.CLEANED), file(parts.get(i), SegmentFiles.SWAP));
         }
         DurableFiles.syncDirectory(directory);
         LeftoverFiles.cleanUp(directory);

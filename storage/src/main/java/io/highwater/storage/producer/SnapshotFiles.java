@@ -1,12 +1,12 @@
 package io.highwater.storage.producer;
 
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -111,7 +111,8 @@ final class SnapshotFiles {
         Path file = file(offset);
         Path deleted = file.resolveSibling(file.getFileName() + DELETED_SUFFIX);
         try {
-            return Files.move(file, deleted, StandardCopyOption.ATOMIC_MOVE);
+            FileRules.rename(file, deleted);
+            return deleted;
         } catch (NoSuchFileException e) {
             return null;
         }

@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -21,7 +22,7 @@ abstract class FileMapper {
     private static final Logger log = LoggerFactory.getLogger(FileMapper.class);
 
     /** The implementation for this JVM. */
-    static final FileMapper INSTANCE = choose();
+    static final FileMapper INSTANCE = FileRules.OF_WINDOWS ? new CopyingMapper(choose()) : choose();
 
     /**
      * A mapped file.

@@ -1,10 +1,9 @@
 package io.highwater.storage.segment;
 
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -104,6 +103,6 @@ public final class IndexCheck {
     }
 
     private static void replace(SparseIndex damaged, SparseIndex by) throws IOException {
-        Files.move(by.file().path(), damaged.file().path(), StandardCopyOption.ATOMIC_MOVE);
+        FileRules.rename(by.file().path(), damaged.file().path());
     }
 }

@@ -148,7 +148,8 @@ final class IndexFile {
     }
 
     /** Sets the number of valid entries, after one was stored. */
-    void setEntries(int newEntries) {
+    void setEntries(int newEntries) throws IOException {
+        onStored(entries * entrySize, newEntries * entrySize);
         entries = newEntries;
     }
 
@@ -159,6 +160,16 @@ final class IndexFile {
         ByteBuffer bytes = bytes();
         for (int position = entries * entrySize; position < end; position += Integer.BYTES) {
             bytes.putInt(position, 0);
+        }
+        onStored(entries * entrySize, end);
+    }
+
+    private void onStored(int start, int end) throws IOException {
+        MappedRegion current = region;
+        if (MappedRegion.IS_COPY && current != null && start < end) {
+            try (FileChannel channel = open()) {
+                current.writeTo(channel, start, end);
+            }
         }
     }
 

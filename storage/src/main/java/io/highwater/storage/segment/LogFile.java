@@ -182,7 +182,7 @@ final class LogFile implements Closeable {
         int start = data.position();
         try {
             while (data.hasRemaining()) {
-                channel().write(data, (long) end + data.position() - start);
+                write(data, (long) end + data.position() - start);
             }
         } catch (IOException | RuntimeException e) {
             undo(size, e);
@@ -364,6 +364,18 @@ final class LogFile implements Closeable {
         return longer;
     }
 
+    /** Returns how many bytes were written. */
+    private int write(ByteBuffer data, long position) throws IOException {
+        int written = channel().write(data, position);
+        MappedRegion current = region;
+        if (MappedRegion.IS_COPY && current != null) {
+            ByteBuffer bytes = data.slice(data.position() - written, written);
+            current.onWritten(bytes, position);
+            retired.forEach(older -> older.onWritten(bytes, position));
+        }
+        return written;
+    }
+
     private void appended(int size) throws IOException {
         modifiedMs = System.currentTimeMillis();
         lengthBeforeAppend = length;
@@ -379,7 +391,7 @@ final class LogFile implements Closeable {
     private void mark() throws IOException {
         ByteBuffer mark = ByteBuffer.allocate(Long.BYTES).putLong(0, TRUNCATION_MARK);
         mark.limit(Math.min(Long.BYTES, length - end));
-        channel().write(mark, end);
+        write(mark, end);
     }
 
     private void undo(int size, Exception cause) {
@@ -403,7 +415,7 @@ final class LogFile implements Closeable {
         for (int position = from; position < to; ) {
             ByteBuffer zeros = ZEROS.duplicate();
             zeros.limit(Math.min(zeros.capacity(), to - position));
-            position += channel().write(zeros, position);
+            position += write(zeros, position);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -13,8 +14,16 @@ import java.nio.channels.FileChannel.MapMode;
  * <p>A region may be longer than its file: pages beyond the end of the file become readable when the file grows. Access
  * to such a page before that kills the process (SIGBUS), and so does access after {@link #close()}. Users must
  * therefore read only below the end of the data, and hold a lease on the {@link Segment}.
+ *
+ * <p>On Windows it is a {@link #IS_COPY copy} of the file.
  */
 final class MappedRegion implements AutoCloseable {
+    /**
+     * Whether regions are copies. Then a writer of the file calls {@link #onWritten}, and a writer of the region calls
+     * {@link #writeTo}.
+     */
+    static final boolean IS_COPY = FileRules.OF_WINDOWS;
+
     private final FileMapper.Mapping mapping;
     private final MappedByteBuffer bytes;
 
@@ -45,6 +54,21 @@ final class MappedRegion implements AutoCloseable {
         return bytes.slice(position, sizeBytes);
     }
 
+    /** Stores what has been written to the file at {@code position}, as far as the region reaches. */
+    void onWritten(ByteBuffer data, long position) {
+        if (position < sizeBytes()) {
+            bytes.put((int) position, data, data.position(), (int) Math.min(data.remaining(), sizeBytes() - position));
+        }
+    }
+
+    /** Writes the bytes from {@code start} up to {@code end} (exclusive) to the same place in the file. */
+    void writeTo(FileChannel file, int start, int end) throws IOException {
+        ByteBuffer changed = bytes.slice(start, end - start);
+        while (changed.hasRemaining()) {
+            file.write(changed, (long) start + changed.position());
+        }
+    }
+
     /** Whether these bytes are (probably) in memory; costs a system call. */
     boolean isLoaded(int position, int sizeBytes) {
         return bytes.slice(position, sizeBytes).isLoaded();
@@ -57,7 +81,7 @@ final class MappedRegion implements AutoCloseable {
 
     /** Writes changed pages of the first {@code sizeBytes} bytes to the disk and waits for it. */
     void force(int sizeBytes) throws IOException {
-        if (sizeBytes > 0) {
+        if (sizeBytes > 0 && !IS_COPY) {
             try {
                 bytes.force(0, sizeBytes);
             } catch (UncheckedIOException e) {

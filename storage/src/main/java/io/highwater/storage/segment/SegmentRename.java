@@ -1,10 +1,10 @@
 package io.highwater.storage.segment;
 
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -42,7 +42,7 @@ final class SegmentRename {
         }
         Path target = path.resolveSibling(name.substring(0, name.length() - from.length()) + to);
         if (Files.exists(path)) { // there may be no index of aborted transactions
-            Files.move(path, target, StandardCopyOption.ATOMIC_MOVE);
+            FileRules.rename(path, target);
         }
         movedTo.accept(target);
     }
@@ -59,7 +59,7 @@ final class SegmentRename {
     private static void move(Path from, String suffix, Consumer<Path> movedTo, List<Path> moved) throws IOException {
         Path to = from.resolveSibling(from.getFileName() + suffix);
         try {
-            Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+            FileRules.rename(from, to);
         } catch (NoSuchFileException e) {
             return; // an index without a file
         }

@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import io.highwater.storage.codec.Codecs;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
@@ -20,6 +21,7 @@ public record TimestampedOffset(long timestampMs, long offset, int leaderEpoch) 
         if (batch.maxTimestamp() < timestampMs || batch.lastOffset() < startOffset) {
             return null;
         }
+        Codecs.requireForRecords(batch);
         try (CloseableIterator<Record> records = batch.streamingIterator(BufferSupplier.NO_CACHING, maxRecordBytes)) {
             while (records.hasNext()) {
                 Record record = records.next();

@@ -1,5 +1,7 @@
 package io.highwater.storage.validation;
 
+import io.highwater.storage.codec.CodecUnavailableException;
+import io.highwater.storage.codec.Codecs;
 import io.highwater.storage.log.AppendOrigin;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.log.PreparedBatch;
@@ -65,6 +67,8 @@ public final class BatchValidator {
             return refusal != null ? refusal : checkRecords(sliceOf(records, batch), batch, settings, nowMs, budget);
         } catch (CorruptRecordException e) {
             return ValidatedRecords.refused(Errors.CORRUPT_MESSAGE, String.valueOf(e.getMessage()));
+        } catch (CodecUnavailableException e) {
+            return ValidatedRecords.refused(Errors.UNKNOWN_SERVER_ERROR, String.valueOf(e.getMessage()));
         }
     }
 
@@ -120,6 +124,7 @@ public final class BatchValidator {
             return ValidatedRecords.refused(
                     Errors.UNSUPPORTED_COMPRESSION_TYPE, "the batch names a codec that does not exist");
         }
+        Codecs.require(codec);
         RecordChecks checks = new RecordChecks(batch, settings, nowMs);
         try (RecordInput records = source.open(buffer, codec)) {
             ValidatedRecords refusal = checks.over(records, codec != CompressionType.NONE, budget);
@@ -152,6 +157,7 @@ public final class BatchValidator {
             batch.setMaxTimestamp(timestampType, maxTimestamp);
             return ValidatedRecords.accepted(new PreparedBatch(buffer, batch, checks.offsetDeltaOfMaxTimestamp));
         }
+        Codecs.require(target.type());
         long rebuildBytes = ValidationBudget.REWRITE_FACTOR * checks.inflatedBytes;
         if (budget.postpones(rebuildBytes)) {
             return ValidatedRecords.POSTPONED;

@@ -1,5 +1,6 @@
 package io.highwater.tiering.metadata;
 
+import io.highwater.storage.codec.Codecs;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -158,6 +159,7 @@ public final class MetadataPartition {
             long before = next;
             for (RecordBatch batch : read.records().batches()) {
                 batch.ensureValid();
+                Codecs.requireForRecords(batch);
                 for (Record record : batch) {
                     if (record.offset() >= before && !batch.isControlBatch()) {
                         apply(record, target);

@@ -1,5 +1,6 @@
 package io.highwater.tiering.read;
 
+import io.highwater.storage.codec.Codecs;
 import io.highwater.storage.segment.BatchHeader;
 import io.highwater.tiering.access.RemoteStore;
 import java.io.IOException;
@@ -61,6 +62,7 @@ record Range(int position, ByteBuffer batches, long startOffset, long endOffset,
         try {
             for (RecordBatch batch : MemoryRecords.readableRecords(bytes).batches()) {
                 batch.ensureValid();
+                Codecs.requireForBaseOffset(batch);
                 int next = sizeBytes + batch.sizeInBytes();
                 boolean overlapsNext = next + Long.BYTES <= bytes.limit() && bytes.getLong(next) < batch.nextOffset();
                 if (batch.baseOffset() < end

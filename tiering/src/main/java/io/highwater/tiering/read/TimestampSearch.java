@@ -1,5 +1,6 @@
 package io.highwater.tiering.read;
 
+import io.highwater.storage.codec.Codecs;
 import io.highwater.storage.segment.TimestampedOffset;
 import io.highwater.tiering.access.Activity;
 import io.highwater.tiering.access.RemoteStore;
@@ -55,6 +56,7 @@ record TimestampSearch(RemoteStore store, RangeBuffers buffers, TieredLog log, l
     }
 
     private @Nullable TimestampedOffset within(RecordBatch batch, long startOffset) {
+        Codecs.requireForRecords(batch);
         try (CloseableIterator<Record> records = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
             while (records.hasNext()) {
                 Record record = records.next();

@@ -1,7 +1,7 @@
 package io.highwater.tiering.store;
 
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -81,18 +81,11 @@ final class DirectoryRoot {
         }
     }
 
-    /** Makes the entries of a directory, or the bytes of a file, durable. */
-    static void flush(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
-    }
-
     private void create() throws IOException {
         Path existing = nearestExisting();
         Files.createDirectories(uploads());
         for (Path changed = path; changed != null && changed.startsWith(existing); changed = changed.getParent()) {
-            flush(changed);
+            FileRules.syncDirectory(changed);
         }
     }
 
@@ -120,9 +113,13 @@ final class DirectoryRoot {
         Path folder = usageFile == null ? null : usageFile.getParent();
         // A log directory that has failed must not stop the store.
         if (recordsUsage && usageFile != null && folder != null && Files.isWritable(folder) && !isRecorded()) {
-            Files.writeString(usageFile, path + "\n");
-            flush(usageFile);
-            flush(folder);
+            Files.writeString(
+                    usageFile,
+                    path + "\n",
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.TRUNCATE_EXISTING,
+                    StandardOpenOption.SYNC);
+            FileRules.syncDirectory(folder);
         }
         seen = true;
     }

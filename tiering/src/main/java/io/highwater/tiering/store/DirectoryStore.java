@@ -2,6 +2,7 @@ package io.highwater.tiering.store;
 
 import static java.util.Objects.requireNonNull;
 
+import io.highwater.storage.system.FileRules;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,7 +15,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 
@@ -152,7 +152,7 @@ final class DirectoryStore implements ObjectStore {
             }
             rename(upload, file);
             for (Path entry = file; !entry.equals(root.path()); entry = parentOf(entry)) {
-                DirectoryRoot.flush(parentOf(entry));
+                FileRules.syncDirectory(parentOf(entry));
             }
         } catch (IOException e) {
             try {
@@ -168,7 +168,7 @@ final class DirectoryStore implements ObjectStore {
         for (int attempt = 1; ; attempt++) {
             try {
                 createFolder(parentOf(file));
-                Files.move(upload, file, StandardCopyOption.ATOMIC_MOVE);
+                FileRules.rename(upload, file);
                 return;
             } catch (NoSuchFileException e) {
                 root.check();
@@ -213,7 +213,7 @@ final class DirectoryStore implements ObjectStore {
             // It holds other objects.
         }
         try {
-            DirectoryRoot.flush(folder);
+            FileRules.syncDirectory(folder);
         } catch (NoSuchFileException e) {
             // Another deletion has removed the folder, and flushes its parent.
         }

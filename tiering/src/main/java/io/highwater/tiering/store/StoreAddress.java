@@ -1,5 +1,6 @@
 package io.highwater.tiering.store;
 
+import io.highwater.storage.system.FileRules;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.InvalidPathException;
@@ -40,11 +41,12 @@ sealed interface StoreAddress {
         if (text.startsWith("//") && !text.startsWith("///")) {
             throw invalid("a directory has no host; write file:/path");
         }
-        if (!text.startsWith("/")) {
-            throw invalid("the path after file: must be absolute");
-        }
         try {
-            return new Directory(Path.of(text).normalize());
+            Path path = FileRules.pathOfAddress(text);
+            if (!path.isAbsolute()) {
+                throw invalid("the path after file: must be absolute");
+            }
+            return new Directory(path.normalize());
         } catch (InvalidPathException e) {
             throw invalid(e.getReason());
         }

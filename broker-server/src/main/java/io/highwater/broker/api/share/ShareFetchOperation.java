@@ -5,6 +5,7 @@ import io.highwater.broker.coordinator.share.ShareSettings;
 import io.highwater.broker.partition.DelayedFetch;
 import io.highwater.coordination.delivery.AcquireRequest;
 import io.highwater.coordination.delivery.AcquiredRange;
+import io.highwater.storage.codec.CodecUnavailableException;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -118,7 +119,10 @@ final class ShareFetchOperation {
                         read.id().group(),
                         read.shared().partition().topicPartition(),
                         e);
-                read.fail(new ApiError(Errors.KAFKA_STORAGE_ERROR));
+                read.fail(new ApiError(
+                        e instanceof CodecUnavailableException
+                                ? Errors.UNKNOWN_SERVER_ERROR
+                                : Errors.KAFKA_STORAGE_ERROR));
             }
             records += read.acquired().stream().mapToLong(AcquiredRange::size).sum();
             bytes += read.records().sizeInBytes();

@@ -1,5 +1,6 @@
 package io.highwater.broker.cli.verify;
 
+import io.highwater.storage.codec.CodecUnavailableException;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.SegmentReader;
 import io.highwater.storage.damage.StoppedLogCheck;
@@ -61,7 +62,7 @@ public record DirectoryVerifier(Path path, VerifyProgress progress) {
                         damage.toString()));
             }
             PartitionMetadata.readTopicId(log.path()); // fails if the file is damaged
-        } catch (IOException | KafkaException e) {
+        } catch (IOException | KafkaException | CodecUnavailableException e) {
             findings.add(VerifyFinding.unchecked(log.path(), e));
         }
     }

@@ -1,6 +1,7 @@
 package io.highwater.broker.cli.verify;
 
 import io.highwater.broker.boot.Reason;
+import io.highwater.storage.codec.CodecUnavailableException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -39,7 +40,7 @@ final class ReplicaComparison {
         } catch (ReplicaCursor.DamagedException e) {
             findings.add(
                     new VerifyFinding(VerifyFinding.Kind.DAMAGED, partition.toString(), e.offset, -1, Reason.of(e)));
-        } catch (IOException | KafkaException e) {
+        } catch (IOException | KafkaException | CodecUnavailableException e) {
             findings.add(VerifyFinding.unchecked(partition, e));
         }
         differences.finding(partition).ifPresent(findings::add);

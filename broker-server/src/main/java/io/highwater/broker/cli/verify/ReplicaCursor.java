@@ -1,6 +1,7 @@
 package io.highwater.broker.cli.verify;
 
 import io.highwater.broker.boot.Reason;
+import io.highwater.storage.codec.Codecs;
 import io.highwater.storage.producer.TransactionMarker;
 import java.io.IOException;
 import java.util.Collections;
@@ -117,6 +118,7 @@ final class ReplicaCursor implements AutoCloseable {
         }
         if (isolation == IsolationLevel.READ_UNCOMMITTED || isCommittedData(batch)) {
             records.close();
+            Codecs.requireForRecords(batch);
             records = batch.streamingIterator(buffers);
         }
     }

@@ -105,7 +105,7 @@ public final class DeadLetterQueue {
         if (batch.withoutCopy() > 0) {
             LOG.warn(
                     "{} dead letters of share group {} get no key and value: their records in {}, from offset {} on,"
-                            + " are deleted or too large for {}",
+                            + " are deleted, too large for {}, or need a codec that this node cannot load",
                     batch.withoutCopy(),
                     group,
                     source.topicPartition(),

@@ -1,6 +1,8 @@
 package io.highwater.broker.coordinator.share;
 
 import io.highwater.broker.partition.Partition;
+import io.highwater.storage.codec.CodecUnavailableException;
+import io.highwater.storage.codec.Codecs;
 import java.util.Collections;
 import java.util.Iterator;
 import org.apache.kafka.common.InvalidRecordException;
@@ -35,7 +37,7 @@ final class SourceRecords implements AutoCloseable {
         this.source = source;
     }
 
-    /** Null if it is too large, or retention or compaction has removed it. Offsets must ascend. */
+    /** Null if it is too large, its codec cannot load, or retention or compaction has removed it. Offsets must ascend. */
     @Nullable
     Record at(long offset) {
         if (offset > batchLastOffset && !openBatch(offset)) {
@@ -76,7 +78,12 @@ final class SourceRecords implements AutoCloseable {
             MutableRecordBatch batch = batches.next();
             if (batch.lastOffset() >= offset) {
                 batchLastOffset = batch.lastOffset();
-                records = batch.streamingIterator(BufferSupplier.NO_CACHING, MAX_RECORD_BYTES);
+                try {
+                    Codecs.requireForRecords(batch);
+                    records = batch.streamingIterator(BufferSupplier.NO_CACHING, MAX_RECORD_BYTES);
+                } catch (CodecUnavailableException logged) {
+                    records = null; // a letter without a copy still says where the record is
+                }
                 return true;
             }
         }

@@ -19,6 +19,7 @@ final class Losses {
         SERIES_LIMIT,
         UNUSABLE_POINT,
         INVALID_PAYLOAD,
+        CODEC_UNAVAILABLE,
         COSTLY_PATTERN,
         QUEUE_FULL,
         EXPORTER_BEHIND,

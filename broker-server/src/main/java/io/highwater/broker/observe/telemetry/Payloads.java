@@ -1,5 +1,6 @@
 package io.highwater.broker.observe.telemetry;
 
+import io.highwater.storage.codec.Codecs;
 import io.highwater.storage.validation.SnappyFraming;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,6 +29,7 @@ final class Payloads {
         if (codec == CompressionType.NONE) {
             return sent;
         }
+        Codecs.require(codec);
         if (codec == CompressionType.SNAPPY) {
             SnappyFraming.check(sent.duplicate());
         }

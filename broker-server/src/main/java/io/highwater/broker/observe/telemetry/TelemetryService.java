@@ -8,11 +8,14 @@ import io.highwater.controlplane.ImageListener;
 import io.highwater.controlplane.access.PluginFailure;
 import io.highwater.controlplane.monitoring.TelemetryExporter;
 import io.highwater.controlplane.monitoring.TelemetryPush;
+import io.highwater.storage.codec.CodecUnavailableException;
+import io.highwater.storage.codec.Codecs;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
@@ -93,11 +96,11 @@ public final class TelemetryService implements ImageListener, AutoCloseable {
                 .setSubscriptionId(instance.subscriptionId())
                 .setRequestedMetrics(instance.subscription().prefixes())
                 .setPushIntervalMs(instance.subscription().intervalMs())
-                .setAcceptedCompressionTypes(List.of(
-                        CompressionType.ZSTD.id,
-                        CompressionType.LZ4.id,
-                        CompressionType.GZIP.id,
-                        CompressionType.SNAPPY.id))
+                .setAcceptedCompressionTypes(Stream.of(
+                                CompressionType.ZSTD, CompressionType.LZ4, CompressionType.GZIP, CompressionType.SNAPPY)
+                        .filter(codec -> !Codecs.hasFailed(codec))
+                        .map(codec -> codec.id)
+                        .toList())
                 .setTelemetryMaxBytes(maxBytes)
                 .setDeltaTemporality(true);
     }
@@ -151,6 +154,9 @@ public final class TelemetryService implements ImageListener, AutoCloseable {
             push = new TelemetryPush(
                     client.request(), body.clientInstanceId(), body.terminating(), subscription.intervalMs(), data);
             store.add(client, push, subscription, clock.monotonicMs());
+        } catch (CodecUnavailableException e) {
+            losses.add(Losses.Reason.CODEC_UNAVAILABLE, 1, client, String.valueOf(e.getMessage()));
+            return CompletableFuture.completedFuture(Errors.UNKNOWN_SERVER_ERROR);
         } catch (IOException | RuntimeException | LinkageError e) {
             losses.add(Losses.Reason.INVALID_PAYLOAD, 1, client, "it cannot be read: " + PluginFailure.reason(e));
             return CompletableFuture.completedFuture(Errors.INVALID_RECORD);

@@ -1,0 +1,71 @@
+package io.highwater.storage.system;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * The differences between the files of Windows and those of other systems. On Windows a directory cannot be opened, and
+ * so not synced; a mapped file cannot be cut or deleted; and neither is an open file replaced, nor its directory renamed.
+ */
+public final class FileRules {
+    /** Whether the rules of Windows apply. Tests set the property to follow them on any system. */
+    public static final boolean OF_WINDOWS =
+            System.getProperty("os.name", "").startsWith("Windows") || Boolean.getBoolean("highwater.files.windows");
+
+    /** For the readers of a closed log to finish, or for a virus scanner. */
+    private static final Duration MAX_WAIT_FOR_READERS = Duration.ofSeconds(OF_WINDOWS ? 10 : 0);
+
+    private static final Duration PAUSE = Duration.ofMillis(10);
+
+    private FileRules() {}
+
+    /** A change of files. */
+    interface Change {
+        void run() throws IOException;
+    }
+
+    /**
+     * Fsyncs a directory, so that files created, renamed or deleted in it stay so after a crash. Does nothing on Windows.
+     *
+     * @throws IOException if the disk failed
+     */
+    public static void syncDirectory(Path directory) throws IOException {
+        if (!OF_WINDOWS) {
+            try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+                channel.force(true);
+            }
+        }
+    }
+
+    /** Renames a file or directory atomically; a file replaces one of that name. On Windows it waits for readers. */
+    public static void rename(Path from, Path to) throws IOException {
+        whileDenied(() -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE), MAX_WAIT_FOR_READERS);
+    }
+
+    /** The path that a {@code file:} address means, in which a slash may come before the letter of a drive. */
+    public static Path pathOfAddress(String text) {
+        return Path.of(OF_WINDOWS ? text.replaceFirst("^/+(?=[A-Za-z]:)", "") : text);
+    }
+
+    static void whileDenied(Change change, Duration maxWait) throws IOException {
+        long startNanos = System.nanoTime();
+        while (true) {
+            try {
+                change.run();
+                return;
+            } catch (AccessDeniedException inUse) {
+                if (System.nanoTime() - startNanos >= maxWait.toNanos()) {
+                    throw inUse;
+                }
+                LockSupport.parkNanos(PAUSE.toNanos());
+            }
+        }
+    }
+}
