@@ -204,11 +204,10 @@ class KafkaPluginsIT {
 
     @ParameterizedTest
     @CsvSource({
-        "metric.reporters, no.Such, the class no.Such is missing; add its jar to",
         "client.quota.callback.class, no.Such, the class no.Such is missing; add its jar to",
-        "metric.reporters, java.lang.String, does not implement org.apache.kafka.common.metrics.MetricsReporter"
+        "client.quota.callback.class, java.lang.String, does not implement"
     })
-    void aPluginThatCannotLoadStopsTheStart(String setting, String className, String reason) {
+    void aQuotaCallbackThatCannotLoadStopsTheStart(String setting, String className, String reason) {
         assertThatThrownBy(() -> HighwaterTestCluster.builder()
                         .config(setting, className)
                         .start()

@@ -41,6 +41,7 @@ import io.highwater.controlplane.format.InitialVoters;
 import io.highwater.controlplane.format.NodeFormat;
 import io.highwater.controlplane.format.OtherControllers;
 import io.highwater.controlplane.monitoring.TelemetryExporters;
+import io.highwater.storage.codec.Codecs;
 import io.highwater.storage.dir.DirectoryRefusedException;
 import io.highwater.storage.dir.LogDirectory;
 import io.highwater.wire.api.ListenerRole;
@@ -55,7 +56,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -95,6 +98,7 @@ public final class Broker {
     private final Map<String, Integer> ports = new LinkedHashMap<>();
 
     private @Nullable NodeInspection inside;
+    private volatile Supplier<List<String>> failedReporters = List::of;
 
     private Broker(BrokerConfig config, String origin, StopRequest stopRequest, TestHooks testHooks, boolean isDryRun) {
         this.config = config;
@@ -128,11 +132,16 @@ public final class Broker {
         return started(new Broker(config, origin, stopRequest, testHooks, false));
     }
 
-    /** A start that opens no port and calls no other node, and is undone at once. It writes to its log directories. */
-    static void dryRun(BrokerConfig config) {
-        started(new Broker(config, "a dry run", new StopRequest(), TestHooks.NONE, true))
-                .steps
-                .undoQuietly();
+    /**
+     * A start that opens no port and calls no other node, and is undone at once. It writes to its log directories.
+     *
+     * @return a sentence for each metrics reporter that cannot start
+     */
+    static List<String> dryRun(BrokerConfig config) {
+        Broker broker = started(new Broker(config, "a dry run", new StopRequest(), TestHooks.NONE, true));
+        List<String> failed = broker.failedReporters.get();
+        broker.steps.undoQuietly();
+        return failed;
     }
 
     /** What a node with these settings can find out about other controllers before it is formatted. */
@@ -268,12 +277,15 @@ public final class Broker {
             DiskRoom.check(settings.allDirectories(), DiskRoom.LEAST_BYTES);
             StartChecks.requireDirectories(config, settings);
             List<LogDirectory> directories = openDirectories();
+            Codecs.loadIfInDoubt(config.logDirs());
             NodeIdentity identity = NodeFormat.readOrFormat(settings, config.getString(CLUSTER_ID));
             for (LogDirectory directory : directories) {
                 directory.refreshIdentity();
             }
             NodeParts node = buildNode(settings, identity);
             StatusAssembly status = new StatusAssembly(node, steps);
+            status.showNotLoaded(() -> Stream.concat(Codecs.failures().stream(), failedReporters.get().stream())
+                    .toList());
             startHttp(status, held);
 
             ControlPlane controlPlane = node.controlPlane();
@@ -361,7 +373,7 @@ public final class Broker {
                 new TelemetryExporters(),
                 () -> versions(identity, controlPlane),
                 testHooks);
-        PluginAssembly.start(node, controlPlane, steps);
+        failedReporters = PluginAssembly.start(node, controlPlane, steps)::failures;
         return node;
     }
 

@@ -11,7 +11,7 @@ final class PluginAssembly {
     private PluginAssembly() {}
 
     /** Starts them, and adds to {@code steps} how to stop them. */
-    static void start(NodeParts node, KRaftControlPlane controlPlane, StartSteps steps) {
+    static KafkaMonitoring start(NodeParts node, KRaftControlPlane controlPlane, StartSteps steps) {
         QuotaCallback quotas = controlPlane.quotaCallback();
         if (quotas != null) {
             node.network().clientRates().decideBy(quotas);
@@ -24,5 +24,6 @@ final class PluginAssembly {
         steps.done("MBeans and metric reporters", monitoring::close);
         // The agents of a test's JVM are there for coverage or mocks.
         monitoring.start(node.testHooks().equals(TestHooks.NONE) && KafkaMonitoring.isJmxOn());
+        return monitoring;
     }
 }

@@ -55,9 +55,11 @@ final class ShareAssembly {
         Supplier<ClusterImage> image = node.controlPlane()::image;
         GroupConnections connections = new GroupConnections(peers);
         steps.done("connections of share groups", connections::close);
+        Map<String, String> given = atStart.raw();
+        given.put(BrokerConfig.SHARE_STATE_CODEC, Integer.toString(atStart.shareStateCodec()));
         coordinator = new ShareCoordination(
                 nodeId,
-                atStart.raw(),
+                given,
                 stateTopicSettings(atStart),
                 () -> config.current().getInt("share.coordinator.cached.buffer.max.bytes"),
                 log);

@@ -6,6 +6,7 @@ import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.format.InitialVoters;
 import io.highwater.controlplane.format.NodeFormat;
+import io.highwater.storage.codec.Codecs;
 import io.highwater.storage.dir.DirectoryRefusedException;
 import io.highwater.storage.dir.LogDirectory;
 import java.io.IOException;
@@ -24,11 +25,26 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/** Finds what would stop a start, with the start's own code. Changes nothing in the node's directories. */
+/** Finds what would stop a start, with the start's own code. Leaves the node's directories as they are. */
 public final class StartChecks {
     private static final String CLUSTER_ID = "highwater.cluster.id";
 
+    /** Enough to format a directory, and then to start with it. */
+    private static final long SCRATCH_BYTES = 4 * DiskRoom.LEAST_BYTES;
+
     private StartChecks() {}
+
+    /**
+     * What the checks have found, in sentences.
+     *
+     * @param problems each would stop a start
+     * @param notLoaded codecs and metrics reporters, without which the node would start
+     * @param unchecked what could not be checked, and why; null if nothing
+     */
+    public record Report(
+            List<String> problems,
+            List<String> notLoaded,
+            @Nullable String unchecked) {}
 
     /** Returns one sentence for each problem. */
     public static List<String> run(BrokerConfig config) {
@@ -37,6 +53,21 @@ public final class StartChecks {
 
     /** The same for a start that may format empty directories first. */
     public static List<String> run(BrokerConfig config, boolean formats, @Nullable InitialVoters voters) {
+        return report(config, formats, voters).problems();
+    }
+
+    /** The same with all that was found. */
+    public static Report report(BrokerConfig config, boolean formats, @Nullable InitialVoters voters) {
+        // A container with a read-only root has the second one.
+        List<Path> temporary = List.of(Path.of(System.getProperty("java.io.tmpdir", "")), Path.of("/dev/shm"));
+        return report(config, formats, voters, temporary);
+    }
+
+    static Report report(BrokerConfig config, boolean formats, @Nullable InitialVoters voters, List<Path> temporary) {
+        Codecs.loadAll(
+                config.logDirs().stream().map(StartChecks::nearestExisting).toList());
+        List<String> notLoaded = new ArrayList<>(Codecs.failures());
+        String unchecked = null;
         List<String> findings = new ArrayList<>();
         try (ReservedPorts ports = ReservedPorts.of(config)) {
             assert !ports.byListener().isEmpty();
@@ -48,13 +79,14 @@ public final class StartChecks {
             NodeFormat.findMetadataDamage(Node.settings(config)).ifPresent(findings::add);
         }
         try {
-            dryRun(config);
+            notLoaded.addAll(dryRun(config, scratchIn(temporary)));
         } catch (IOException e) {
-            findings.add("the check needs a temporary directory (java.io.tmpdir): " + e);
+            unchecked = "certificates, logins and plugins were not checked, because that needs a writable temporary"
+                    + " directory (java.io.tmpdir): " + Reason.of(e);
         } catch (RuntimeException e) {
             findings.add(Reason.of(e));
         }
-        return findings.stream().distinct().toList();
+        return new Report(findings.stream().distinct().toList(), notLoaded, unchecked);
     }
 
     /** @throws StartRefusedException with the first problem */
@@ -93,9 +125,29 @@ public final class StartChecks {
         return findings;
     }
 
-    /** Creates all parts, with their certificates, logins and plugins, over a temporary log directory. */
-    private static void dryRun(BrokerConfig config) throws IOException {
-        Path scratch = Files.createTempDirectory("highwater-doctor-");
+    /** A new directory in the first of these that takes one, and has room for a start. */
+    private static Path scratchIn(List<Path> parents) throws IOException {
+        List<String> reasons = new ArrayList<>();
+        for (Path parent : parents) {
+            try {
+                if (DiskRoom.finding(parent, SCRATCH_BYTES) == null) {
+                    return Files.createTempDirectory(parent, "highwater-doctor-");
+                }
+                reasons.add(parent + " is full");
+            } catch (IOException e) {
+                reasons.add(parent + " cannot be written");
+            }
+        }
+        throw new IOException(String.join(", and ", reasons));
+    }
+
+    private static Path nearestExisting(Path directory) {
+        Path parent = directory.getParent();
+        return parent == null || Files.exists(directory) ? directory : nearestExisting(parent);
+    }
+
+    /** Creates all parts, with their certificates, logins and plugins, over {@code scratch}, and deletes that. */
+    private static List<String> dryRun(BrokerConfig config, Path scratch) throws IOException {
         try {
             Map<String, String> settings = new HashMap<>(config.fromFile());
             settings.keySet().removeAll(Set.of("metadata.log.dir", "cordoned.log.dirs"));
@@ -103,7 +155,7 @@ public final class StartChecks {
             settings.putIfAbsent(CLUSTER_ID, Uuid.randomUuid().toString());
             BrokerConfig moved = BrokerConfig.of(settings);
             Broker.format(moved, InitialVoters.joining());
-            Broker.dryRun(moved);
+            return Broker.dryRun(moved);
         } finally {
             Utils.delete(scratch.toFile());
         }
@@ -111,11 +163,8 @@ public final class StartChecks {
 
     private static void checkDirectory(Path directory, List<String> findings) {
         if (!Files.exists(directory)) {
-            Path parent = directory;
-            while (parent != null && !Files.exists(parent)) {
-                parent = parent.getParent();
-            }
-            if (parent == null || !Files.isDirectory(parent) || !Files.isWritable(parent)) {
+            Path parent = nearestExisting(directory);
+            if (!Files.isDirectory(parent) || !Files.isWritable(parent)) {
                 findings.add("the log directory " + directory + " does not exist and cannot be created");
             }
         } else if (!Files.isDirectory(directory)) {

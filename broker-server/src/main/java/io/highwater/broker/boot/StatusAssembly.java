@@ -88,6 +88,11 @@ final class StatusAssembly {
                         thread));
     }
 
+    /** From now on the lint reports these sentences about codecs and plugins. */
+    void showNotLoaded(Supplier<List<String>> sentences) {
+        status.showNotLoaded(sentences);
+    }
+
     private static Console console(ConsoleContext context) {
         return ServiceLoader.load(ConsolePlugin.class, StatusAssembly.class.getClassLoader())
                 .findFirst()

@@ -24,9 +24,14 @@ final class DoctorCommand implements Command {
     @Override
     public int run(Arguments arguments) {
         BrokerConfig config = arguments.config();
-        List<String> findings = StartChecks.run(config, arguments.format(), arguments.voters());
+        StartChecks.Report report = StartChecks.report(config, arguments.format(), arguments.voters());
+        List<String> findings = report.problems();
         config.warnings().forEach(warning -> out.println("warning: " + warning));
         SecurityWarnings.of(config, Instant.now()).forEach(warning -> out.println("warning: " + warning));
+        report.notLoaded().forEach(sentence -> out.println("warning: " + sentence));
+        if (report.unchecked() != null) {
+            out.println("warning: " + report.unchecked());
+        }
         findings.forEach(finding -> out.println("error: " + finding));
         if (!findings.isEmpty()) {
             out.println("It would not start.");
@@ -42,7 +47,10 @@ final class DoctorCommand implements Command {
             out.println("It would start, but its replicas of tiered topics would be offline.");
             return 1;
         }
-        out.println("It would start.");
+        out.println(
+                report.unchecked() == null
+                        ? "It would start."
+                        : "The check is incomplete, and has found nothing that stops a start.");
         return 0;
     }
 

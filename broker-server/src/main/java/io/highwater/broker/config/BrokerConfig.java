@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class BrokerConfig {
     /** The name of the endpoint with the address of the HTTP port in a broker's registration. Not for Kafka clients. */
     public static final String HTTP_LISTENER = Listeners.HTTP;
+
+    /** See {@link #shareStateCodec}. */
+    public static final String SHARE_STATE_CODEC = "share.coordinator.state.topic.compression.codec";
 
     static final String CORDONED_LOG_DIRS = "cordoned.log.dirs";
 
@@ -293,6 +297,12 @@ public final class BrokerConfig {
         return byAddress;
     }
 
+    /** The id of the codec for the state of share groups. Earlier releases took any number, so an unknown one means none. */
+    public int shareStateCodec() {
+        int id = getInt(SHARE_STATE_CODEC);
+        return id >= CompressionType.NONE.id && id <= CompressionType.ZSTD.id ? id : CompressionType.NONE.id;
+    }
+
     /** {@code highwater.http.*}. */
     public HttpConfig http() {
         return new HttpConfig(this);
@@ -361,6 +371,7 @@ public final class BrokerConfig {
         return fromFile.entrySet().stream()
                 .filter(given -> !given.getValue().equals(rawValue(given.getKey())))
                 .map(Map.Entry::getKey)
+                .filter(name -> !Variables.configures(name))
                 .sorted()
                 .toList();
     }

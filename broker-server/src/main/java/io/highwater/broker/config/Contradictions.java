@@ -164,6 +164,9 @@ final class Contradictions {
     }
 
     private void unsupported() {
+        if (!config.getBoolean("remote.log.storage.system.enable")) {
+            return; // all such settings are about tiered storage, and then only get a warning
+        }
         for (Setting setting : SettingTable.BROKER.all()) {
             if (setting.fate().kind() == Fate.Kind.REFUSED) {
                 Object value = config.value(setting.name());

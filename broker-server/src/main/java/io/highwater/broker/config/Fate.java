@@ -16,7 +16,7 @@ public record Fate(Kind kind, String reason) {
         OBEYED,
         /** Accepted with a warning, and without effect. */
         IDLE,
-        /** Only the default is allowed, because ignoring another value would do harm. */
+        /** While tiered storage is on, only the default is allowed, because ignoring another value would do harm. */
         REFUSED
     }
 

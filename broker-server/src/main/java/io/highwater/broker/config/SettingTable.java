@@ -86,9 +86,12 @@ public final class SettingTable {
             }
         }
         List<String> sentences = new ArrayList<>();
-        byReason.forEach((reason, idle) -> sentences.add(
-                "set, but without effect in Highwater: " + String.join(", ", idle) + " (" + reason + ")"));
+        byReason.forEach((reason, idle) -> sentences.add(withoutEffect(idle, reason)));
         return sentences;
+    }
+
+    static String withoutEffect(Collection<String> names, String reason) {
+        return "set, but without effect in Highwater: " + String.join(", ", names) + " (" + reason + ")";
     }
 
     private static SettingTable ofTopics() {

@@ -1,10 +1,15 @@
 package io.highwater.broker.config;
 
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Explains the names behind the prefixes of the remote store and of the metadata manager, if tiering is on. */
+/**
+ * Explains the names behind the prefixes of the remote store and of the metadata manager, if tiering is on, and
+ * finds the settings that are given although it is off.
+ */
 final class TierNames {
     private static final String STORE_PREFIX = "remote.log.storage.manager.impl.prefix";
     private static final String METADATA_PREFIX = "remote.log.metadata.manager.impl.prefix";
@@ -35,6 +40,24 @@ final class TierNames {
         this.config = config;
         storePrefix = text(STORE_PREFIX);
         metadataPrefix = text(METADATA_PREFIX);
+    }
+
+    /** Those of the names that would count if tiering were on, and are not at their defaults. */
+    List<String> switchedOff(Collection<String> names) {
+        if (config.getBoolean("remote.log.storage.system.enable")) {
+            return List.of();
+        }
+        return names.stream().filter(this::needsTiering).toList();
+    }
+
+    private boolean needsTiering(String name) {
+        Setting setting = SettingTable.BROKER.find(name);
+        return setting != null
+                && (name.startsWith("remote.")
+                        || name.startsWith("log.remote.")
+                        || name.startsWith("highwater.tiered."))
+                && setting.fate().kind() != Fate.Kind.IDLE
+                && !Objects.equals(config.value(name), setting.defaultValue());
     }
 
     /** Whether {@link #complaint} is the one to ask. */

@@ -73,6 +73,11 @@ final class Variables {
                 .collect(Collectors.toCollection(HashSet::new));
     }
 
+    /** Whether the setting names or configures providers. */
+    static boolean configures(String name) {
+        return name.equals(PROVIDERS) || name.startsWith(PROVIDERS + ".");
+    }
+
     /** Whether the value has a variable. */
     static boolean areIn(String value) {
         return value.contains("${");

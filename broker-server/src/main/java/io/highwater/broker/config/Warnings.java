@@ -1,9 +1,13 @@
 package io.highwater.broker.config;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Warnings about allowed but unsafe settings, logged at the start. */
 final class Warnings {
@@ -21,6 +25,7 @@ final class Warnings {
         warnings.sizes();
         warnings.quorum();
         warnings.tryingOnly();
+        warnings.shareStateCodec();
         return List.copyOf(warnings.sentences);
     }
 
@@ -36,7 +41,17 @@ final class Warnings {
             (tier.covers(name) ? tier.complaint(name) : KnownNames.complaint(name, hasPlugins)).ifPresent(found::add);
         }
         found.addAll(SettingTable.BROKER.withoutEffect(given.keySet()));
+        withoutEffect(tier.switchedOff(given.keySet()), "tiered storage is off").ifPresent(found::add);
+        Set<String> providers = new TreeSet<>(config.clusterDefaults().keySet());
+        providers.addAll(config.ofThisBroker().keySet());
+        providers.removeIf(name -> !Variables.configures(name));
+        withoutEffect(providers, "only the config providers in a node's file are used")
+                .ifPresent(found::add);
         return found;
+    }
+
+    private static Optional<String> withoutEffect(Collection<String> names, String reason) {
+        return names.isEmpty() ? Optional.empty() : Optional.of(SettingTable.withoutEffect(names, reason));
     }
 
     private void durability() {
@@ -102,6 +117,14 @@ final class Warnings {
                     + config.http().host() + ":" + config.http().port()
                     + (config.isSet("highwater.http.token") ? " and has the token" : "")
                     + " can hold replication up, and with it every producer that waits for acks=all");
+        }
+    }
+
+    private void shareStateCodec() {
+        int given = config.getInt(BrokerConfig.SHARE_STATE_CODEC);
+        if (given != config.shareStateCodec()) {
+            say(BrokerConfig.SHARE_STATE_CODEC + "=" + given
+                    + " is no codec, so nothing is compressed; allowed is 0 to 4");
         }
     }
 

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param transactions the open ones that it coordinates
  * @param acks of the partitions that it leads
  * @param groupFacts also null if it runs a release that does not have them
+ * @param notLoaded a sentence for each codec and metrics reporter that it cannot load; comes with {@code acks}, and not
+ *     from older releases
  */
 public record InspectionResponse(
         List<ReplicaAnswer> replicas,
@@ -24,7 +26,20 @@ public record InspectionResponse(
         List<CoordinatedGroup> groups,
         List<CoordinatedTransaction> transactions,
         List<TopicAcks> acks,
-        @Nullable GroupFacts groupFacts) {
+        @Nullable GroupFacts groupFacts,
+        List<String> notLoaded) {
+    /** Without what is not loaded. */
+    public InspectionResponse(
+            List<ReplicaAnswer> replicas,
+            List<Unread> unread,
+            @Nullable EventPage events,
+            List<IsrChange> isrChanges,
+            List<CoordinatedGroup> groups,
+            List<CoordinatedTransaction> transactions,
+            List<TopicAcks> acks,
+            @Nullable GroupFacts groupFacts) {
+        this(replicas, unread, events, isrChanges, groups, transactions, acks, groupFacts, List.of());
+    }
     /** Without facts about groups. */
     public InspectionResponse(
             List<ReplicaAnswer> replicas,
@@ -39,7 +54,8 @@ public record InspectionResponse(
 
     /** The same with these. */
     public InspectionResponse with(GroupFacts facts) {
-        return new InspectionResponse(replicas, unread, events, isrChanges, groups, transactions, acks, facts);
+        return new InspectionResponse(
+                replicas, unread, events, isrChanges, groups, transactions, acks, facts, notLoaded);
     }
 
     /**

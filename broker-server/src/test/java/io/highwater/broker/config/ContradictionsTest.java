@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class ContradictionsTest {
@@ -122,6 +123,23 @@ class ContradictionsTest {
                         "config.providers",
                         "config.providers=x;config.providers.x.class=no.Such;broker.rack=${x:a:b}",
                         "no.Such"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "remote.log.metadata.manager.class.name, Own, tiered storage is off",
+        "remote.log.storage.manager.class.name, Own, tiered storage is off",
+        "remote.log.reader.threads, 3, tiered storage is off",
+        "group.share.persister.class.name, Own, share groups itself",
+        "group.share.dlq.manager.class.name, Own, share groups itself",
+        "share.coordinator.state.topic.compression.codec, 7, is no codec"
+    })
+    void whatAReleaseIgnoredGetsAWarning(String name, String value, String reason) {
+        assertThat(BrokerConfig.of(combinedWith(name + "=" + value)).warnings())
+                .filteredOn(warning -> warning.contains(name))
+                .singleElement()
+                .asString()
+                .contains(reason);
     }
 
     @Test

@@ -23,6 +23,19 @@ class LiveConfigTest {
             BrokerConfig.of(ContradictionsTest.combinedWith("log.retention.hours=1;message.max.bytes=10")));
 
     @Test
+    void dynamicProvidersAreReportedAsWithoutEffectAndNotAsUsed() {
+        LiveConfig config = withProvider();
+
+        config.applyDynamic(Map.of("config.providers", "env"), Map.of("config.providers.env.class", "Env"));
+
+        assertThat(config.current().overridden()).isEmpty();
+        assertThat(config.current().warnings())
+                .anyMatch(each ->
+                        each.contains("without effect in Highwater: config.providers, config.providers.env.class"));
+        assertThat(withProvider().current().warnings()).noneMatch(each -> each.contains("config.providers"));
+    }
+
+    @Test
     void aBrokersOwnValueWinsOverTheClustersAndThatOverTheFiles() {
         live.applyDynamic(
                 Map.of("message.max.bytes", "20", "log.segment.bytes", "2097152"), Map.of("message.max.bytes", "30"));

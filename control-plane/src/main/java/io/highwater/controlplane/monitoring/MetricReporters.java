@@ -38,9 +38,9 @@ public final class MetricReporters implements AutoCloseable {
     /**
      * Closes the reporters that are not named, and starts the new ones.
      *
-     * @throws ControlPlaneException for the first one that cannot start, after all have been tried
+     * @return why some of them cannot start
      */
-    public synchronized void use(List<String> classNames, Map<String, ?> settings) {
+    public synchronized List<ControlPlaneException> use(List<String> classNames, Map<String, ?> settings) {
         byClass.keySet().stream()
                 .filter(name -> !classNames.contains(name))
                 .toList()
@@ -58,10 +58,7 @@ public final class MetricReporters implements AutoCloseable {
                 failures.add(e);
             }
         }
-        if (!failures.isEmpty()) {
-            failures.stream().skip(1).forEach(failures.get(0)::addSuppressed);
-            throw failures.get(0);
-        }
+        return failures;
     }
 
     /** Stands for the reporter of that class that runs at the time of a call; has no settings while there is none. */
@@ -122,6 +119,6 @@ public final class MetricReporters implements AutoCloseable {
 
     @Override
     public void close() {
-        use(List.of(), Map.of());
+        var unused = use(List.of(), Map.of());
     }
 }

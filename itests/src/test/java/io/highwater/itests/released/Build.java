@@ -2,6 +2,7 @@ package io.highwater.itests.released;
 
 import java.io.File;
 import java.io.IOException;
+import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +40,18 @@ record Build(Path home, List<Path> classPath) {
 
     /** The main class with these arguments. The heap begins small, so that the metrics of collections appear soon. */
     ProcessBuilder main(List<String> arguments) {
+        return java(classPath, "io.highwater.broker.boot.HighwaterMain", arguments);
+    }
+
+    /** A main class of these tests, with the classes of this build. */
+    ProcessBuilder test(Class<?> main, List<String> arguments) throws URISyntaxException {
+        List<Path> withTests = new ArrayList<>(classPath);
+        withTests.add(
+                Path.of(main.getProtectionDomain().getCodeSource().getLocation().toURI()));
+        return java(withTests, main.getName(), arguments);
+    }
+
+    private static ProcessBuilder java(List<Path> classPath, String main, List<String> arguments) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xms8m",
@@ -47,7 +60,7 @@ record Build(Path home, List<Path> classPath) {
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),
-                "io.highwater.broker.boot.HighwaterMain"));
+                main));
         command.addAll(arguments);
         return new ProcessBuilder(command).redirectErrorStream(true);
     }

@@ -3,6 +3,7 @@ package io.highwater.itests.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.itests.Ports;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -18,9 +19,7 @@ class ReleaseRecorder {
 
     @Test
     void record() throws Exception {
-        Path home = Path.of(Objects.requireNonNull(
-                        System.getProperty("highwater.release"), "-Dhighwater.release must name a built checkout"))
-                .toRealPath();
+        Path home = home();
         Build build = Build.at(home);
         Release release = new Release(home.getFileName().toString());
         Files.createDirectories(release.file(""));
@@ -32,6 +31,18 @@ class ReleaseRecorder {
         Files.write(release.file("running.txt"), shortened(RunningSurface.of(build, directory, allFeatures)));
         recordData(build, release, allFeatures, false);
         recordData(build, release, allFeatures, true);
+    }
+
+    @Test
+    void recordSettings() throws Exception {
+        Path home = home();
+        SettingsFiles.record(Build.at(home), new Release(home.getFileName().toString()), directory);
+    }
+
+    private static Path home() throws IOException {
+        return Path.of(Objects.requireNonNull(
+                        System.getProperty("highwater.release"), "-Dhighwater.release must name a built checkout"))
+                .toRealPath();
     }
 
     /** A field with its type needs no line without one. */

@@ -12,4 +12,14 @@ import org.jspecify.annotations.Nullable;
  * @param fix what could be done
  */
 public record LintFinding(
-        String rule, String severity, @Nullable String topic, String text, String fix) {}
+        String rule, String severity, @Nullable String topic, String text, String fix) {
+    /** The finding for a sentence about a codec or a metrics reporter that a node cannot load. */
+    public static LintFinding notLoaded(int nodeId, String sentence) {
+        return new LintFinding(
+                LintRule.NOT_LOADED.label(),
+                "warning",
+                null,
+                "node " + nodeId + ": " + sentence,
+                "remove the cause, and restart the node");
+    }
+}

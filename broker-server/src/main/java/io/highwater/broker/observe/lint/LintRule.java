@@ -21,7 +21,9 @@ public enum LintRule {
     /** Producers wait for the leader alone. */
     ACKS_LEADER,
     /** Brokers are not told apart by rack. */
-    RACKS;
+    RACKS,
+    /** A node runs without a codec or a metrics reporter. */
+    NOT_LOADED;
 
     /** As findings and metrics name it: {@code min-isr-one}. */
     public String label() {

@@ -7,6 +7,7 @@ import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +88,9 @@ public final class LintWatch implements SeriesSource {
         if (out.isForMBeans()) {
             return;
         }
-        List<LintFinding> found = ours();
+        List<LintFinding> found = new ArrayList<>(ours());
+        // Each node counts its own, which it has logged as errors.
+        status.notLoaded().forEach(sentence -> found.add(LintFinding.notLoaded(status.nodeId(), sentence)));
         writeCounts(out.gauge(NAME, "What makes records less safe, see /api/lint"), found);
         writeCounts(
                 out.gauge("highwater_durability_lint_warnings", "Those that need action"),

@@ -1,11 +1,11 @@
 package io.highwater.broker.observe.mbeans;
 
 import io.highwater.broker.config.BrokerConfig;
-import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.config.PluginSettings;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.controlplane.access.PluginThreads;
 import io.highwater.controlplane.monitoring.KafkaRegistries;
 import io.highwater.controlplane.monitoring.MetricReporters;
@@ -13,7 +13,6 @@ import io.highwater.controlplane.monitoring.TelemetryExporters;
 import java.lang.management.ManagementFactory;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -51,6 +50,8 @@ public final class KafkaMonitoring implements AutoCloseable {
     /** The newest value of the setting. */
     private volatile List<String> wanted = List.of();
 
+    private volatile List<String> failures = List.of();
+
     private @Nullable Started started;
     private boolean closed;
 
@@ -78,11 +79,12 @@ public final class KafkaMonitoring implements AutoCloseable {
                         || option.startsWith("-agentpath:"));
     }
 
-    /**
-     * Starts what is needed now, and follows the settings.
-     *
-     * @throws ControlPlaneException if a reporter cannot start
-     */
+    /** A sentence for each reporter of the setting that could not start. */
+    public List<String> failures() {
+        return failures;
+    }
+
+    /** Starts what is needed now, and follows the settings. A reporter that cannot start is logged and left out. */
     public void start(boolean jmxIsOn) {
         wanted = live.current().getList(REPORTERS);
         use(wanted, jmxIsOn);
@@ -120,7 +122,9 @@ public final class KafkaMonitoring implements AutoCloseable {
                 PluginSettings.follow(live, reporters.settingsOf(name));
             }
         }
-        reporters.use(names, live.current().raw());
+        List<ControlPlaneException> failed = reporters.use(names, live.current().raw());
+        failed.forEach(e -> LOG.error("the node runs without a metrics reporter: {}", e.getMessage()));
+        failures = failed.stream().map(e -> String.valueOf(e.getMessage())).toList();
     }
 
     private Started showBeans(KafkaRegistries in) {
@@ -128,7 +132,7 @@ public final class KafkaMonitoring implements AutoCloseable {
         try {
             KafkaRegistries.jmxFilter().configure(config.raw());
         } catch (ConfigException e) {
-            throw new InvalidSettingException(JmxReporter.INCLUDE_CONFIG, Objects.toString(e.getMessage()));
+            LOG.error("the MBeans are not filtered: {}", e.getMessage());
         }
         PluginSettings.follow(live, KafkaRegistries.jmxFilter());
         MBeanNames names = new MBeanNames(id -> Optional.ofNullable(image.get().broker(id))

@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,8 @@ public final class BrokerStatus {
     private volatile @Nullable Hosted hosted;
 
     private volatile Function<Partition, @Nullable RemoteState> remoteParts = partition -> null;
+
+    private volatile Supplier<List<String>> notLoaded = List::of;
 
     private record Hosted(
             Partitions partitions,
@@ -87,6 +90,16 @@ public final class BrokerStatus {
     /** From now on replicas have these remote parts. */
     public void showRemoteParts(Function<Partition, @Nullable RemoteState> parts) {
         remoteParts = parts;
+    }
+
+    /** From now on {@link #notLoaded} has these. */
+    public void showNotLoaded(Supplier<List<String>> sentences) {
+        notLoaded = sentences;
+    }
+
+    /** A sentence for each codec and each metrics reporter that this node has to do without. */
+    public List<String> notLoaded() {
+        return notLoaded.get();
     }
 
     /** The id of this node. */
@@ -124,7 +137,9 @@ public final class BrokerStatus {
                 isrChanges == null ? List.of() : isrHistory.changes(isrChanges::accepts),
                 List.of(),
                 List.of(),
-                request.acks() ? acks(here) : List.of());
+                request.acks() ? acks(here) : List.of(),
+                null,
+                request.acks() ? notLoaded() : List.of());
         if (here == null || !(request.groups() || request.transactions())) {
             return CompletableFuture.completedFuture(own);
         }
@@ -141,7 +156,9 @@ public final class BrokerStatus {
                         own.isrChanges(),
                         allGroups,
                         openTransactions,
-                        own.acks()));
+                        own.acks(),
+                        null,
+                        own.notLoaded()));
     }
 
     /** Topics that clients have written to here without acks=all. */

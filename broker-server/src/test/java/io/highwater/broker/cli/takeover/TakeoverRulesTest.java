@@ -66,6 +66,7 @@ class TakeoverRulesTest {
     @Test
     void eachWrongSettingAndMissingPluginIsNamed() {
         broker.add(new ConfigEntry("log.segment.bytes", "1000"));
+        broker.add(new ConfigEntry("remote.log.storage.system.enable", "true"));
         broker.add(new ConfigEntry("remote.log.metadata.manager.class.name", "OwnIndex"));
         broker.add(new ConfigEntry("remote.log.storage.manager.class.name", "OwnStore"));
         broker.add(new ConfigEntry("remote.log.storage.manager.class.path", "/opt/store/*"));
