@@ -153,6 +153,13 @@ class AclsTest {
                 .setPermissionType(AclPermissionType.ANY.code());
     }
 
+    @Test
+    void aFilterWithUnknownElementsIsInvalid() {
+        DescribeAclsResponseData answer = node.controlPlane.securityMetadata().acls(new DescribeAclsRequestData());
+
+        assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.INVALID_REQUEST);
+    }
+
     private static DescribeAclsResponseData describe(String topic) {
         return node.controlPlane
                 .securityMetadata()

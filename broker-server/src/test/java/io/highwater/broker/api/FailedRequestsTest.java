@@ -10,21 +10,21 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.message.DescribeAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
+import org.apache.kafka.common.message.DeleteAclsRequestData.DeleteAclsFilter;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class FailedRequestsTest {
-    private static final byte ANY = ResourceType.ANY.code();
-
     private final FailedRequests failed = new FailedRequests();
 
     static Stream<ApiKeys> clientApis() {
@@ -38,11 +38,10 @@ class FailedRequestsTest {
         ApiMessage body = api.messageType.newRequest();
         if (body instanceof ProduceRequestData produce) {
             produce.setAcks((short) 1);
-        } else if (body instanceof DescribeAclsRequestData acls) {
-            acls.setResourceTypeFilter(ANY)
-                    .setPatternTypeFilter(ANY)
-                    .setOperation(ANY)
-                    .setPermissionType(ANY);
+        } else if (body instanceof CreateAclsRequestData acls) {
+            acls.creations().add(new AclCreation()); // with unknown elements, as the empty DescribeAcls has
+        } else if (body instanceof DeleteAclsRequestData acls) {
+            acls.filters().add(new DeleteAclsFilter());
         }
 
         ApiMessage answer = FailedRequests.answerOf(

@@ -1,8 +1,17 @@
 package io.highwater.controlplane.access;
 
+import java.util.Collections;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsResponseData;
+import org.apache.kafka.common.message.CreateAclsResponseData.AclCreationResult;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
+import org.apache.kafka.common.message.DeleteAclsResponseData;
+import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsFilterResult;
+import org.apache.kafka.common.message.DescribeAclsRequestData;
+import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -12,6 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +52,33 @@ public final class ErrorAnswers {
                     .setErrorCode(Errors.forException(cause).code())
                     .setErrorMessage(cause.getMessage());
         }
+        ApiMessage ofAcls = ofAcls(body, ApiError.fromThrowable(cause));
+        if (ofAcls != null) {
+            return ofAcls;
+        }
         AbstractResponse answer = parsed(api, version, body).getErrorResponse(0, cause);
         return answer == null ? null : answer.data();
+    }
+
+    /** Null for other APIs. The library fails on these requests if they have unknown elements. */
+    private static @Nullable ApiMessage ofAcls(ApiMessage body, ApiError error) {
+        short code = error.error().code();
+        if (body instanceof DescribeAclsRequestData) {
+            return new DescribeAclsResponseData().setErrorCode(code).setErrorMessage(error.message());
+        }
+        if (body instanceof CreateAclsRequestData create) {
+            AclCreationResult result =
+                    new AclCreationResult().setErrorCode(code).setErrorMessage(error.message());
+            return new CreateAclsResponseData()
+                    .setResults(Collections.nCopies(create.creations().size(), result));
+        }
+        if (body instanceof DeleteAclsRequestData delete) {
+            DeleteAclsFilterResult result =
+                    new DeleteAclsFilterResult().setErrorCode(code).setErrorMessage(error.message());
+            return new DeleteAclsResponseData()
+                    .setFilterResults(Collections.nCopies(delete.filters().size(), result));
+        }
+        return null;
     }
 
     private static AbstractRequest parsed(ApiKeys api, short version, ApiMessage body) {

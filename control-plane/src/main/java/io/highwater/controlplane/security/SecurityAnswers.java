@@ -53,6 +53,11 @@ record SecurityAnswers(
                         filter.hostFilter(),
                         AclOperation.fromCode(filter.operation()),
                         AclPermissionType.fromCode(filter.permissionType())));
+        if (wanted.isUnknown()) {
+            return new DescribeAclsResponseData()
+                    .setErrorCode(Errors.INVALID_REQUEST.code())
+                    .setErrorMessage("The filter has an unknown resource type, pattern type, operation or permission.");
+        }
         return new DescribeAclsResponseData()
                 .setResources(
                         DescribeAclsResponse.aclsResources(authorization.acls().acls(wanted)));
