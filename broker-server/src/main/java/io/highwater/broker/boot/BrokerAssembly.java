@@ -34,6 +34,7 @@ import io.highwater.broker.coordinator.txn.MarkerWriter;
 import io.highwater.broker.coordinator.txn.MeasuredVerifier;
 import io.highwater.broker.coordinator.txn.TransactionVerifier;
 import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.limits.StateKind;
 import io.highwater.broker.metrics.BrokerStateMetrics;
 import io.highwater.broker.metrics.CleanerMetrics;
 import io.highwater.broker.metrics.FetchSessionMetrics;
@@ -248,6 +249,8 @@ final class BrokerAssembly {
         steps.done("batch workers", batchWorkers::close);
         limits = new LimitAssembly(
                 node, new StateCensus(atStart.nodeId(), controlPlane::image, partitions, groups, transactions), steps);
+        limits.include(StateKind.GROUPS, List.of(groups, shares.coordinator()));
+        limits.include(StateKind.TRANSACTIONAL_IDS, List.of(transactions));
         telemetry = TelemetryAssembly.start(node, deadlines, steps);
         router = router(batchWorkers);
         feed = new ImageDispatcher(

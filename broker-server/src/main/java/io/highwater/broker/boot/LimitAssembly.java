@@ -9,7 +9,10 @@ import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.observe.status.StateCensus;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.LogDirectoryIdentity;
+import io.highwater.coordination.runtime.Coordinator;
+import io.highwater.coordination.runtime.StateRoom;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -46,6 +49,14 @@ final class LimitAssembly {
 
     StateLimit limit() {
         return limit;
+    }
+
+    /** Counts what the coordinators keep, and limits it. */
+    void include(StateKind kind, List<Coordinator<?>> coordinators) {
+        StateRoom room = limit.include(
+                kind,
+                () -> coordinators.stream().mapToLong(Coordinator::stateBytes).sum());
+        coordinators.forEach(coordinator -> coordinator.limitBy(room));
     }
 
     /** @param loaded completes when the logs are open */

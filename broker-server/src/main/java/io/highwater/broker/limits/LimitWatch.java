@@ -32,7 +32,7 @@ public final class LimitWatch {
 
     /** Looks at the heap, and counts if that is due. */
     public void onTick(long nowMs, long maxBytes) {
-        long bytes = counts.bytes();
+        long bytes = limit.usedBytes();
         long intervalMs = Math.max((maxBytes - bytes) / FAST_GROWTH_BYTES_PER_MS, bytes / COUNTED_BYTES_PER_MS);
         if (countedAtMs == null || nowMs - countedAtMs >= Math.min(intervalMs, MAX_INTERVAL_MS)) {
             counts = census.get();

@@ -1,33 +1,22 @@
 package io.highwater.broker.limits;
 
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.List;
-import java.util.stream.Stream;
-
 /**
- * What a broker keeps, and an estimate of the heap for it. The costs are measured and rounded up; those of groups and
- * offsets include the copy that a scrape of the metrics makes.
+ * What a broker keeps, and an estimate of the heap for it. The costs are measured and rounded up; that of a group
+ * includes the copy that a scrape of the metrics makes. The coordinators estimate the contents of groups and
+ * transactions themselves.
  *
  * @param partitions of the whole cluster; all others are of this broker
  * @param producers counted once for each replica that knows them
  */
 public record StateCounts(
-        long partitions,
-        long replicas,
-        long segments,
-        long producers,
-        long groups,
-        long offsets,
-        long transactionalIds) {
-    public static final StateCounts NONE = new StateCounts(0, 0, 0, 0, 0, 0, 0);
+        long partitions, long replicas, long segments, long producers, long groups, long transactionalIds) {
+    public static final StateCounts NONE = new StateCounts(0, 0, 0, 0, 0, 0);
 
     private static final long PARTITION_BYTES = 1_000;
     private static final long REPLICA_BYTES = 6_000;
     private static final long SEGMENT_BYTES = 1_200;
     private static final long PRODUCER_BYTES = 300;
     private static final long GROUP_BYTES = 1_500;
-    private static final long OFFSET_BYTES = 250;
     private static final long TRANSACTIONAL_ID_BYTES = 500;
 
     /** The controller has not placed it yet, so it may get a replica here. */
@@ -36,18 +25,9 @@ public record StateCounts(
     long bytes(StateKind kind) {
         return switch (kind) {
             case PARTITIONS -> partitions * PARTITION_BYTES + replicas * REPLICA_BYTES + segments * SEGMENT_BYTES;
-            case GROUPS -> groups * GROUP_BYTES + offsets * OFFSET_BYTES;
+            case GROUPS -> groups * GROUP_BYTES;
             case PRODUCERS -> producers * PRODUCER_BYTES;
             case TRANSACTIONAL_IDS -> transactionalIds * TRANSACTIONAL_ID_BYTES;
         };
-    }
-
-    /** Of all kinds. */
-    public long bytes() {
-        return Stream.of(StateKind.values()).mapToLong(this::bytes).sum();
-    }
-
-    StateKind largest() {
-        return Collections.max(List.of(StateKind.values()), Comparator.comparingLong(this::bytes));
     }
 }

@@ -2,12 +2,19 @@ package io.highwater.broker.limits;
 
 import io.highwater.broker.metrics.SeriesSource;
 import io.highwater.broker.metrics.SeriesWriter;
+import io.highwater.coordination.runtime.StateRoom;
+import io.highwater.coordination.runtime.StateRoom.Need;
+import io.highwater.coordination.runtime.StateRoom.Reservation;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +35,15 @@ public final class StateLimit implements SeriesSource {
     /** With this part above the limit, existing groups and producers cannot grow either. */
     private static final int TOLERATED_PART = 4;
 
+    /**
+     * Members and transactions are refused only if the contents of their kind have this part of the limit. One group may
+     * not have more, so that it cannot fill a broker alone.
+     */
+    private static final int DOMINANT_PART = 2;
+
+    /** One group may have so much however low the limit is. */
+    private static final long MIN_GROUP_BYTES = 16 << 20;
+
     private static final long EMPTY_BROKER_BYTES = 20 << 20;
     private static final long MIN_DEFAULT_BYTES = 4 << 20;
     private static final long LOG_INTERVAL_MS = 60_000;
@@ -36,6 +52,11 @@ public final class StateLimit implements SeriesSource {
     private final LongSupplier clockMs;
     private final Map<StateKind, Long> refusals = new EnumMap<>(StateKind.class);
     private final Map<StateKind, Long> loggedAtMs = new EnumMap<>(StateKind.class);
+
+    /** What the coordinators estimate themselves. Asking takes none of their locks. */
+    private final Map<StateKind, LongSupplier> contents = new EnumMap<>(StateKind.class);
+
+    private final long[] reservedByKind = new long[StateKind.values().length];
     private StateCounts counts = StateCounts.NONE;
     private long maxBytes = Long.MAX_VALUE;
     private boolean isHeapFull;
@@ -53,6 +74,16 @@ public final class StateLimit implements SeriesSource {
         return Math.max(MIN_DEFAULT_BYTES, (heapBytes - EMPTY_BROKER_BYTES) / 2);
     }
 
+    /**
+     * Counts what coordinators keep of one kind, in addition to the {@link StateCounts}.
+     *
+     * @return the room that they share
+     */
+    public synchronized StateRoom include(StateKind kind, LongSupplier bytes) {
+        contents.put(kind, bytes);
+        return (added, need) -> reserve(kind, added, need);
+    }
+
     /** Sets the numbers to decide by. */
     public synchronized void update(StateCounts counts, long maxBytes, boolean isHeapFull) {
         this.counts = counts;
@@ -63,14 +94,46 @@ public final class StateLimit implements SeriesSource {
         full = kinds;
     }
 
-    /** Whether new ones of this kind are refused. */
+    /** Whether new ones of this kind were refused at the last {@link #update}. */
     public boolean isFull(StateKind kind) {
         return full.contains(kind);
     }
 
+    /** The same with all that coordinators have added since. */
+    public synchronized boolean isFullNow(StateKind kind) {
+        return !fits(kind, 1);
+    }
+
+    /** Of all kinds, without reservations. */
+    public synchronized long usedBytes() {
+        long bytes = 0;
+        for (StateKind kind : StateKind.values()) {
+            bytes += usedBytes(kind);
+        }
+        return bytes;
+    }
+
+    /**
+     * Reserves room for what a request adds to a group.
+     *
+     * @param groupBytes what the group has already
+     * @throws PolicyViolationException with the cause, if the broker or the group has no room
+     */
+    public synchronized Reservation reserveForGroup(long added, Need need, long groupBytes) {
+        long most = Math.max(MIN_GROUP_BYTES, maxBytes / DOMINANT_PART);
+        if (groupBytes + added > most) {
+            throw new PolicyViolationException(refuse(
+                    StateKind.GROUPS,
+                    "a group would need " + (groupBytes + added) + " bytes of heap on broker " + nodeId
+                            + ", where highwater.state.max.bytes=" + maxBytes + " leaves one group " + most
+                            + "; make the group smaller, or raise that limit, which by default follows the heap"));
+        }
+        return reserve(StateKind.GROUPS, added, need);
+    }
+
     /** Whether existing ones of a kind that {@link #isFull} may still get more offsets or partitions. */
     public synchronized boolean mayExistingGrow() {
-        return !isHeapFull && counts.bytes() - maxBytes <= maxBytes / TOLERATED_PART;
+        return !isHeapFull && isTolerated(usedBytes());
     }
 
     /**
@@ -99,7 +162,10 @@ public final class StateLimit implements SeriesSource {
 
     /** Counts and logs a refusal, and returns its cause. */
     public synchronized String refuse(StateKind kind) {
-        String message = "broker " + nodeId + " has no room for new " + kind.inWords() + ": " + cause();
+        return refuse(kind, "broker " + nodeId + " has no room for new " + kind.inWords() + ": " + cause());
+    }
+
+    private String refuse(StateKind kind, String message) {
         refusals.merge(kind, 1L, Long::sum);
         long nowMs = clockMs.getAsLong();
         Long lastMs = loggedAtMs.get(kind);
@@ -112,35 +178,78 @@ public final class StateLimit implements SeriesSource {
 
     @Override
     public void writeTo(SeriesWriter out) {
-        StateCounts now;
+        Map<StateKind, Long> used = new EnumMap<>(StateKind.class);
         long max;
         Map<StateKind, Long> refused;
         synchronized (this) { // writing may wait for the network
-            now = counts;
+            List.of(StateKind.values()).forEach(kind -> used.put(kind, usedBytes(kind)));
             max = maxBytes;
             refused = Map.copyOf(refusals);
         }
         List<StateKind> kinds = List.of(StateKind.values());
         out.gauge("highwater_state_max_bytes", "Limit of the state").sample(max);
         out.gauge("highwater_state_bytes", "Estimated heap for state");
-        kinds.forEach(kind -> out.sample(now.bytes(kind), "kind", kind.label()));
+        used.forEach((kind, bytes) -> out.sample(bytes.longValue(), "kind", kind.label()));
         out.counter("highwater_state_refusals_total", "Refusals of new state");
         kinds.forEach(kind -> out.sample(refused.getOrDefault(kind, 0L).longValue(), "kind", kind.label()));
     }
 
+    private synchronized Reservation reserve(StateKind kind, long added, Need need) {
+        if (!fits(kind, added, need)) {
+            throw new PolicyViolationException(
+                    need == Need.NEW
+                            ? refuse(kind)
+                            : refuse(
+                                    kind,
+                                    "broker " + nodeId + " has no room for larger " + kind.inWords() + ": " + cause()));
+        }
+        addReserved(kind, added);
+        return () -> addReserved(kind, -added);
+    }
+
+    private synchronized void addReserved(StateKind kind, long bytes) {
+        reservedByKind[kind.ordinal()] += bytes;
+    }
+
     private boolean fits(StateKind kind, long addedBytes) {
-        return !isHeapFull
-                && (counts.bytes() + addedBytes <= maxBytes
-                        || counts.bytes(kind) + addedBytes <= maxBytes / GUARANTEED_PART);
+        return fits(kind, addedBytes, Need.NEW);
+    }
+
+    private boolean fits(StateKind kind, long addedBytes, Need need) {
+        boolean withReserved = need != Need.ADMITTED;
+        long ofKind = addedBytes + (withReserved ? reservedByKind[kind.ordinal()] : 0);
+        long total = usedBytes()
+                + addedBytes
+                + (withReserved ? Arrays.stream(reservedByKind).sum() : 0);
+        boolean isWithin = !isHeapFull && (need == Need.NEW ? total <= maxBytes : isTolerated(total));
+        return isWithin
+                || switch (need) {
+                    case NEW, EXTENSION, ADMITTED ->
+                        !isHeapFull && usedBytes(kind) + ofKind <= maxBytes / GUARANTEED_PART;
+                    case UPKEEP -> contentBytes(kind) + ofKind <= maxBytes / DOMINANT_PART;
+                };
+    }
+
+    private boolean isTolerated(long totalBytes) {
+        return totalBytes - maxBytes <= maxBytes / TOLERATED_PART;
+    }
+
+    private long usedBytes(StateKind kind) {
+        return counts.bytes(kind) + contentBytes(kind);
+    }
+
+    private long contentBytes(StateKind kind) {
+        LongSupplier bytes = contents.get(kind);
+        return bytes == null ? 0 : bytes.getAsLong();
     }
 
     private String cause() {
         if (isHeapFull) {
             return "its heap is almost full; delete topics or groups, or give it more heap";
         }
-        StateKind largest = counts.largest();
+        StateKind largest = Collections.max(List.of(StateKind.values()), Comparator.comparingLong(this::usedBytes));
         return "they would exceed highwater.state.max.bytes=" + maxBytes + ", of which " + largest.inWords() + " use "
-                + counts.bytes(largest) + "; " + largest.remedy()
+                + usedBytes(largest) + "; " + largest.remedy()
                 + ", or raise that limit, which by default follows the heap";
     }
 }

@@ -1,9 +1,18 @@
 package io.highwater.broker.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.coordination.runtime.StateRoom;
+import io.highwater.coordination.runtime.StateRoom.Need;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StateLimitTest {
     private static final long MAX_BYTES = 100 * StateCounts.NEW_PARTITION_BYTES;
@@ -53,7 +62,64 @@ class StateLimitTest {
         assertThat(counted).hasValue(3);
     }
 
+    /** The sizes are percents of the limit. */
+    @ParameterizedTest
+    @CsvSource({
+        "40, 50, false, NEW EXTENSION UPKEEP ADMITTED",
+        "60, 50, false, EXTENSION UPKEEP ADMITTED",
+        "90, 40, false, UPKEEP",
+        "70, 60, false, ''",
+        "200, 4, false, NEW EXTENSION UPKEEP ADMITTED",
+        "0, 4, true, UPKEEP",
+        "0, 60, true, ''"
+    })
+    void aFullerBrokerAdmitsOnlyGreaterNeeds(int partitions, int groups, boolean isHeapFull, String admitted) {
+        StateRoom room = limit.include(StateKind.GROUPS, () -> groups * MAX_BYTES / 100);
+        limit.update(partitions(partitions), MAX_BYTES, isHeapFull);
+
+        assertThat(Stream.of(Need.values())
+                        .filter(need -> hasRoom(room, 1, need))
+                        .map(Need::name)
+                        .collect(Collectors.joining(" ")))
+                .isEqualTo(admitted);
+    }
+
+    @Test
+    void whatCoordinatorsAddCountsFromItsReservationOn() {
+        AtomicLong stored = new AtomicLong();
+        StateRoom room = limit.include(StateKind.GROUPS, stored::get);
+        limit.update(StateCounts.NONE, MAX_BYTES, false);
+
+        StateRoom.Reservation reservation = room.reserve(MAX_BYTES, Need.NEW);
+        assertThat(hasRoom(room, MAX_BYTES, Need.EXTENSION)).isFalse();
+        assertThat(hasRoom(room, MAX_BYTES, Need.ADMITTED)).isTrue();
+        reservation.release();
+        assertThat(limit.isFullNow(StateKind.GROUPS)).isFalse();
+
+        stored.set(MAX_BYTES);
+        assertThat(limit.isFullNow(StateKind.GROUPS)).isTrue();
+    }
+
+    @Test
+    void oneGroupCannotFillTheBroker() {
+        limit.update(StateCounts.NONE, 100 << 20, false);
+
+        limit.reserveForGroup(1, Need.UPKEEP, (50 << 20) - 1).release();
+
+        assertThatThrownBy(() -> limit.reserveForGroup(1, Need.UPKEEP, 50 << 20))
+                .hasMessageContainingAll("highwater.state.max.bytes", "leaves one group 52428800");
+    }
+
+    private static boolean hasRoom(StateRoom room, long bytes, Need need) {
+        try {
+            room.reserve(bytes, need).release();
+            return true;
+        } catch (PolicyViolationException e) {
+            return false;
+        }
+    }
+
     private static StateCounts partitions(int count) {
-        return new StateCounts(count, count, count, 0, 0, 0, 0);
+        return new StateCounts(count, count, count, 0, 0, 0);
     }
 }

@@ -6,9 +6,12 @@ import io.highwater.coordination.history.GroupHistory;
 import io.highwater.coordination.pattern.PatternLimits;
 import io.highwater.coordination.runtime.Coordinator;
 import io.highwater.coordination.runtime.CoordinatorMetric;
+import io.highwater.coordination.runtime.RecordWeight;
+import io.highwater.coordination.runtime.StateAccount;
 import io.highwater.coordination.runtime.StateTopic;
 import io.highwater.coordination.runtime.StateTopicSettings;
 import io.highwater.coordination.share.StatePersister;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -18,6 +21,8 @@ import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.internals.Topic;
@@ -57,6 +62,7 @@ import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest.TxnMarkerEntry;
@@ -70,6 +76,7 @@ import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorRuntimeMetrics;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,6 +99,11 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     private final GroupHistory history;
     private final ShareGroupServices shareGroups;
     private final MetricsRegistry groupCounts = new MetricsRegistry();
+    private final GroupWeights weights = new GroupWeights();
+    private final UnrecordedState unrecorded = new UnrecordedState(Time.SYSTEM::hiResClockMs);
+
+    /** Of {@code __consumer_offsets}. */
+    private volatile int statePartitions = 1;
 
     /**
      * Starts nothing yet.
@@ -121,7 +133,7 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
         this.history = new GroupHistory(nodeId);
         this.shareGroups = shareGroups;
         this.topicFilter = new TopicFilter(mayDescribe);
-        this.settings = new GroupSettings(settings);
+        this.settings = new GroupSettings(settings, new BoundedAssignors(this::reserve));
     }
 
     @Override
@@ -198,11 +210,42 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
         return history;
     }
 
+    // -- the size of the state
+
+    /** Without what every group has, whatever its contents. */
+    @Override
+    public long stateBytes() {
+        return super.stateBytes() + unrecorded.bytes();
+    }
+
+    /** Takes the members whose sessions have ended out of {@link #stateBytes}. To be called regularly. */
+    public void recount() {
+        unrecorded.expire();
+    }
+
+    /**
+     * What a request would add to {@link #stateBytes}. The caller reserves that; the coordinator itself reserves only
+     * what no request shows, such as the partitions of a topic that has grown.
+     *
+     * @param partitionsOf of a topic; 0 if it does not exist
+     */
+    public GroupDemand demand(ApiMessage request, String clientId, ToIntFunction<String> partitionsOf) {
+        Function<String, @Nullable StateAccount> accounts =
+                id -> account(StateTopic.partitionFor(id, statePartitions), id);
+        return new GroupDemands(weights, unrecorded, accounts, clientId, partitionsOf).of(request);
+    }
+
+    @Override
+    protected RecordWeight weigh(ByteBuffer key, ByteBuffer value) {
+        return weights.weigh(key, value);
+    }
+
     // -- the library
 
     @Override
     protected GroupCoordinatorService start(int partitionCount) {
         GroupCoordinatorConfig config = settings.coordinator();
+        statePartitions = partitionCount;
         GroupCoordinatorService service = new GroupCoordinatorService.Builder(nodeId, config)
                 .withTime(Time.SYSTEM)
                 .withTimer(newTimer())
@@ -212,7 +255,7 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
                 .withCoordinatorRuntimeMetrics(new GroupCoordinatorRuntimeMetrics(registry()))
                 .withGroupCoordinatorMetrics(new GroupCoordinatorMetrics(groupCounts, registry()))
                 .withGroupConfigManager(new GroupConfigManager(config, settings.shareGroups()))
-                .withPersister(new StatePersister(shareGroups.states()))
+                .withPersister(new StatePersister(shareGroups.states(), this::reserve))
                 .withAuthorizerPlugin(Optional.of(Plugin.wrapInstance(topicFilter, null, "")))
                 .withPartitionMetadataClient(shareGroups.asMetadataClient())
                 .build();
@@ -235,6 +278,7 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     @Override
     protected void update(GroupCoordinatorService service, MetadataDelta delta, MetadataImage image) {
         history.onTopics(image.topics());
+        weights.onTopics(image.topics().topicsById().size());
         service.onMetadataUpdate(delta, image);
     }
 
@@ -252,25 +296,32 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
      */
     public CompletableFuture<JoinGroupResponseData> joinGroup(
             GroupRequestContext caller, JoinGroupRequestData request) {
-        return ask(service -> history.join(
+        return unrecorded.join(
                 request,
-                caller.apiVersion(),
                 caller.clientId(),
-                caller.clientAddress(),
-                caller.correlationId(),
-                () -> service.joinGroup(caller.asContext(), request, BufferSupplier.NO_CACHING)));
+                () -> ask(service -> history.join(
+                        request,
+                        caller.apiVersion(),
+                        caller.clientId(),
+                        caller.clientAddress(),
+                        caller.correlationId(),
+                        () -> service.joinGroup(caller.asContext(), request, BufferSupplier.NO_CACHING))));
     }
 
     /** Completes when the group's leader has brought the assignment. */
     public CompletableFuture<SyncGroupResponseData> syncGroup(
             GroupRequestContext caller, SyncGroupRequestData request) {
-        return ask(service ->
-                history.sync(request, () -> service.syncGroup(caller.asContext(), request, BufferSupplier.NO_CACHING)));
+        return unrecorded.waitFor(
+                request.groupId(),
+                request.memberId(),
+                () -> ask(service -> history.sync(
+                        request, () -> service.syncGroup(caller.asContext(), request, BufferSupplier.NO_CACHING))));
     }
 
     /** Heartbeat of the classic protocol. */
     public CompletableFuture<HeartbeatResponseData> heartbeat(
             GroupRequestContext caller, HeartbeatRequestData request) {
+        unrecorded.onContact(request.groupId(), request.memberId());
         return ask(service -> history.heartbeat(request, () -> service.heartbeat(caller.asContext(), request)));
     }
 
@@ -278,7 +329,12 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     public CompletableFuture<LeaveGroupResponseData> leaveGroup(
             GroupRequestContext caller, LeaveGroupRequestData request) {
         history.onLeave(request, caller.correlationId());
-        return ask(service -> service.leaveGroup(caller.asContext(), request));
+        return ask(service -> service.leaveGroup(caller.asContext(), request)).thenApply(response -> {
+            response.members().stream()
+                    .filter(member -> member.errorCode() == Errors.NONE.code())
+                    .forEach(member -> unrecorded.onLeft(request.groupId(), member.memberId()));
+            return response;
+        });
     }
 
     /** Heartbeat, join and leave of KIP-848. */
@@ -300,6 +356,7 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
      */
     public CompletableFuture<OffsetCommitResponseData> commitOffsets(
             GroupRequestContext caller, OffsetCommitRequestData request) {
+        unrecorded.onContact(request.groupId(), request.memberId());
         return ask(service -> service.commitOffsets(caller.asContext(), request, BufferSupplier.NO_CACHING));
     }
 
@@ -388,6 +445,9 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
         history.onEpochHeartbeat(request.groupId(), request.memberId(), request.memberEpoch());
         return ask(service -> service.streamsGroupHeartbeat(caller.asContext(), request))
                 .thenApply(result -> {
+                    if (result.data().errorCode() == Errors.NONE.code()) {
+                        unrecorded.onHeartbeat(request, settings.coordinator().streamsGroupMaxSessionTimeoutMs());
+                    }
                     history.onStreamsResponse(request.groupId(), result.data());
                     return new StreamsHeartbeat(
                             result.data(), List.copyOf(result.creatableTopics().values()));

@@ -9,6 +9,8 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.coordinator.group.api.assignor.ConsumerGroupPartitionAssignor;
+import org.apache.kafka.coordinator.group.api.streams.assignor.TaskAssignor;
 import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
 import org.jspecify.annotations.Nullable;
 
@@ -32,11 +34,25 @@ final class GroupSettings {
     private final GroupCoordinatorConfig coordinator;
     private final ShareGroupConfig shareGroups;
 
-    GroupSettings(Map<String, String> settings) {
+    GroupSettings(Map<String, String> settings, BoundedAssignors assignors) {
         this.atStart = new HashMap<>(settings);
         this.config = new LiveConfig(settings);
         try {
-            this.coordinator = new GroupCoordinatorConfig(config);
+            this.coordinator = new GroupCoordinatorConfig(config) {
+                @Override
+                public List<ConsumerGroupPartitionAssignor> consumerGroupAssignors() {
+                    return super.consumerGroupAssignors().stream()
+                            .map(assignors::bound)
+                            .toList();
+                }
+
+                @Override
+                public List<TaskAssignor> streamsGroupAssignors() {
+                    return super.streamsGroupAssignors().stream()
+                            .map(assignors::bound)
+                            .toList();
+                }
+            };
             this.shareGroups = new ShareGroupConfig(config);
         } catch (IllegalArgumentException contradiction) {
             throw new ConfigException(String.valueOf(contradiction.getMessage()));

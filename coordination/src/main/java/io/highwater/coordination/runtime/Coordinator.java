@@ -1,5 +1,6 @@
 package io.highwater.coordination.runtime;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -47,6 +48,7 @@ public abstract class Coordinator<E> implements AutoCloseable {
     private final String name;
     private final StateTopic stateTopic;
     private final LeaderTerms terms = new LeaderTerms();
+    private final StateLedger ledger = new StateLedger();
     private final Metrics metrics = new Metrics();
     private final ThreadPoolExecutor metadataThread;
     private final CompletableFuture<E> started = new CompletableFuture<>();
@@ -55,6 +57,7 @@ public abstract class Coordinator<E> implements AutoCloseable {
     private final List<Consumer<E>> waiting = new ArrayList<>();
 
     private volatile @Nullable E engine;
+    private volatile StateRoom room = StateRoom.UNLIMITED;
     private boolean starting;
     private volatile boolean closed;
 
@@ -95,9 +98,14 @@ public abstract class Coordinator<E> implements AutoCloseable {
     /** Stops all threads of the engine and waits for them. */
     protected abstract void stop(E running);
 
+    /** What a record of the state topic adds to {@link #stateBytes}. Any thread; may consume both buffers. */
+    protected RecordWeight weigh(ByteBuffer key, ByteBuffer value) {
+        return RecordWeight.NONE;
+    }
+
     /** Writes to the state topic. */
     protected final PartitionWriter newWriter() {
-        return new StateTopicWriter(stateTopic, terms);
+        return new StateTopicWriter(stateTopic, terms, ledger);
     }
 
     /**
@@ -107,7 +115,7 @@ public abstract class Coordinator<E> implements AutoCloseable {
      */
     protected final CoordinatorLoader<CoordinatorRecord> newLoader(
             Deserializer<CoordinatorRecord> deserializer, int readBytes) {
-        return new StateTopicLoader(name + "-loader", stateTopic, terms, deserializer, readBytes);
+        return new StateTopicLoader(name + "-loader", stateTopic, terms, deserializer, ledger, this::weigh, readBytes);
     }
 
     /** A timer with a thread of its own. */
@@ -148,6 +156,28 @@ public abstract class Coordinator<E> implements AutoCloseable {
         }
     }
 
+    // -- the size of the state
+
+    /** An estimate of the heap for what is coordinated here. */
+    public long stateBytes() {
+        return ledger.bytes();
+    }
+
+    /** From now on, what needs {@link #reserve} is refused unless it has room there. */
+    public final void limitBy(StateRoom newRoom) {
+        room = newRoom;
+    }
+
+    /** See {@link StateRoom#reserve}. */
+    protected final StateRoom.Reservation reserve(long bytes, StateRoom.Need need) {
+        return room.reserve(bytes, need);
+    }
+
+    /** What a group or id has in its partition of the state topic; null unless that is loaded here. */
+    protected final @Nullable StateAccount account(int partition, String id) {
+        return ledger.account(partition, id);
+    }
+
     // -- elections and metadata
 
     /** The settings with which the state topic is created when it is first needed. */
@@ -176,7 +206,10 @@ public abstract class Coordinator<E> implements AutoCloseable {
      * @param leaderEpoch the epoch in which another leads, or empty if the partition is gone
      */
     public final void onResignation(int partition, OptionalInt leaderEpoch) {
-        inOrder(running -> terms.onResigned(partition, leaderEpoch, () -> unload(running, partition, leaderEpoch)));
+        inOrder(running -> terms.onResigned(partition, leaderEpoch, () -> {
+            ledger.onUnloaded(partition);
+            unload(running, partition, leaderEpoch);
+        }));
     }
 
     /** The cluster has changed. Called in the order of the metadata log, and before the first election or request. */

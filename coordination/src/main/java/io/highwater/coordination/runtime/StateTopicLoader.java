@@ -43,6 +43,8 @@ final class StateTopicLoader implements CoordinatorLoader<CoordinatorRecord> {
     private final StateTopic topic;
     private final LeaderTerms terms;
     private final Deserializer<CoordinatorRecord> deserializer;
+    private final StateLedger ledger;
+    private final RecordWeight.Scale scale;
     private final int readBytes;
     private final ExecutorService thread;
     private volatile boolean closed;
@@ -53,7 +55,11 @@ final class StateTopicLoader implements CoordinatorLoader<CoordinatorRecord> {
             StateTopic topic,
             LeaderTerms terms,
             Deserializer<CoordinatorRecord> deserializer,
+            StateLedger ledger,
+            RecordWeight.Scale scale,
             int readBytes) {
+        this.ledger = ledger;
+        this.scale = scale;
         this.topic = topic;
         this.terms = terms;
         this.deserializer = deserializer;
@@ -68,13 +74,14 @@ final class StateTopicLoader implements CoordinatorLoader<CoordinatorRecord> {
     @Override
     public CompletableFuture<LoadSummary> load(TopicPartition partition, CoordinatorPlayback<CoordinatorRecord> state) {
         LeaderTerms.Load load = terms.onLoadStarted(partition.partition());
+        PartitionLedger counted = ledger.onLoadStarted(partition.partition(), scale);
         long queuedAtMs = System.currentTimeMillis();
         return new Loading(loading -> {
             try {
                 if (isEmpty(partition.partition(), load)) {
-                    run(partition, load, state, queuedAtMs, loading);
+                    run(partition, load, state, counted, queuedAtMs, loading);
                 } else {
-                    thread.execute(() -> run(partition, load, state, queuedAtMs, loading));
+                    thread.execute(() -> run(partition, load, state, counted, queuedAtMs, loading));
                 }
             } catch (RejectedExecutionException e) {
                 loading.completeExceptionally(new IllegalStateException("the loader is closed", e));
@@ -122,13 +129,16 @@ final class StateTopicLoader implements CoordinatorLoader<CoordinatorRecord> {
             TopicPartition partition,
             LeaderTerms.Load load,
             CoordinatorPlayback<CoordinatorRecord> state,
+            PartitionLedger counted,
             long queuedAtMs,
             CompletableFuture<LoadSummary> loaded) {
-        Replay replay = new Replay(partition, load, state, queuedAtMs);
+        Replay replay = new Replay(partition, load, state, counted, queuedAtMs);
         try {
             LoadSummary summary = replay.run();
+            counted.onLoaded();
             terms.onLoadEnded(partition.partition(), load, () -> loaded.complete(summary));
         } catch (Throwable e) {
+            ledger.onLoadFailed(partition.partition(), counted);
             LOG.atLevel(e instanceof Error ? Level.ERROR : Level.DEBUG)
                     .setCause(e)
                     .log("Loading {} ended at offset {}", partition, replay.offset);
@@ -159,6 +169,7 @@ final class StateTopicLoader implements CoordinatorLoader<CoordinatorRecord> {
         private final TopicPartition partition;
         private final LeaderTerms.Load load;
         private final CoordinatorPlayback<CoordinatorRecord> state;
+        private final PartitionLedger counted;
         private final long queuedAtMs;
 
         private long offset = -1;
@@ -171,7 +182,9 @@ final class StateTopicLoader implements CoordinatorLoader<CoordinatorRecord> {
                 TopicPartition partition,
                 LeaderTerms.Load load,
                 CoordinatorPlayback<CoordinatorRecord> state,
+                PartitionLedger counted,
                 long queuedAtMs) {
+            this.counted = counted;
             this.partition = partition;
             this.load = load;
             this.state = state;
@@ -222,6 +235,7 @@ final class StateTopicLoader implements CoordinatorLoader<CoordinatorRecord> {
                 records++;
                 if (batch.isControlBatch()) {
                     replayMarker(batch, ControlRecordType.parse(record.key()));
+                    counted.onRecord(batch, record);
                 } else {
                     replay(batch, record);
                 }
@@ -249,6 +263,7 @@ final class StateTopicLoader implements CoordinatorLoader<CoordinatorRecord> {
                 return;
             }
             state.replay(record.offset(), batch.producerId(), batch.producerEpoch(), coordinatorRecord);
+            counted.onRecord(batch, record);
         }
 
         /** Never called with offset 0: the library starts there, and accepts only higher ones. */

@@ -20,6 +20,7 @@ final class StateTopicWriter implements PartitionWriter {
 
     private final StateTopic topic;
     private final LeaderTerms terms;
+    private final StateLedger ledger;
     private final Map<Listener, StateTopic.CommitListener> listeners = new ConcurrentHashMap<>();
 
     /** The topic's own guard for each of the library's that is still in use. */
@@ -27,7 +28,8 @@ final class StateTopicWriter implements PartitionWriter {
 
     private volatile @Nullable LogConfig lastConfig;
 
-    StateTopicWriter(StateTopic topic, LeaderTerms terms) {
+    StateTopicWriter(StateTopic topic, LeaderTerms terms, StateLedger ledger) {
+        this.ledger = ledger;
         this.topic = topic;
         this.terms = terms;
     }
@@ -40,7 +42,9 @@ final class StateTopicWriter implements PartitionWriter {
             throw new NotLeaderOrFollowerException("no longer leader of " + partition);
         }
         long ours = guards.getOrDefault(guard, NO_GUARD);
-        return topic.append(partition.partition(), leaderEpoch, batch, ours, transactionVersion);
+        long endOffset = topic.append(partition.partition(), leaderEpoch, batch, ours, transactionVersion);
+        ledger.onWritten(partition.partition(), batch);
+        return endOffset;
     }
 
     /**

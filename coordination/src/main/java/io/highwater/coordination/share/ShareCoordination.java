@@ -1,24 +1,34 @@
 package io.highwater.coordination.share;
 
 import io.highwater.coordination.runtime.Coordinator;
+import io.highwater.coordination.runtime.RecordWeight;
+import io.highwater.coordination.runtime.StateAccount;
+import io.highwater.coordination.runtime.StateRoom;
 import io.highwater.coordination.runtime.StateTopic;
 import io.highwater.coordination.runtime.StateTopicSettings;
 import io.highwater.coordination.runtime.WriteBuffers;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
 import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.requests.InitializeShareGroupStateResponse;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.share.ShareCoordinatorConfig;
 import org.apache.kafka.coordinator.share.ShareCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.share.ShareCoordinatorService;
+import org.apache.kafka.coordinator.share.generated.CoordinatorRecordType;
+import org.apache.kafka.coordinator.share.generated.ShareSnapshotKey;
 import org.apache.kafka.coordinator.share.metrics.ShareCoordinatorMetrics;
 import org.apache.kafka.coordinator.share.metrics.ShareCoordinatorRuntimeMetrics;
 import org.apache.kafka.image.MetadataDelta;
@@ -31,10 +41,22 @@ import org.apache.kafka.image.MetadataImage;
 public final class ShareCoordination extends Coordinator<ShareCoordinatorService> {
     private static final int DEFAULT_CACHED_BUFFER_BYTES = (1 << 20) + 12;
 
+    /** Before its first fetch, a share partition was measured at half of this. */
+    private static final long PARTITION_BYTES = 1_000;
+
+    /** Each partition is created by a request of its own, and thousands of them wait at once. */
+    private static final long CREATION_FACTOR = 4;
+
+    /** What a byte of the state's record becomes. */
+    private static final long BYTES_PER_STORED_BYTE = 4;
+
     private final int nodeId;
     private final Map<String, String> settings;
     private final StateTopicSettings stateTopic;
     private final IntSupplier cachedBufferBytes;
+
+    /** Of {@code __share_group_state}. */
+    private volatile int statePartitions = 1;
 
     /**
      * Starts nothing yet.
@@ -62,7 +84,52 @@ public final class ShareCoordination extends Coordinator<ShareCoordinatorService
 
     /** Answers a request of one of the five APIs. Errors are in the response; it fails only after {@link #close}. */
     public CompletableFuture<ApiMessage> answer(ApiMessage request) {
+        if (request instanceof InitializeShareGroupStateRequestData initialize) {
+            try {
+                admit(initialize);
+            } catch (PolicyViolationException noRoom) {
+                return CompletableFuture.completedFuture(
+                        InitializeShareGroupStateResponse.toGlobalErrorResponse(initialize, Errors.POLICY_VIOLATION));
+            }
+        }
         return ask(service -> answer(service, request).thenApply(response -> response));
+    }
+
+    /** An estimate of the heap for one share partition until its state is stored, by the length of its group's id. */
+    public static long newPartitionBytes(int groupIdChars) {
+        return CREATION_FACTOR * partitionBytes(groupIdChars);
+    }
+
+    private static long partitionBytes(int groupIdChars) {
+        return PARTITION_BYTES + BYTES_PER_STORED_BYTE * groupIdChars;
+    }
+
+    /** Updates are not counted: the next snapshot has what they leave. */
+    @Override
+    protected RecordWeight weigh(ByteBuffer key, ByteBuffer value) {
+        return key.getShort(key.position()) == CoordinatorRecordType.SHARE_SNAPSHOT.id()
+                ? RecordWeight.of(partitionBytes(key.remaining()) + BYTES_PER_STORED_BYTE * value.remaining())
+                : RecordWeight.NONE;
+    }
+
+    /** The group's coordinator knows only the room of its own broker. */
+    private void admit(InitializeShareGroupStateRequestData request) {
+        String group = request.groupId();
+        RecordWeight weight = RecordWeight.of(partitionBytes(group.length()));
+        long added = 0;
+        for (InitializeShareGroupStateRequestData.InitializeStateData topic : request.topics()) {
+            for (InitializeShareGroupStateRequestData.PartitionData one : topic.partitions()) {
+                String id = new SharePartitionId(group, topic.topicId(), one.partition()).coordinatorKey();
+                StateAccount account = account(StateTopic.partitionFor(id, statePartitions), group);
+                var key = new ShareSnapshotKey().setTopicId(topic.topicId()).setPartition(one.partition());
+                added += account == null
+                        ? 0
+                        : account.growth(ByteBuffer.wrap(MessageUtil.toCoordinatorTypePrefixedBytes(key)), weight);
+            }
+        }
+        if (added > 0) {
+            reserve(added, StateRoom.Need.ADMITTED).release();
+        }
     }
 
     @SuppressWarnings("NullAway") // the library does not look at the context
@@ -84,6 +151,7 @@ public final class ShareCoordination extends Coordinator<ShareCoordinatorService
 
     @Override
     protected ShareCoordinatorService start(int partitionCount) {
+        statePartitions = partitionCount;
         ShareCoordinatorConfig config = new Config(settings, cachedBufferBytes);
         ShareCoordinatorService service = new ShareCoordinatorService.Builder(nodeId, config)
                 .withTime(Time.SYSTEM)

@@ -1,9 +1,12 @@
 package io.highwater.coordination.share;
 
+import io.highwater.coordination.runtime.StateRoom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.server.share.persister.DeleteShareGroupStateParameters;
 import org.apache.kafka.server.share.persister.DeleteShareGroupStateResult;
@@ -13,6 +16,7 @@ import org.apache.kafka.server.share.persister.InitializeShareGroupStateResult;
 import org.apache.kafka.server.share.persister.PartitionErrorData;
 import org.apache.kafka.server.share.persister.PartitionFactory;
 import org.apache.kafka.server.share.persister.PartitionIdData;
+import org.apache.kafka.server.share.persister.PartitionStateData;
 import org.apache.kafka.server.share.persister.PartitionStateSummaryData;
 import org.apache.kafka.server.share.persister.Persister;
 import org.apache.kafka.server.share.persister.ReadShareGroupStateParameters;
@@ -26,19 +30,18 @@ import org.apache.kafka.server.share.persister.WriteShareGroupStateResult;
 /** Lets Kafka's group coordinator create, describe and delete the state of share groups. Any thread. */
 public final class StatePersister implements Persister {
     private final ShareStates states;
+    private final StateRoom room;
 
-    public StatePersister(ShareStates states) {
+    /** @param room for new share partitions, which need it on this broker too until they are stored */
+    public StatePersister(ShareStates states, StateRoom room) {
+        this.room = room;
         this.states = states;
     }
 
     @Override
     public CompletableFuture<InitializeShareGroupStateResult> initializeState(
             InitializeShareGroupStateParameters request) {
-        return askAll(
-                        StateRequest.INITIALIZE,
-                        request.groupTopicPartitionData(),
-                        (id, one) ->
-                                new ShareState(id, ApiError.NONE, one.stateEpoch(), 0, one.startOffset(), 0, List.of()))
+        return initialize(request.groupTopicPartitionData())
                 .thenApply(answers -> new InitializeShareGroupStateResult.Builder()
                         .setTopicsData(StateRequest.byTopic(answers, StatePersister::error, TopicData::new))
                         .build());
@@ -76,6 +79,37 @@ public final class StatePersister implements Persister {
 
     @Override
     public void stop() {}
+
+    /** Partitions without a start offset are new. After a refusal, a later heartbeat asks for them again. */
+    private CompletableFuture<List<ShareState>> initialize(GroupTopicPartitionData<PartitionStateData> asked) {
+        long added = asked.topicsData().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .filter(partition -> partition.startOffset() < 0)
+                .count();
+        StateRoom.Reservation reservation;
+        try {
+            reservation = added == 0
+                    ? () -> {}
+                    : room.reserve(
+                            added
+                                    * ShareCoordination.newPartitionBytes(
+                                            asked.groupId().length()),
+                            StateRoom.Need.EXTENSION);
+        } catch (PolicyViolationException noRoom) {
+            ApiError error = new ApiError(Errors.POLICY_VIOLATION, noRoom.getMessage());
+            return CompletableFuture.completedFuture(asked.topicsData().stream()
+                    .flatMap(topic -> topic.partitions().stream()
+                            .map(one -> new SharePartitionId(asked.groupId(), topic.topicId(), one.partition())))
+                    .map(id -> ShareState.of(id, error))
+                    .toList());
+        }
+        return askAll(
+                        StateRequest.INITIALIZE,
+                        asked,
+                        (id, one) ->
+                                new ShareState(id, ApiError.NONE, one.stateEpoch(), 0, one.startOffset(), 0, List.of()))
+                .whenComplete((answers, failure) -> reservation.release());
+    }
 
     private <P extends PartitionIdData> CompletableFuture<List<ShareState>> askAll(
             StateRequest request, GroupTopicPartitionData<P> asked, BiFunction<SharePartitionId, P, ShareState> state) {

@@ -1,9 +1,12 @@
 package io.highwater.coordination.txn;
 
+import io.highwater.coordination.runtime.RecordWeight;
 import io.highwater.coordination.runtime.ShardContext;
 import io.highwater.coordination.runtime.ShardCoordinator;
+import io.highwater.coordination.runtime.StateRoom;
 import io.highwater.coordination.runtime.StateTopic;
 import io.highwater.coordination.runtime.StateTopicSettings;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
@@ -49,6 +53,15 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
 
     private static final short ADD_BUMPS_EPOCH = 4;
     private static final short END_BUMPS_EPOCH = 5;
+
+    /** The estimate of an id includes a key and a value of so many bytes each. */
+    private static final int USUAL_BYTES = 128;
+
+    /** For two copies of an id, with two bytes for each character. */
+    private static final long BYTES_PER_ID_BYTE = 4;
+
+    /** Of a partition in an open transaction, which has four bytes in the record. */
+    private static final long PARTITION_BYTES = 64;
 
     private final TransactionSettings settings;
     private final TransactionMarkers markers;
@@ -114,6 +127,13 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
 
     private CompletableFuture<Void> complete(String id, TransactionState decided) {
         return write("CompleteTransaction", id, shard -> shard.complete(id, decided));
+    }
+
+    /** Only what long ids and large transactions need beyond the usual. The caller estimates that by {@link #count}. */
+    @Override
+    protected RecordWeight weigh(ByteBuffer key, ByteBuffer value) {
+        return RecordWeight.of(BYTES_PER_ID_BYTE * Math.max(0, key.remaining() - USUAL_BYTES)
+                + PARTITION_BYTES / Integer.BYTES * Math.max(0, value.remaining() - USUAL_BYTES));
     }
 
     @Override
@@ -209,8 +229,15 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
 
     private CompletableFuture<Errors> addOnce(
             String id, Producer producer, List<TopicPartition> partitions, short clientVersion) {
+        StateRoom.Reservation reservation;
+        try {
+            reservation = reserve(PARTITION_BYTES * partitions.size(), StateRoom.Need.UPKEEP);
+        } catch (PolicyViolationException noRoom) {
+            return CompletableFuture.completedFuture(Errors.POLICY_VIOLATION);
+        }
         return this.<Errors>write(
                         "AddPartitions", id, shard -> shard.addPartitions(id, producer, partitions, clientVersion))
+                .whenComplete((error, failure) -> reservation.release())
                 .exceptionally(TransactionCoordination::errorOf);
     }
 

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
@@ -17,10 +16,7 @@ import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.ControlRecordType;
-import org.apache.kafka.common.record.internal.EndTransactionMarker;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
 class GroupCoordinationTest extends GroupsFixture {
@@ -247,14 +243,5 @@ class GroupCoordinationTest extends GroupsFixture {
                 .stream()
                 .map(ListedGroup::groupId)
                 .toList();
-    }
-
-    private static MemoryRecords transactional(long producerId, Record like) {
-        return MemoryRecords.withTransactionalRecords(
-                Compression.NONE, producerId, (short) 0, 0, new SimpleRecord(copy(like.key()), copy(like.value())));
-    }
-
-    private static MemoryRecords marker(long producerId, ControlRecordType type) {
-        return MemoryRecords.withEndTransactionMarker(producerId, (short) 0, new EndTransactionMarker(type, 0));
     }
 }

@@ -13,6 +13,8 @@ import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -25,6 +27,8 @@ abstract class GroupsFixture {
     static final Map<String, String> QUICK = Map.of(
             "group.initial.rebalance.delay.ms", "0",
             "group.consumer.assignment.interval.ms", "0",
+            "group.streams.initial.rebalance.delay.ms", "0",
+            "group.streams.assignment.interval.ms", "0",
             "group.coordinator.threads", "2");
 
     final MemoryStateTopic logs = new MemoryStateTopic();
@@ -60,6 +64,15 @@ abstract class GroupsFixture {
 
     static MemoryRecords tombstone(Record like) {
         return MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(copy(like.key()), null));
+    }
+
+    static MemoryRecords transactional(long producerId, Record like) {
+        return MemoryRecords.withTransactionalRecords(
+                Compression.NONE, producerId, (short) 0, 0, new SimpleRecord(copy(like.key()), copy(like.value())));
+    }
+
+    static MemoryRecords marker(long producerId, ControlRecordType type) {
+        return MemoryRecords.withEndTransactionMarker(producerId, (short) 0, new EndTransactionMarker(type, 0));
     }
 
     static byte[] copy(ByteBuffer buffer) {

@@ -17,6 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopicCollection;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
@@ -200,6 +201,28 @@ class TransactionCoordinationTest {
         assertThat(get(coordinator.list(new ListTransactionsRequestData().setTransactionalIdPattern(pattern)))
                         .errorCode())
                 .isEqualTo(Errors.INVALID_REGULAR_EXPRESSION.code());
+    }
+
+    @Test
+    void onlyALongIdAddsToTheUsualSize() {
+        init(valid(), INIT);
+        assertThat(coordinator.stateBytes()).isZero();
+
+        get(coordinator.initProducerId(valid().setTransactionalId("x".repeat(30_000)), INIT));
+
+        assertThat(coordinator.stateBytes()).isGreaterThan(60_000);
+    }
+
+    @Test
+    void aTransactionNeedsRoomForItsPartitions() {
+        InitProducerIdResponseData init = init(valid(), INIT);
+        coordinator.limitBy((bytes, need) -> {
+            throw new PolicyViolationException("full");
+        });
+
+        assertThat(get(coordinator.addOffsets(
+                        ID, init.producerId(), init.producerEpoch(), new TopicPartition("t", 0), ADD)))
+                .isEqualTo(Errors.POLICY_VIOLATION);
     }
 
     @Test

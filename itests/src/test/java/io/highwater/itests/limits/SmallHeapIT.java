@@ -20,12 +20,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process with the heap of the smallest container, and default settings. */
+/** A process with the heap of the smallest container, and a limit of the state that is far too high for it. */
 @Tag("long")
 class SmallHeapIT {
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
 
-    /** Many times the estimate of a group. */
     private static final Map<TopicPartition, OffsetAndMetadata> LARGE =
             Map.of(PARTITION, new OffsetAndMetadata(0, "x".repeat(4_000)));
 
@@ -40,6 +39,7 @@ class SmallHeapIT {
     controller.quorum.voters=1@127.0.0.1:%2$d
     offsets.topic.replication.factor=1
     highwater.http.port=-1
+    highwater.state.max.bytes=1000000000
     log.dirs=%3$s
     """.formatted(
                         ports.get(0), ports.get(1), directory.resolve("data")));

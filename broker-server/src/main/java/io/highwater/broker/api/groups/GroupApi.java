@@ -109,7 +109,7 @@ public final class GroupApi {
                         OffsetCommitRequestData.class,
                         named.limit(OffsetCommitRequestData::topics, OffsetCommitRequestTopic::partitions)
                                 .and(AccessRule.group(AclOperation.READ, OffsetCommitRequestData::groupId)),
-                        admission.before(new OffsetCommitHandler(groups, image)))
+                        new OffsetCommitHandler(groups, image, admission))
                 .handle(
                         ApiKeys.TXN_OFFSET_COMMIT,
                         TxnOffsetCommitRequestData.class,
@@ -117,7 +117,7 @@ public final class GroupApi {
                                 .and(AccessRule.all(body -> List.of(
                                         Access.toTransactions(AclOperation.WRITE, body.transactionalId()),
                                         Access.toGroup(AclOperation.READ, body.groupId())))),
-                        admission.before(new TxnOffsetCommitHandler(groups, image)))
+                        new TxnOffsetCommitHandler(groups, image, admission))
                 .handle(
                         ApiKeys.OFFSET_FETCH,
                         OffsetFetchRequestData.class,

@@ -14,6 +14,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetCommitResponse;
@@ -28,10 +29,12 @@ import org.jspecify.annotations.Nullable;
 final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequestData> {
     private final GroupCoordination groups;
     private final Supplier<ClusterImage> image;
+    private final GroupAdmission admission;
 
-    OffsetCommitHandler(GroupCoordination groups, Supplier<ClusterImage> image) {
+    OffsetCommitHandler(GroupCoordination groups, Supplier<ClusterImage> image, GroupAdmission admission) {
         this.groups = groups;
         this.image = image;
+        this.admission = admission;
     }
 
     @Override
@@ -43,8 +46,11 @@ final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequestData> {
             return GroupApi.answer(refusals.build().data());
         }
         body.setTopics(known);
-        return GroupApi.answer(groups.commitOffsets(GroupApi.caller(request), body)
-                .thenApply(answer -> refusals.merge(answer).build().data()));
+        return admission
+                .admit(request, body, () -> GroupApi.answer(groups.commitOffsets(GroupApi.caller(request), body)))
+                .map(answer -> refusals.merge((OffsetCommitResponseData) answer)
+                        .build()
+                        .data());
     }
 
     private List<OffsetCommitRequestTopic> keepKnown(

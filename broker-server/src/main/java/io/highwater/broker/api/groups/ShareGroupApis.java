@@ -29,7 +29,7 @@ public final class ShareGroupApis {
             RequestRouter.Builder router, GroupCoordination groups, StateLimit limit, Supplier<ClusterImage> image) {
         BooleanSupplier enabled = () -> image.get().finalizedFeature(FEATURE) >= 1;
         GroupAdmission admission = new GroupAdmission(limit, groups, image);
-        ShareOffsetsHandlers offsets = new ShareOffsetsHandlers(groups, image);
+        ShareOffsetsHandlers offsets = new ShareOffsetsHandlers(groups, image, admission);
         AccessRule<ShareGroupHeartbeatRequestData> toJoin = AccessRule.group(
                         AclOperation.READ, ShareGroupHeartbeatRequestData::groupId)
                 .and(AccessRule.all(body -> GroupApi.toDescribe(body.subscribedTopicNames())));
@@ -61,7 +61,7 @@ public final class ShareGroupApis {
                         ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
                         AlterShareGroupOffsetsRequestData.class,
                         GroupApi.when(enabled, toAlter),
-                        admission.before(offsets::alter))
+                        offsets::alter)
                 .handle(
                         ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
                         DeleteShareGroupOffsetsRequestData.class,

@@ -28,10 +28,12 @@ final class ShareOffsetsHandlers {
 
     private final GroupCoordination groups;
     private final Supplier<ClusterImage> image;
+    private final GroupAdmission admission;
 
-    ShareOffsetsHandlers(GroupCoordination groups, Supplier<ClusterImage> image) {
+    ShareOffsetsHandlers(GroupCoordination groups, Supplier<ClusterImage> image, GroupAdmission admission) {
         this.groups = groups;
         this.image = image;
+        this.admission = admission;
     }
 
     Future<@Nullable ApiMessage> alter(ApiRequest request, AlterShareGroupOffsetsRequestData body) {
@@ -46,13 +48,16 @@ final class ShareOffsetsHandlers {
                 allowed.topics().add(topic.duplicate());
             }
         }
-        return GroupApi.answer(groups.alterShareGroupOffsets(GroupApi.caller(request), allowed)
-                .thenApply(response -> {
-                    if (response.errorCode() == Errors.NONE.code()) {
-                        response.responses().addAll(refused);
-                    }
-                    return response;
-                }));
+        return admission.admit(
+                request,
+                allowed,
+                () -> GroupApi.answer(groups.alterShareGroupOffsets(GroupApi.caller(request), allowed)
+                        .thenApply(response -> {
+                            if (response.errorCode() == Errors.NONE.code()) {
+                                response.responses().addAll(refused);
+                            }
+                            return response;
+                        })));
     }
 
     Future<@Nullable ApiMessage> delete(ApiRequest request, DeleteShareGroupOffsetsRequestData body) {

@@ -42,7 +42,7 @@ public final class StreamsGroupApis {
                         GroupApi.when(
                                 enabled,
                                 AccessRule.group(AclOperation.READ, StreamsGroupHeartbeatRequestData::groupId)),
-                        admission.before(new StreamsGroupHeartbeatHandler(groups, new StreamsTopics(creation))))
+                        new StreamsGroupHeartbeatHandler(groups, new StreamsTopics(creation), admission))
                 .handle(
                         ApiKeys.STREAMS_GROUP_DESCRIBE,
                         StreamsGroupDescribeRequestData.class,

@@ -4,6 +4,7 @@ import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.controlplane.access.Access;
 import io.highwater.coordination.group.GroupCoordination;
+import io.highwater.coordination.group.TopologyLimits;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Set;
@@ -23,10 +24,12 @@ import org.jspecify.annotations.Nullable;
 final class StreamsGroupHeartbeatHandler implements ApiHandler<StreamsGroupHeartbeatRequestData> {
     private final GroupCoordination groups;
     private final StreamsTopics topics;
+    private final GroupAdmission admission;
 
-    StreamsGroupHeartbeatHandler(GroupCoordination groups, StreamsTopics topics) {
+    StreamsGroupHeartbeatHandler(GroupCoordination groups, StreamsTopics topics, GroupAdmission admission) {
         this.groups = groups;
         this.topics = topics;
+        this.admission = admission;
     }
 
     @Override
@@ -45,8 +48,16 @@ final class StreamsGroupHeartbeatHandler implements ApiHandler<StreamsGroupHeart
             return refuse(
                     Errors.TOPIC_AUTHORIZATION_FAILED, "The topology has topics that the client may not describe.");
         }
-        return GroupApi.answer(groups.streamsGroupHeartbeat(GroupApi.caller(request), body)
-                .thenApplyAsync(heartbeat -> topics.createMissing(request, heartbeat), request.authorizerThreads()));
+        String flaw = body.topology() == null ? null : TopologyLimits.flaw(body.topology(), admission.partitions());
+        if (flaw != null) {
+            return refuse(Errors.STREAMS_INVALID_TOPOLOGY, flaw);
+        }
+        return admission.admit(
+                request,
+                body,
+                () -> GroupApi.answer(groups.streamsGroupHeartbeat(GroupApi.caller(request), body)
+                        .thenApplyAsync(
+                                heartbeat -> topics.createMissing(request, heartbeat), request.authorizerThreads())));
     }
 
     private static List<String> topicsOf(StreamsGroupHeartbeatRequestData body) {

@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.TxnOffsetCommitResponse;
@@ -25,10 +26,12 @@ import org.jspecify.annotations.Nullable;
 final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitRequestData> {
     private final GroupCoordination groups;
     private final Supplier<ClusterImage> image;
+    private final GroupAdmission admission;
 
-    TxnOffsetCommitHandler(GroupCoordination groups, Supplier<ClusterImage> image) {
+    TxnOffsetCommitHandler(GroupCoordination groups, Supplier<ClusterImage> image, GroupAdmission admission) {
         this.groups = groups;
         this.image = image;
+        this.admission = admission;
     }
 
     @Override
@@ -59,7 +62,14 @@ final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitRequestD
         if (known.isEmpty()) {
             return GroupApi.answer(refusals.build().data());
         }
-        return GroupApi.answer(groups.commitTransactionalOffsets(GroupApi.caller(request), body.setTopics(known))
-                .thenApply(answer -> refusals.merge(answer).build().data()));
+        body.setTopics(known);
+        return admission
+                .admit(
+                        request,
+                        body,
+                        () -> GroupApi.answer(groups.commitTransactionalOffsets(GroupApi.caller(request), body)))
+                .map(answer -> refusals.merge((TxnOffsetCommitResponseData) answer)
+                        .build()
+                        .data());
     }
 }

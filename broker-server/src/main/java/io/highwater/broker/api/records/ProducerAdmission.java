@@ -64,7 +64,7 @@ final class ProducerAdmission {
 
     InitProducerIdHandler.Coordinator before(TransactionCoordination coordinator) {
         return (request, version) -> {
-            if (!limit.isFull(StateKind.TRANSACTIONAL_IDS) && !limit.isFull(StateKind.PRODUCERS)) {
+            if (!limit.isFullNow(StateKind.TRANSACTIONAL_IDS) && !limit.isFull(StateKind.PRODUCERS)) {
                 return coordinator.initProducerId(request, version);
             }
             return coordinator.describe(request.transactionalId()).thenCompose(found -> {

@@ -54,22 +54,15 @@ public final class StateCensus implements Supplier<StateCounts> {
             segments += Math.max(0, partition.log().segmentCount() - 1);
             producers += partition.log().producers().count();
         }
+        groups.recount();
         last = new StateCounts(
                 inCluster,
                 replicas,
                 segments,
                 producers,
                 await(new CoordinatedGroups(groups).count(), last.groups()),
-                offsets(),
                 await(transactions.count(), last.transactionalIds()));
         return last;
-    }
-
-    private long offsets() {
-        return groups.groupCounts().stream()
-                .filter(count -> count.name().equals("NumOffsets"))
-                .mapToLong(count -> (long) count.value())
-                .sum();
     }
 
     private static long await(CompletableFuture<Long> count, long otherwise) {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.Requests;
+import io.highwater.broker.limits.StateLimit;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageBuilder;
@@ -375,7 +376,8 @@ class GroupHandlersTest {
                 OffsetCommitResponseData.class,
                 ApiKeys.OFFSET_COMMIT,
                 version,
-                new OffsetCommitHandler(groups, () -> image),
+                new OffsetCommitHandler(
+                        groups, () -> image, new GroupAdmission(new StateLimit(1, () -> 0), groups, () -> image)),
                 new OffsetCommitRequestData().setGroupId(GROUP).setTopics(List.of(topics)));
     }
 

@@ -25,7 +25,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Which idempotent producers a broker at its limit accepts. */
 class ProducerAdmissionTest {
     private static final long RUNNING = 7;
-    private static final StateCounts COUNTS = new StateCounts(0, 0, 0, 1_000, 0, 0, 0);
+    private static final StateCounts COUNTS = new StateCounts(0, 0, 0, 1_000, 0, 0);
+    private static final long COUNTED_BYTES = 300_000;
 
     private final StateLimit limit = new StateLimit(1, () -> 0);
     private TestNode node;
@@ -59,7 +60,7 @@ class ProducerAdmissionTest {
             int percent, boolean isHeapFull, boolean mayGrow, boolean acceptsNew) {
         ProducerAdmission admission = new ProducerAdmission(limit, node.partitions::hosted, () -> nowMs);
 
-        limit.update(COUNTS, COUNTS.bytes() * 100 / percent, isHeapFull);
+        limit.update(COUNTS, COUNTED_BYTES * 100 / percent, isHeapFull);
 
         assertThat(admission.refusal(partition(1), batch(RUNNING)) == null).isEqualTo(mayGrow);
         assertThat(admission.refusal(partition(1), batch(RUNNING + 1)) == null).isEqualTo(acceptsNew);
@@ -70,7 +71,7 @@ class ProducerAdmissionTest {
     void searchesAreLimitedInEachSecond() {
         ProducerAdmission admission = new ProducerAdmission(
                 limit, () -> Collections.nCopies(ProducerAdmission.MAX_ASKED_PER_SECOND, partition(0)), () -> nowMs);
-        limit.update(COUNTS, COUNTS.bytes(), false);
+        limit.update(COUNTS, COUNTED_BYTES, false);
         assertThat(admission.refusal(partition(1), batch(RUNNING + 1))).isNotNull();
 
         assertThat(admission.refusal(partition(1), batch(RUNNING))).isNotNull();
