@@ -32,6 +32,9 @@ public final class StateLimit implements SeriesSource {
     /** Each kind may always have this part of the limit, so that too many topics do not stop every new consumer. */
     private static final int GUARANTEED_PART = 16;
 
+    /** A kind that is below its guaranteed part may exceed it by so much, or a low limit would allow no group at all. */
+    private static final long USUAL_GROUP_BYTES = 64 << 10;
+
     /** With this part above the limit, existing groups and producers cannot grow either. */
     private static final int TOLERATED_PART = 4;
 
@@ -195,7 +198,8 @@ public final class StateLimit implements SeriesSource {
     }
 
     private synchronized Reservation reserve(StateKind kind, long added, Need need) {
-        if (!fits(kind, added, need)) {
+        if (!fits(kind, added, need)
+                && !(added <= USUAL_GROUP_BYTES && isGuaranteed(kind, reservedByKind[kind.ordinal()] + 1))) {
             throw new PolicyViolationException(
                     need == Need.NEW
                             ? refuse(kind)
@@ -224,10 +228,13 @@ public final class StateLimit implements SeriesSource {
         boolean isWithin = !isHeapFull && (need == Need.NEW ? total <= maxBytes : isTolerated(total));
         return isWithin
                 || switch (need) {
-                    case NEW, EXTENSION, ADMITTED ->
-                        !isHeapFull && usedBytes(kind) + ofKind <= maxBytes / GUARANTEED_PART;
+                    case NEW, EXTENSION, ADMITTED -> isGuaranteed(kind, ofKind);
                     case UPKEEP -> contentBytes(kind) + ofKind <= maxBytes / DOMINANT_PART;
                 };
+    }
+
+    private boolean isGuaranteed(StateKind kind, long addedBytes) {
+        return !isHeapFull && usedBytes(kind) + addedBytes <= maxBytes / GUARANTEED_PART;
     }
 
     private boolean isTolerated(long totalBytes) {
