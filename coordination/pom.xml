@@ -61,11 +61,10 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- The simulation of transactions uses a partition's real rules. -->
+    <!-- For the codecs. The simulation of transactions also uses a partition's real rules. -->
     <dependency>
       <groupId>io.highwater</groupId>
       <artifactId>storage</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
