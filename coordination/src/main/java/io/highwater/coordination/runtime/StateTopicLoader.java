@@ -1,6 +1,5 @@
 package io.highwater.coordination.runtime;
 
-import io.highwater.storage.codec.Codecs;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -230,7 +229,6 @@ final class StateTopicLoader implements CoordinatorLoader<CoordinatorRecord> {
         }
 
         private void replay(RecordBatch batch) {
-            Codecs.requireForRecords(batch);
             for (Record record : batch) {
                 records++;
                 if (batch.isControlBatch()) {
