@@ -56,13 +56,6 @@ public final class Codecs {
         require(codec);
     }
 
-    /** Before {@link RecordBatch#baseOffset}: in the formats before version 2, only the first record has that offset. */
-    public static void requireForBaseOffset(RecordBatch batch) {
-        if (batch.magic() < RecordBatch.MAGIC_VALUE_V2) {
-            requireForRecords(batch);
-        }
-    }
-
     /** Whether the codec was tried, and does not work. Loads nothing. */
     public static boolean hasFailed(CompressionType codec) {
         return TRIED.getOrDefault(codec, Optional.empty()).isPresent();

@@ -1,6 +1,6 @@
 package io.highwater.storage.damage;
 
-import io.highwater.storage.codec.Codecs;
+import io.highwater.storage.codec.FirstOffset;
 import io.highwater.storage.producer.TransactionMarker;
 import io.highwater.storage.segment.BatchHeader;
 import io.highwater.storage.segment.SegmentLease;
@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -91,7 +92,7 @@ public final class SegmentBytes {
         return BatchHeader.magic(buffer, load(position));
     }
 
-    /** The batch at a position; null if its length, magic or checksum is wrong. */
+    /** The batch at a position; null if its length, magic, checksum or transaction marker is wrong. */
     @Nullable
     StoredBatch batchAt(int position) throws IOException {
         int size = sizeAt(position);
@@ -110,18 +111,15 @@ public final class SegmentBytes {
         long producerId = buffer.getLong(at + PRODUCER_ID);
         int records = buffer.getInt(at + RECORD_COUNT);
         short attributes = buffer.getShort(at + ATTRIBUTES);
-        return matches(crc, position + CRC, position + size)
-                ? new StoredBatch(
-                        position,
-                        size,
-                        first,
-                        last + 1,
-                        epoch,
-                        timestampMs,
-                        producerId,
-                        records,
-                        type(attributes, position, size))
-                : null;
+        if (!matches(crc, position + CRC, position + size)) {
+            return null;
+        }
+        try {
+            StoredBatch.Type type = type(attributes, position, size);
+            return new StoredBatch(position, size, first, last + 1, epoch, timestampMs, producerId, records, type);
+        } catch (InvalidRecordException e) {
+            return null; // a checksum proves little behind damage, where the value of a record may look like a batch
+        }
     }
 
     /** Whether the file ends inside one of the batches from this position on, as far as their lengths show that. */
@@ -191,7 +189,7 @@ public final class SegmentBytes {
             return null;
         }
         try {
-            long first = compressed ? firstOffsetInRecords(position, size) : last;
+            long first = compressed ? FirstOffset.of(decode(position, size)) : last;
             return new StoredBatch(
                     position,
                     size,
@@ -203,14 +201,8 @@ public final class SegmentBytes {
                     (int) (last + 1 - first),
                     StoredBatch.Type.LEGACY);
         } catch (KafkaException e) {
-            return null; // the offset in its header contradicts those of its records
+            return null; // its records cannot be read, or the offset in its header contradicts theirs
         }
-    }
-
-    private long firstOffsetInRecords(int position, int size) throws IOException {
-        RecordBatch batch = decode(position, size);
-        Codecs.requireForBaseOffset(batch);
-        return batch.baseOffset();
     }
 
     private StoredBatch.Type type(short attributes, int position, int size) throws IOException {

@@ -1,6 +1,6 @@
 package io.highwater.storage.log;
 
-import io.highwater.storage.codec.Codecs;
+import io.highwater.storage.codec.FirstOffset;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.KnownDamage;
 import io.highwater.storage.producer.ProducerStates;
@@ -52,8 +52,7 @@ final class ProducerStateRebuild {
                 }
                 SegmentBatches.forEach(segment, start, logEnd, batch -> {
                     batch.ensureValid();
-                    Codecs.requireForBaseOffset(batch);
-                    passOver(ahead, batch.baseOffset(), producers, damage);
+                    passOver(ahead, FirstOffset.of(batch), producers, damage);
                     producers.replay(batch);
                 });
             }

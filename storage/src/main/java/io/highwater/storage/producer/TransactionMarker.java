@@ -28,6 +28,20 @@ public record TransactionMarker(
      * @throws InvalidRecordException if it is not a transaction marker
      */
     public static @Nullable TransactionMarker of(RecordBatch controlBatch) {
+        try {
+            return read(controlBatch);
+        } catch (RuntimeException e) {
+            // Kafka's readers pass on the exceptions of the buffer.
+            throw new InvalidRecordException(
+                    "the control batch at offset " + controlBatch.baseOffset() + " is no transaction marker: " + e, e);
+        }
+    }
+
+    private static @Nullable TransactionMarker read(RecordBatch controlBatch) {
+        // No broker compresses a marker. Kafka's reader would allocate as many records as the header declares.
+        if (controlBatch.isCompressed()) {
+            throw new InvalidRecordException("it is compressed");
+        }
         Iterator<Record> records = controlBatch.iterator();
         if (!records.hasNext()) {
             return null;

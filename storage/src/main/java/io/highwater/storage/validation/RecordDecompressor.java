@@ -1,5 +1,6 @@
 package io.highwater.storage.validation;
 
+import io.highwater.storage.codec.SnappyFraming;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.compress.Compression;

@@ -8,17 +8,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.storage.damage.SegmentReader;
 import io.highwater.storage.epoch.LeaderEpochHistory;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.utils.internals.Crc32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -92,6 +95,24 @@ class FindingDamageTest {
         damaged.flip(80, at, 1);
 
         assertThat(damaged.scrub()).containsExactly("RECORDS 80-82");
+    }
+
+    @ParameterizedTest(name = "byte {0}")
+    @ValueSource(ints = {22, 57, 61, 69})
+    void aBadMarkerInsideATornValueDoesNotStopTheRecovery(int at) throws IOException {
+        ByteBuffer marker = MemoryRecords.withEndTransactionMarker(
+                        81, NOW, 4, 7, (short) 0, new EndTransactionMarker(ControlRecordType.ABORT, 0))
+                .buffer()
+                .put(at, (byte) 0xff);
+        marker.putInt(17, (int) Crc32C.compute(marker, 21, marker.limit() - 21));
+        damaged.fixture.append(
+                damaged.log,
+                4,
+                MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(NOW, null, marker, new Header[0])));
+
+        damaged.crash(END, () -> damaged.cut(END, (int) Files.size(damaged.file(END, ".log")) - 1));
+
+        assertThat(damaged.log.logEndOffset()).isEqualTo(END);
     }
 
     @Test

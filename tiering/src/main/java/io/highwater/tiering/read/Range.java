@@ -1,6 +1,6 @@
 package io.highwater.tiering.read;
 
-import io.highwater.storage.codec.Codecs;
+import io.highwater.storage.codec.FirstOffset;
 import io.highwater.storage.segment.BatchHeader;
 import io.highwater.tiering.access.RemoteStore;
 import java.io.IOException;
@@ -34,7 +34,8 @@ record Range(int position, ByteBuffer batches, long startOffset, long endOffset,
         Range range = null;
         try {
             store.read(segment, position, bytes);
-            long firstBytes = sizeBytes < BatchHeader.LENGTH_OVERHEAD ? 0 : BatchHeader.sizeInBytes(bytes, 0);
+            long firstBytes =
+                    Math.min(sizeBytes, left) < BatchHeader.LENGTH_OVERHEAD ? 0 : BatchHeader.sizeInBytes(bytes, 0);
             if (firstBytes > sizeBytes && firstBytes <= Math.min(MAX_BATCH_BYTES, left)) {
                 return read(store, buffers, segment, position, (int) firstBytes);
             }
@@ -62,15 +63,13 @@ record Range(int position, ByteBuffer batches, long startOffset, long endOffset,
         try {
             for (RecordBatch batch : MemoryRecords.readableRecords(bytes).batches()) {
                 batch.ensureValid();
-                Codecs.requireForBaseOffset(batch);
+                long first = FirstOffset.of(batch);
                 int next = sizeBytes + batch.sizeInBytes();
                 boolean overlapsNext = next + Long.BYTES <= bytes.limit() && bytes.getLong(next) < batch.nextOffset();
-                if (batch.baseOffset() < end
-                        || batch.lastOffset() > segment.endOffset()
-                        || (batch.baseOffset() > end && overlapsNext)) {
-                    throw new CorruptRecordException("a batch begins at offset " + batch.baseOffset());
+                if (first < end || batch.lastOffset() > segment.endOffset() || (first > end && overlapsNext)) {
+                    throw new CorruptRecordException("a batch begins at offset " + first);
                 }
-                start = start < 0 ? batch.baseOffset() : start;
+                start = start < 0 ? first : start;
                 end = batch.nextOffset();
                 sizeBytes = next;
             }

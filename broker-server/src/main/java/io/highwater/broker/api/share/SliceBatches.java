@@ -1,7 +1,7 @@
 package io.highwater.broker.api.share;
 
 import io.highwater.coordination.delivery.LogBatches;
-import io.highwater.storage.codec.Codecs;
+import io.highwater.storage.codec.FirstOffset;
 import io.highwater.storage.segment.AbortedTxn;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -61,8 +61,7 @@ final class SliceBatches implements LogBatches {
                 return false;
             }
             RecordBatch batch = batches.next();
-            Codecs.requireForBaseOffset(batch);
-            long first = batch.baseOffset();
+            long first = FirstOffset.of(batch);
             long last = batch.lastOffset();
             if (first <= current.lastOffset()
                     || last < first

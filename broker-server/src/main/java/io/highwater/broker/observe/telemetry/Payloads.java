@@ -1,7 +1,7 @@
 package io.highwater.broker.observe.telemetry;
 
 import io.highwater.storage.codec.Codecs;
-import io.highwater.storage.validation.SnappyFraming;
+import io.highwater.storage.codec.SnappyFraming;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

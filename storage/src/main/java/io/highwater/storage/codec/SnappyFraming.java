@@ -1,4 +1,4 @@
-package io.highwater.storage.validation;
+package io.highwater.storage.codec;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
