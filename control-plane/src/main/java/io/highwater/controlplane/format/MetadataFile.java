@@ -4,8 +4,10 @@ import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.controlplane.ControlPlaneException.Reason;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -42,13 +44,31 @@ record MetadataFile(Path path) {
             for (RecordBatch batch : records.batches()) {
                 if (batch.lastOffset() >= fromOffset) {
                     batch.ensureValid();
-                    batch.forEach(one -> onRecord.accept(parse(one, batch.isControlBatch())));
+                    recordsOf(batch).forEach(onRecord);
                 }
             }
         } catch (CorruptRecordException torn) {
             LOG.debug("{} is read up to what a crash has damaged, as the next start will do", path, torn);
         } catch (IOException failed) {
             throw new ControlPlaneException(Reason.DISK, "cannot read " + path + ": " + failed.getMessage(), failed);
+        }
+    }
+
+    private List<ApiMessage> recordsOf(RecordBatch batch) {
+        try {
+            // The library never compresses metadata. Kafka's reader would allocate whatever the batch declares.
+            if (batch.isCompressed()) {
+                throw new InvalidRecordException("it is compressed");
+            }
+            List<ApiMessage> records = new ArrayList<>();
+            batch.forEach(one -> records.add(parse(one, batch.isControlBatch())));
+            return records;
+        } catch (RuntimeException unreadable) {
+            throw new ControlPlaneException(
+                    Reason.DISK,
+                    "cannot read the batch that ends at offset " + batch.lastOffset() + " in " + path + ": "
+                            + unreadable,
+                    unreadable);
         }
     }
 

@@ -150,9 +150,15 @@ final class MetadataLogCheck {
                 : null;
     }
 
+    /** False also for a batch that cannot be read. The library never compresses one. */
     private static boolean is(ControlRecordType type, RecordBatch batch) {
-        return batch.isControlBatch()
-                && ControlRecordType.parse(batch.iterator().next().key()) == type;
+        try {
+            return batch.isControlBatch()
+                    && !batch.isCompressed()
+                    && ControlRecordType.parse(batch.iterator().next().key()) == type;
+        } catch (RuntimeException unreadable) {
+            return false;
+        }
     }
 
     private static long offsetOf(Path file) {

@@ -24,6 +24,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.LeaderChangeMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.internals.Crc32C;
 import org.apache.kafka.metadata.MetadataRecordSerde;
 import org.apache.kafka.raft.ElectionState;
 import org.apache.kafka.raft.LogOffsetMetadata;
@@ -132,6 +133,19 @@ class MetadataLogRepairTest {
         withLog(
                 NO_LEADER,
                 opened -> assertThat(opened.log().endOffset().offset()).isEqualTo(END.offset()));
+    }
+
+    @ParameterizedTest(name = "{1} at byte {0}")
+    @CsvSource({"22, 39", "57, -1", "60, 0", "61, -1"})
+    void aLastBatchWithoutAReadableRecordIsNoEndOfASnapshot(int at, byte value) throws IOException {
+        Path file = files(".checkpoint").get(0);
+        ByteBuffer all = ByteBuffer.wrap(Files.readAllBytes(file));
+        int start = MemoryRecords.readableRecords(all).firstBatchSize();
+        ByteBuffer footer = all.slice(start, all.limit() - start).put(at, value);
+        footer.putInt(17, (int) Crc32C.compute(footer, 21, footer.limit() - 21));
+        Files.write(file, all.array());
+
+        assertThat(damage().orElseThrow()).contains("the snapshot");
     }
 
     @Test
