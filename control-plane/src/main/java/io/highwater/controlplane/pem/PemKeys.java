@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts a PEM key to PKCS#8 without encryption, in memory. */
 final class PemKeys {
-    private static final Pattern KEY = Pattern.compile("-+BEGIN\\s+(RSA|EC|ENCRYPTED)\\s+PRIVATE\\s+KEY-+\\s*"
-            + "(?:Proc-Type:\\s*4,ENCRYPTED\\s*DEK-Info:\\s*([\\w-]+),(\\p{XDigit}+))?([^-]*)-+END");
-    private static final Pattern CERTIFICATE = Pattern.compile("-+BEGIN\\s+CERTIFICATE-+([^-]*)-+END");
+    // Neither goes back over what it has read: a long run of dashes or spaces would take hours.
+    private static final Pattern KEY = Pattern.compile("-BEGIN\\s++(RSA|EC|ENCRYPTED)\\s++PRIVATE\\s++KEY-++\\s*+"
+            + "(?:Proc-Type:\\s*+4,ENCRYPTED\\s*+DEK-Info:\\s*+([\\w-]++),(\\p{XDigit}++))?([^-]*+)-++END");
+    private static final Pattern CERTIFICATE = Pattern.compile("-BEGIN\\s++CERTIFICATE-++([^-]*+)-++END");
 
     private PemKeys() {}
 
