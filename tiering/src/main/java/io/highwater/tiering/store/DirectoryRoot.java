@@ -2,9 +2,11 @@ package io.highwater.tiering.store;
 
 import io.highwater.storage.system.FileRules;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -106,7 +108,7 @@ final class DirectoryRoot {
     private boolean isRecorded() throws IOException {
         return usageFile != null
                 && Files.exists(usageFile)
-                && Files.readString(usageFile).equals(path + "\n");
+                && Arrays.equals(Files.readAllBytes(usageFile), (path + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     private synchronized void remember() throws IOException {

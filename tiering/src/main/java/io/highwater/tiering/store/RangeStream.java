@@ -7,6 +7,9 @@ import java.util.Objects;
 
 /** Exactly so many bytes of another stream. An early end is an error, so that a cut object is not taken as whole. */
 final class RangeStream extends InputStream {
+    /** A longer range gets its memory as its bytes arrive: the length may come from a damaged manifest. */
+    private static final int MAX_BELIEVED_BYTES = 1 << 20;
+
     private final InputStream source;
     private final String location;
     private long remaining;
@@ -45,10 +48,14 @@ final class RangeStream extends InputStream {
         return readNBytes(Integer.MAX_VALUE);
     }
 
-    /** Fills one array; the inherited method would collect small ones and copy them. */
+    /** Fills one array if it can; the inherited method collects small ones and copies them. */
     @Override
     public byte[] readNBytes(int maxLength) throws IOException {
-        byte[] bytes = new byte[(int) Math.min(maxLength, remaining)];
+        int length = (int) Math.min(maxLength, remaining);
+        if (length > MAX_BELIEVED_BYTES) {
+            return super.readNBytes(length);
+        }
+        byte[] bytes = new byte[length];
         int filled = 0;
         while (filled < bytes.length) {
             filled += read(bytes, filled, bytes.length - filled);

@@ -91,6 +91,16 @@ class DirectoryStoreTest extends StoreContract {
     }
 
     @Test
+    void aDamagedRecordOfUseIsWrittenAnew() throws Exception {
+        copied(10);
+        Path usage = Files.write(temp.resolve("usage"), new byte[] {(byte) 0xff});
+
+        new DirectoryRoot(root(), usage, true).check();
+
+        assertThat(usage).hasContent(root().toString());
+    }
+
+    @Test
     void aNewBrokerOfAClusterThatHasCopiedNeedsTheStoreToBeThere() throws Exception {
         Segment segment = new Segment("orders", 10, true);
         Path stray = Files.createDirectories(root().resolve("lost+found"));

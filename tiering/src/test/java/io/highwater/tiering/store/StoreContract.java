@@ -247,6 +247,17 @@ abstract class StoreContract {
     }
 
     @Test
+    void theSizeOfAnIndexInAManifestIsNotAllocatedInAdvance() throws Exception {
+        Segment segment = copied(10);
+        String key = segment.key(".rsm-manifest");
+        replace(key, object(key).replace("\"size\":6", "\"size\":" + Integer.MAX_VALUE));
+
+        assertThatThrownBy(() -> index(segment, IndexType.OFFSET))
+                .isExactlyInstanceOf(RemoteStorageException.class)
+                .hasMessageContainingAll(segment.key(".indexes"), "too early");
+    }
+
+    @Test
     void threadsCopyReadAndDeleteInOnePartition() throws Exception {
         List<Callable<Void>> tasks = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
