@@ -5,37 +5,55 @@ import java.util.stream.Stream;
 
 /** Finds the name that is meant by one with a typing error. */
 public final class SimilarName {
-    private SimilarName() {}
+    /** No known name is half as long. */
+    private static final int MAX_CHARS = 250;
+
+    private static final int TOO_MANY = Integer.MAX_VALUE;
+
+    private final String name;
+
+    /** For each beginning of the name, its distance to the letters of a candidate that are compared so far. */
+    private final int[] distances;
+
+    private SimilarName(String name) {
+        this.name = name;
+        this.distances = new int[name.length() + 1];
+    }
 
     /** The most similar of the known names, if at most a quarter of its letters differ. */
     public static Optional<String> among(Stream<String> known, String name) {
-        String nearest = "";
-        int fewest = Integer.MAX_VALUE;
+        if (name.length() > MAX_CHARS) {
+            return Optional.empty();
+        }
+        SimilarName search = new SimilarName(name);
+        Optional<String> nearest = Optional.empty();
+        int fewest = TOO_MANY;
         for (String candidate : (Iterable<String>) known::iterator) {
-            int distance = distance(name, candidate);
+            int distance = search.distanceTo(candidate, Math.max(2, candidate.length() / 4));
             if (distance < fewest) {
                 fewest = distance;
-                nearest = candidate;
+                nearest = Optional.of(candidate);
             }
         }
-        return fewest <= Math.max(2, nearest.length() / 4) ? Optional.of(nearest) : Optional.empty();
+        return nearest;
     }
 
-    /** Letters to insert, delete or replace to get from one word to the other. */
-    private static int distance(String from, String to) {
-        int[] previous = new int[to.length() + 1];
-        for (int j = 0; j <= to.length(); j++) {
-            previous[j] = j;
+    /** Letters to insert, delete or replace to get from one word to the other; {@link #TOO_MANY} above the limit. */
+    private int distanceTo(String candidate, int limit) {
+        if (Math.abs(candidate.length() - name.length()) > limit) {
+            return TOO_MANY;
         }
-        for (int i = 1; i <= from.length(); i++) {
-            int[] current = new int[to.length() + 1];
-            current[0] = i;
-            for (int j = 1; j <= to.length(); j++) {
-                int replaced = previous[j - 1] + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
-                current[j] = Math.min(replaced, Math.min(previous[j], current[j - 1]) + 1);
+        for (int j = 0; j < distances.length; j++) {
+            distances[j] = j;
+        }
+        for (int i = 0; i < candidate.length(); i++) {
+            int diagonal = distances[0]++;
+            for (int j = 1; j < distances.length; j++) {
+                int replaced = diagonal + (candidate.charAt(i) == name.charAt(j - 1) ? 0 : 1);
+                diagonal = distances[j];
+                distances[j] = Math.min(replaced, Math.min(distances[j], distances[j - 1]) + 1);
             }
-            previous = current;
         }
-        return previous[to.length()];
+        return distances[name.length()] > limit ? TOO_MANY : distances[name.length()];
     }
 }
