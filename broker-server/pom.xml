@@ -111,6 +111,21 @@
     </dependency>
   </dependencies>
 
+  <profiles>
+    <profile>
+      <!-- For GuidedFuzzing, which starts Jazzer by its class name. -->
+      <id>fuzz</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.code-intelligence</groupId>
+          <artifactId>jazzer</artifactId>
+          <version>0.30.0</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+
   <build>
     <plugins>
       <plugin>

@@ -15,14 +15,14 @@ import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Sum;
 import org.apache.kafka.shaded.io.opentelemetry.proto.resource.v1.Resource;
 
 /** Writes payloads with the generated classes of Kafka's Java client. */
-final class OtlpPayloads {
+public final class OtlpPayloads {
     private OtlpPayloads() {}
 
     static byte[] payload(Metric... metrics) {
         return payload(List.of(), metrics);
     }
 
-    static byte[] payload(List<KeyValue> ofResource, Metric... metrics) {
+    public static byte[] payload(List<KeyValue> ofResource, Metric... metrics) {
         return MetricsData.newBuilder()
                 .addResourceMetrics(ResourceMetrics.newBuilder()
                         .setResource(Resource.newBuilder().addAllAttributes(ofResource))
@@ -37,7 +37,7 @@ final class OtlpPayloads {
                 .toArray(Metric[]::new));
     }
 
-    static Metric gauge(String name, double value, String... labels) {
+    public static Metric gauge(String name, double value, String... labels) {
         return Metric.newBuilder()
                 .setName(name)
                 .setGauge(Gauge.newBuilder()
@@ -46,7 +46,7 @@ final class OtlpPayloads {
                 .build();
     }
 
-    static Metric counter(String name, long value, boolean isDelta) {
+    public static Metric counter(String name, long value, boolean isDelta) {
         return Metric.newBuilder()
                 .setName(name)
                 .setSum(Sum.newBuilder()
@@ -59,7 +59,7 @@ final class OtlpPayloads {
                 .build();
     }
 
-    static List<KeyValue> attributes(String... labels) {
+    public static List<KeyValue> attributes(String... labels) {
         return IntStream.range(0, labels.length / 2)
                 .mapToObj(i -> KeyValue.newBuilder()
                         .setKey(labels[2 * i])

@@ -1,0 +1,71 @@
+package io.highwater.broker.fuzz;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A short round of each target, without Jazzer. {@code -Dseed=N} gives other inputs. */
+class SeededFuzzTest {
+    private static final long SEED = Long.getLong("seed", 1);
+
+    private final SilentLog silence = new SilentLog();
+
+    @BeforeEach
+    void silenceLog() {
+        silence.begin();
+    }
+
+    @AfterEach
+    void restoreLog() {
+        silence.end();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void eachParserEndsWithAValueOrItsDeclaredError(FuzzTarget target, @TempDir Path scratch) throws Exception {
+        for (Parser parser : target.parsers(scratch)) {
+            List<Input> seeds = parser.seeds();
+            for (int i = 0; i < seeds.size(); i++) {
+                assertThat(parser.check(seeds.get(i)))
+                        .as("%s accepts its seed %d", parser.name(), i)
+                        .isTrue();
+            }
+            Mutator mutator = new Mutator(SEED);
+            for (int round = 0; round < parser.rounds(); round++) {
+                Input input = Input.decode(
+                        mutator.mutated(seeds.get(round % seeds.size()).encode(0)));
+                assertThatCode(() -> parser.check(input))
+                        .as("%s with -Dseed=%d in round %d", parser.name(), SEED, round)
+                        .doesNotThrowAnyException();
+            }
+        }
+    }
+
+    @Test
+    void onlyADeclaredErrorCountsAsARefusal() throws Exception {
+        Parser failing = Parser.of("failing", List.of(), input -> Integer.parseInt(input.text()) > 0);
+        Input input = new Input(0, "x");
+
+        assertThat(failing.declaring(NumberFormatException.class).check(input)).isFalse();
+        assertThatThrownBy(() -> failing.declaring(IOException.class).check(input))
+                .isInstanceOf(NumberFormatException.class);
+    }
+
+    @Test
+    void aParserThatBelievesALengthIsNoticed() {
+        Parser credulous = Parser.of(
+                "credulous", List.of(), input -> input.text().equals(" ".repeat(Integer.parseInt(input.text()))));
+
+        assertThatThrownBy(() -> credulous.check(new Input(0, "1000000"))).hasMessageContaining("credulous allocates");
+    }
+}

@@ -1,0 +1,19 @@
+package io.highwater.broker.replicas;
+
+import io.highwater.broker.fuzz.Parser;
+import io.highwater.broker.fuzz.SampleBatches;
+import io.highwater.storage.segment.SegmentFiles;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** For fuzzing: the end of a closed log. */
+public final class LogEndParser {
+    private LogEndParser() {}
+
+    public static Parser of(Path directory) {
+        return Parser.of("LogEnd", SampleBatches.segments(), input -> {
+            Files.write(SegmentFiles.file(directory, 0, SegmentFiles.LOG), input.bytes());
+            return LogEnd.read(directory).offset() > 0;
+        });
+    }
+}
