@@ -66,6 +66,7 @@ default_quorum() {
     elif [[ ${settings[process.roles]:-} == *controller* && ${settings[listeners]:-} =~ $address ]]; then
         [ -n "${settings[node.id]:-}" ] || die 'KAFKA_CFG_NODE_ID is missing'
         host=${BASH_REMATCH[2]#0.0.0.0}
+        host=${host#'[::]'}
         settings[controller.quorum.voters]=${settings[node.id]}@${host:-localhost}:${BASH_REMATCH[3]}
     fi
 }

@@ -47,8 +47,6 @@ public record NodeSettings(
         ConfigDef brokerDefinition,
         BiConsumer<String, String> groupSettingCheck) {
 
-    private static final Set<String> LOOPBACK_NAMES = Set.of("localhost", "127.0.0.1", "::1");
-
     public NodeSettings {
         roles = Set.copyOf(roles);
         logDirectories = logDirectories.stream().map(NodeSettings::absolute).toList();
@@ -93,16 +91,13 @@ public record NodeSettings(
     public boolean isOwnController(InetSocketAddress server) {
         return quorumEndpoint()
                 .filter(own -> own.port() == server.getPort()
-                        && (own.host().equals(server.getHostString())
-                                || LOOPBACK_NAMES.contains(server.getHostString())))
+                        && (own.host().equals(server.getHostString()) || Hosts.isLocalhost(server.getHostString())))
                 .isPresent();
     }
 
     /** Whether other machines may be able to call this node's controller. */
     public boolean hasReachableController() {
-        return quorumEndpoint()
-                .filter(own -> !LOOPBACK_NAMES.contains(own.host()))
-                .isPresent();
+        return quorumEndpoint().filter(own -> !Hosts.isLocalhost(own.host())).isPresent();
     }
 
     /** Every directory with a {@code meta.properties}: the log directories and the one of the metadata log. */

@@ -1,7 +1,6 @@
 package io.highwater.testkit;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
@@ -121,7 +120,7 @@ final class RelayedConnection {
     private void connect() {
         try {
             // The port must be known before the called broker looks up the caller.
-            called.channel.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            called.channel.bind(ReservedPort.address(0));
             localPort = called.channel.socket().getLocalPort();
             relays.onConnecting(caller.node, localPort);
             called.connected = called.channel.connect(target);

@@ -2,7 +2,6 @@ package io.highwater.testkit;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedSelectorException;
@@ -113,7 +112,7 @@ final class Relays implements AutoCloseable {
     private int open(Route route) {
         try {
             ServerSocketChannel server = ServerSocketChannel.open();
-            server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            server.bind(ReservedPort.address(0));
             server.configureBlocking(false);
             run(() -> {
                 servers.add(server);

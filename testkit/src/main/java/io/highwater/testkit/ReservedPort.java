@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +72,7 @@ final class ReservedPort implements AutoCloseable {
         Socket socket = new Socket();
         try {
             socket.setReuseAddress(reused);
-            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            socket.bind(address(port));
             return socket;
         } catch (IOException e) {
             close(socket);
@@ -85,5 +86,10 @@ final class ReservedPort implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** On 127.0.0.1, which brokers advertise. The JDK's own loopback address is ::1 if it is told to prefer IPv6. */
+    static InetSocketAddress address(int port) throws UnknownHostException {
+        return new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port);
     }
 }

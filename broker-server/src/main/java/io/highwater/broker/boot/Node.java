@@ -5,6 +5,7 @@ import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.broker.config.Setting;
 import io.highwater.broker.config.SettingTable;
+import io.highwater.controlplane.Hosts;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.Role;
 import io.highwater.coordination.group.GroupSettingRules;
@@ -95,7 +96,7 @@ public final class Node {
                 && config.quorumVoters().isEmpty()
                 && controllers.get(0).port() == 0) {
             Endpoint own = endpoint(controllers.get(0), ports);
-            properties.put(BOOTSTRAP_SERVERS, own.host() + ":" + own.port());
+            properties.put(BOOTSTRAP_SERVERS, Hosts.withPort(own.host(), own.port()));
         }
         return properties;
     }

@@ -2,6 +2,7 @@ package io.highwater.broker.boot;
 
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
+import io.highwater.controlplane.Hosts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -34,10 +35,7 @@ final class ReservedPorts implements AutoCloseable {
         try {
             if (config.http().port() >= 0) {
                 ports.reserve(
-                        HTTP,
-                        HTTP + ": " + config.http().host(),
-                        config.http().host(),
-                        config.http().port());
+                        HTTP, HTTP + ": ", config.http().host(), config.http().port());
             }
             return ports;
         } catch (StartRefusedException e) {
@@ -50,7 +48,7 @@ final class ReservedPorts implements AutoCloseable {
         ReservedPorts ports = new ReservedPorts();
         try {
             for (ListenerEndpoint each : listeners) {
-                ports.reserve(each.name(), each.name() + "://" + each.host(), each.host(), each.port());
+                ports.reserve(each.name(), each.name() + "://", each.host(), each.port());
             }
             return ports;
         } catch (StartRefusedException e) {
@@ -85,7 +83,7 @@ final class ReservedPorts implements AutoCloseable {
         reserved.clear();
     }
 
-    private void reserve(String name, String where, String host, int port) {
+    private void reserve(String name, String prefix, String host, int port) {
         // Bound but not listening. With reuse, because connections of a former process may still be in the state
         // TIME_WAIT.
         Socket socket = new Socket();
@@ -95,7 +93,8 @@ final class ReservedPorts implements AutoCloseable {
             reserved.put(name, socket);
         } catch (IOException | IllegalArgumentException e) {
             close(socket);
-            throw new StartRefusedException("cannot listen on " + where + ":" + port + ": " + Reason.of(e), e);
+            throw new StartRefusedException(
+                    "cannot listen on " + prefix + Hosts.withPort(host, port) + ": " + Reason.of(e), e);
         }
     }
 

@@ -3,6 +3,7 @@ package io.highwater.broker.boot;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.broker.net.ReachedAddress;
+import io.highwater.controlplane.Hosts;
 import io.highwater.controlplane.LogDirectoryIdentity;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.storage.dir.DiskSpace;
@@ -59,7 +60,7 @@ record StartupSummary(BrokerConfig config, String origin, NodeIdentity identity,
             add(
                     lines,
                     "http",
-                    scheme + config.http().host() + ":" + http + " (live view), /metrics, /healthz, /readyz");
+                    scheme + Hosts.withPort(config.http().host(), http) + " (live view), /metrics, /healthz, /readyz");
         }
         for (LogDirectoryIdentity directory : identity.directories()) {
             add(lines, "data", directory.path() + " (" + freeSpace(directory.path()) + ")");

@@ -12,8 +12,10 @@ import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
+import java.net.MalformedURLException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
@@ -38,19 +40,23 @@ final class BrokerHttp {
     private static final String TOKEN = "highwater.http.token";
 
     private final URI base;
+    private final String host;
     private final Map<String, String> settings;
 
     BrokerHttp(String url, Map<String, String> settings) throws WrongUsageException {
+        URL parsed;
         try {
             this.base = new URI(url.replaceAll("/+$", ""));
-        } catch (URISyntaxException e) {
+            parsed = base.toURL(); // a URI has no host and port if the name has an underscore
+        } catch (URISyntaxException | MalformedURLException | IllegalArgumentException e) {
             throw wrongUrl(url);
         }
-        if (base.getHost() == null
-                || base.getPort() > Character.MAX_VALUE
+        this.host = parsed.getHost();
+        if (host.isEmpty()
+                || parsed.getPort() > Character.MAX_VALUE
                 || base.getRawQuery() != null
                 || base.getRawFragment() != null
-                || base.getRawUserInfo() != null
+                || base.getRawAuthority().contains("@")
                 || !(isEncrypted() || "http".equals(base.getScheme()))) {
             throw wrongUrl(url);
         }
@@ -151,7 +157,7 @@ final class BrokerHttp {
         if (login.get("username") == null || login.get("password") == null) {
             return null;
         }
-        if (!isEncrypted() && !InetAddress.getByName(base.getHost()).isLoopbackAddress()) {
+        if (!isEncrypted() && !InetAddress.getByName(host).isLoopbackAddress()) {
             throw new StartRefusedException("a password is sent to another machine only with https://");
         }
         String pair = login.get("username") + ":" + login.get("password");

@@ -1,5 +1,6 @@
 package io.highwater.broker.config;
 
+import io.highwater.controlplane.Hosts;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -46,9 +47,17 @@ final class Defaults {
             all.merge(LISTENERS, controllerName + "://" + own, (given, added) -> given + "," + added);
         }
         if (own != null && !said.containsKey(Quorum.BOOTSTRAP_SERVERS) && !said.containsKey(Quorum.VOTERS)) {
-            all.put(Quorum.BOOTSTRAP_SERVERS, own.replaceFirst("^(0\\.0\\.0\\.0|\\[::])?:", "localhost:"));
+            all.put(Quorum.BOOTSTRAP_SERVERS, reachable(own));
         }
         return all;
+    }
+
+    /** An address without a port stays as it is: {@link Listeners} refuses it. */
+    private static String reachable(String address) {
+        int colon = address.lastIndexOf(':');
+        return colon >= 0 && Hosts.isWildcard(Hosts.withoutPort(address))
+                ? "localhost" + address.substring(colon)
+                : address;
     }
 
     private static @Nullable String addressOf(String name, String listeners) {

@@ -1,14 +1,15 @@
 package io.highwater.broker.config;
 
+import io.highwater.controlplane.Hosts;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /** Where a node answers HTTP, and whose certificate it uses there. */
 public record HttpConfig(BrokerConfig config) {
-    /** {@code highwater.http.host}. */
+    /** {@code highwater.http.host}, without the brackets that an IPv6 address may have there. */
     public String host() {
-        return Objects.requireNonNull(config.getString("highwater.http.host"));
+        return Hosts.plain(Objects.requireNonNull(config.getString("highwater.http.host")));
     }
 
     /** {@code highwater.http.port}: -1 means no HTTP, 0 any free port. */

@@ -1,5 +1,6 @@
 package io.highwater.broker.config;
 
+import io.highwater.controlplane.Hosts;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
@@ -13,7 +14,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 public record ListenerEndpoint(String name, SecurityProtocol protocol, String host, int port) {
     /** Whether it listens on all addresses of the machine. */
     public boolean isOnAllAddresses() {
-        return host.isEmpty() || host.equals("0.0.0.0") || host.equals("::");
+        return Hosts.isWildcard(host);
     }
 
     /** The same listener at another address, for instance the port that the system picked. */
@@ -28,6 +29,6 @@ public record ListenerEndpoint(String name, SecurityProtocol protocol, String ho
 
     @Override
     public String toString() {
-        return name + "://" + (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
+        return name + "://" + Hosts.withPort(host, port);
     }
 }

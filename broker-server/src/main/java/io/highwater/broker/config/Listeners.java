@@ -1,5 +1,6 @@
 package io.highwater.broker.config;
 
+import io.highwater.controlplane.Hosts;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -133,15 +134,11 @@ final class Listeners {
     }
 
     private static boolean differInFamily(ListenerEndpoint one, ListenerEndpoint other) {
-        return (isIpv4(one.host()) && isIpv6(other.host())) || (isIpv6(one.host()) && isIpv4(other.host()));
+        return (isIpv4(one.host()) && Hosts.isIpv6(other.host())) || (Hosts.isIpv6(one.host()) && isIpv4(other.host()));
     }
 
     private static boolean isIpv4(String host) {
         return host.matches("\\d{1,3}(\\.\\d{1,3}){3}");
-    }
-
-    private static boolean isIpv6(String host) {
-        return host.indexOf(':') >= 0;
     }
 
     private static boolean namesSecureProtocol(String name) {

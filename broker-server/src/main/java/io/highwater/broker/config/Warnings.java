@@ -1,5 +1,6 @@
 package io.highwater.broker.config;
 
+import io.highwater.controlplane.Hosts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -114,7 +115,7 @@ final class Warnings {
     private void tryingOnly() {
         if (config.getBoolean("highwater.step.enabled")) {
             say("highwater.step.enabled=true: step mode is for trying only, never in production; whoever reaches "
-                    + config.http().host() + ":" + config.http().port()
+                    + Hosts.withPort(config.http().host(), config.http().port())
                     + (config.isSet("highwater.http.token") ? " and has the token" : "")
                     + " can hold replication up, and with it every producer that waits for acks=all");
         }

@@ -12,6 +12,7 @@ import io.highwater.broker.peer.ListenerProbe.Outcome;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ControlPlane;
+import io.highwater.controlplane.Hosts;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -159,7 +160,7 @@ public final class EarlyFencing implements AutoCloseable, FencingEffect.Performe
     @Override
     public void perform(Fence fence) {
         Endpoint endpoint = endpoint(fence.brokerId());
-        String address = endpoint == null ? "its listener" : endpoint.host() + ":" + endpoint.port();
+        String address = endpoint == null ? "its listener" : Hosts.withPort(endpoint.host(), endpoint.port());
         String since = fence.cause().sentence(fence.causeAgeMs());
         String cause =
                 fence.cause() == SuspicionCause.FROZEN ? since : since + " and " + address + " refuses connections";

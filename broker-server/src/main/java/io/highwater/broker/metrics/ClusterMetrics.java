@@ -5,6 +5,7 @@ import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.metrics.Dialects.Dialect;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.Hosts;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import java.util.ArrayList;
@@ -97,7 +98,7 @@ public final class ClusterMetrics implements SeriesSource {
         for (BrokerView broker : now.brokers()) {
             Endpoint endpoint = broker.firstEndpointBut(BrokerConfig.HTTP_LISTENER);
             if (!broker.fenced() && endpoint != null) {
-                String address = endpoint.host() + ":" + endpoint.port();
+                String address = Hosts.withPort(endpoint.host(), endpoint.port());
                 out.sample(1L, "id", Integer.toString(broker.id()), "address", address);
             }
         }

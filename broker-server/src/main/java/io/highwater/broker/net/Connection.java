@@ -11,6 +11,7 @@ import io.highwater.broker.quota.ConnectionQuota;
 import io.highwater.broker.security.LogText;
 import io.highwater.broker.security.RefusedClientLog;
 import io.highwater.broker.time.Clock;
+import io.highwater.controlplane.Hosts;
 import io.highwater.wire.frame.FrameDecoder;
 import io.highwater.wire.frame.FrameException;
 import io.highwater.wire.frame.FrameGate;
@@ -405,8 +406,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Address, listener and client id, for log lines. */
     @Override
     public String toString() {
-        return client.address().getAddress().getHostAddress() + ":"
-                + client.address().getPort() + " on " + client.listener() + " (client id \"" + LogText.of(clientId)
-                + "\")";
+        return Hosts.withPort(
+                        client.address().getAddress().getHostAddress(),
+                        client.address().getPort()) + " on " + client.listener() + " (client id \""
+                + LogText.of(clientId) + "\")";
     }
 }

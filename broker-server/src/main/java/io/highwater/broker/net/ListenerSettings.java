@@ -1,5 +1,6 @@
 package io.highwater.broker.net;
 
+import io.highwater.controlplane.Hosts;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
@@ -24,6 +25,6 @@ public record ListenerSettings(
     /** For messages, for example {@code PLAINTEXT 127.0.0.1:9092}. */
     @Override
     public String toString() {
-        return name.value() + " " + host + ":" + port;
+        return name.value() + " " + Hosts.withPort(host, port);
     }
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BrokerConfigTest {
@@ -126,5 +127,23 @@ class BrokerConfigTest {
                 .filteredOn(setting -> setting.name().startsWith("highwater."))
                 .isNotEmpty()
                 .allSatisfy(setting -> assertThat(document).contains("`" + setting.name() + "`"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"[::1], [::1]", "::1, ::1", "::, localhost", "[0:0:0:0:0:0:0:0], localhost", "stack_kafka, stack_kafka"
+    })
+    void aSingleNodeFindsItsControllerAtAnyKindOfHost(String listening, String called) throws IOException {
+        BrokerConfig config =
+                BrokerConfig.load(null, Map.of("listeners", "PLAINTEXT://:19092,CONTROLLER://" + listening + ":19093"));
+
+        assertThat(config.quorumBootstrapServers()).containsExactly(called + ":19093");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"::1, ::1", "[::1], ::1", "[::], ''", "stack_kafka, stack_kafka"})
+    void httpTakesAnyKindOfHost(String given, String advertised) throws IOException {
+        BrokerConfig config = BrokerConfig.load(null, Map.of("highwater.http.host", given));
+
+        assertThat(config.http().advertised().orElseThrow().host()).isEqualTo(advertised);
     }
 }

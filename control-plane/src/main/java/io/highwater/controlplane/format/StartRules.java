@@ -2,6 +2,7 @@ package io.highwater.controlplane.format;
 
 import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.controlplane.ControlPlaneException.Reason;
+import io.highwater.controlplane.Hosts;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.quorum.StaticConfig;
 import java.nio.file.Path;
@@ -146,7 +147,7 @@ final class StartRules {
         return config.staticVoters().isEmpty()
                 ? "there are controllers at "
                         + config.quorumBootstrapServers().stream()
-                                .map(each -> each.getHostString() + ":" + each.getPort())
+                                .map(Hosts::withPort)
                                 .collect(Collectors.joining(", "))
                 : "the controllers are "
                         + new TreeSet<>(config.staticVoters().keySet())

@@ -1,5 +1,6 @@
 package io.highwater.controlplane.quorum;
 
+import io.highwater.controlplane.Hosts;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -147,11 +148,10 @@ final class EarlyElection implements AutoCloseable {
         }
         if (gone) {
             LOG.info(
-                    "the active controller {} is gone: its connection ended and {}:{} refuses connections; standing for"
+                    "the active controller {} is gone: its connection ended and {} refuses connections; standing for"
                             + " election",
                     peer.id(),
-                    peer.host(),
-                    peer.port());
+                    Hosts.withPort(peer.host(), peer.port()));
             standAfter(turn(peer.id()) * TURN_MS, lost);
         } else {
             forget(lost);

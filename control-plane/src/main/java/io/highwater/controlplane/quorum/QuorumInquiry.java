@@ -1,5 +1,6 @@
 package io.highwater.controlplane.quorum;
 
+import io.highwater.controlplane.Hosts;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.PeerAddresses;
 import java.net.InetSocketAddress;
@@ -71,7 +72,7 @@ public final class QuorumInquiry {
     public Optional<String> findMember() {
         return withClient(client -> fetch(client, others(), null, 0).stream()
                 .filter(answer -> answer.epoch() > 0)
-                .map(answer -> answer.node.host() + ":" + answer.node.port())
+                .map(answer -> Hosts.withPort(answer.node.host(), answer.node.port()))
                 .findFirst());
     }
 

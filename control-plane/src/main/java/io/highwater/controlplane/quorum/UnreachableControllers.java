@@ -1,5 +1,6 @@
 package io.highwater.controlplane.quorum;
 
+import io.highwater.controlplane.Hosts;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Node;
@@ -48,6 +49,6 @@ final class UnreachableControllers {
     }
 
     private static String address(Node node) {
-        return node.host() + ":" + node.port();
+        return Hosts.withPort(node.host(), node.port());
     }
 }

@@ -71,7 +71,7 @@ final class S3Store implements ObjectStore {
         }
         if (bucket.endpoint() != null) {
             // Other makers' servers often have no regions, and refuse checksums behind the body.
-            builder.endpointOverride(bucket.endpoint())
+            S3Endpoint.use(bucket.endpoint(), builder)
                     .forcePathStyle(true)
                     .region(Region.US_EAST_1)
                     .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED);

@@ -1,8 +1,10 @@
 package io.highwater.tiering.store;
 
 import io.highwater.storage.system.FileRules;
+import java.net.MalformedURLException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.URL;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
@@ -98,13 +100,23 @@ sealed interface StoreAddress {
             throw invalid("the endpoint is no URL: " + e.getReason());
         }
         boolean web = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
-        if (!web || uri.getHost() == null || uri.getPort() > 65_535 || uri.getRawQuery() != null) {
+        if (!web || !hasServer(uri) || uri.getRawQuery() != null) {
             throw invalid("the endpoint must be http://host:port or https://host:port");
         }
-        if (uri.getRawUserInfo() != null) {
+        if (uri.getRawAuthority().contains("@")) {
             throw invalid("the endpoint must not hold credentials");
         }
         return uri;
+    }
+
+    /** Asks a URL, because a URI has no host and port if the name has an underscore. */
+    private static boolean hasServer(URI uri) {
+        try {
+            URL url = uri.toURL();
+            return !url.getHost().isEmpty() && url.getPort() <= 65_535;
+        } catch (MalformedURLException e) {
+            return false;
+        }
     }
 
     private static ConfigException invalid(String cause) {

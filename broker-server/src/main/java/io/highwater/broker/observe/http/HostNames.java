@@ -1,5 +1,6 @@
 package io.highwater.broker.observe.http;
 
+import io.highwater.controlplane.Hosts;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -29,8 +30,7 @@ final class HostNames {
         if (host == null || host.startsWith("[") || names.contains(ANY)) {
             return true;
         }
-        int colon = host.indexOf(':');
-        String name = plain(colon < 0 ? host : host.substring(0, colon));
+        String name = plain(Hosts.withoutPort(host));
         return name.equals("localhost") || name.endsWith(".localhost") || isNumeric(name) || names.contains(name);
     }
 

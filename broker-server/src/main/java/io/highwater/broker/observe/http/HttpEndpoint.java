@@ -2,6 +2,7 @@ package io.highwater.broker.observe.http;
 
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.peer.HostResolver;
+import io.highwater.controlplane.Hosts;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
@@ -133,7 +134,8 @@ public final class HttpEndpoint {
                 .compose(address -> newServer.listen(port, address))
                 .map(HttpServer::actualPort)
                 .recover(cause -> Future.failedFuture(new IOException(
-                        "highwater.http.port: cannot listen on " + host + ":" + port + ": " + cause.getMessage(),
+                        "highwater.http.port: cannot listen on " + Hosts.withPort(host, port) + ": "
+                                + cause.getMessage(),
                         cause)));
     }
 

@@ -6,6 +6,7 @@ import io.highwater.broker.inspection.InspectionResponse;
 import io.highwater.broker.observe.status.Peers;
 import io.highwater.broker.peer.HostResolver;
 import io.highwater.controlplane.BrokerView;
+import io.highwater.controlplane.Hosts;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -164,7 +165,7 @@ public final class HttpPeers implements Peers {
         boolean isEncrypted = endpoint.securityProtocol() == SecurityProtocol.SSL;
         RequestOptions options = new RequestOptions()
                 .setMethod(HttpMethod.POST)
-                .setHost(endpoint.host())
+                .setHost(Hosts.inUrl(endpoint.host()))
                 .setPort(endpoint.port())
                 .setSsl(isEncrypted)
                 .setURI(path)
@@ -203,9 +204,9 @@ public final class HttpPeers implements Peers {
         long askedAtNanos = System.nanoTime();
         // The name stays in the options, for the Host header and the check of the certificate.
         return hosts.connect(
-                        options.getHost(),
+                        Hosts.plain(options.getHost()),
                         address -> client.request(new RequestOptions(options)
-                                .setServer(SocketAddress.inetSocketAddress(options.getPort(), address))))
+                                .setServer(SocketAddress.inetSocketAddress(options.getPort(), Hosts.inUrl(address)))))
                 .compose(request -> System.nanoTime() - askedAtNanos < TimeUnit.MILLISECONDS.toNanos(timeoutMs)
                         ? request.send(body)
                         : tooLate(request))
@@ -230,7 +231,7 @@ public final class HttpPeers implements Peers {
         String text = failure.toString();
         if (peer != null && !text.equals(peer.lastFailure)) {
             peer.lastFailure = text;
-            LOG.debug("Broker {} does not answer at {}:{}: {}", id, at.host(), at.port(), text);
+            LOG.debug("Broker {} does not answer at {}: {}", id, Hosts.withPort(at.host(), at.port()), text);
         }
     }
 

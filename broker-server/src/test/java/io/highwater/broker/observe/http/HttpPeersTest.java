@@ -1,6 +1,7 @@
 package io.highwater.broker.observe.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.inspection.InspectionRequest;
@@ -12,8 +13,14 @@ import io.highwater.broker.observe.journal.IsrHistory;
 import io.highwater.broker.observe.journal.Journal;
 import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.controlplane.BrokerView;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import io.netty.util.NetUtil;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.net.NetworkInterface;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +33,9 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Broker 1 asks broker 2 of the cluster "one". */
 class HttpPeersTest {
@@ -77,6 +87,36 @@ class HttpPeersTest {
                 .containsExactly(new InspectionResponse.ReplicaAnswer(null, "BROKER_NOT_AVAILABLE"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBrokerIsAskedAtAnIpv6Address(boolean isEncrypted, @TempDir Path directory) throws Exception {
+        assumeTrue(NetworkInterface.getByInetAddress(NetUtil.LOCALHOST6) != null, "the machine has IPv6");
+        HttpSecurity security = isEncrypted ? certificateFor("::1", directory) : HttpSecurity.NONE;
+        HttpEndpoint other = new HttpEndpoint(vertx, new Metrics(2, Dialects.usual()), () -> null, security, local());
+        HttpPeers caller = new HttpPeers(vertx, security, thread, "one");
+        SecurityProtocol protocol = isEncrypted ? SecurityProtocol.SSL : SecurityProtocol.PLAINTEXT;
+
+        Endpoint http = new Endpoint(BrokerConfig.HTTP_LISTENER, protocol, "::1", wait(other.start("::1", 0)));
+
+        assertThat(ask(caller, 2, http)).isNotNull();
+    }
+
+    private static HttpSecurity certificateFor(String address, Path directory) throws Exception {
+        X509Bundle own = new CertificateBuilder()
+                .subject("CN=nodes")
+                .addSanIpAddress(address)
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned();
+        Path certificate = Files.writeString(directory.resolve("certificate.pem"), own.getCertificatePEM());
+        Path key = Files.writeString(directory.resolve("key.pem"), own.getPrivateKeyPEM());
+        return new HttpSecurity(null, certificate.toString(), key.toString(), null, Set.of());
+    }
+
+    private List<HttpRoutes> local() {
+        BrokerStatus status = new BrokerStatus(2, "one", new Journal(() -> 5), new IsrHistory(() -> 5));
+        return List.of(new LocalRoute(status, StepCommands.NONE, thread));
+    }
+
     @Test
     void anotherBrokerAtItsAddressDoesNotAnswerForIt() {
         assertThat(ask(3)).isNull();
@@ -103,7 +143,10 @@ class HttpPeersTest {
     }
 
     private @Nullable InspectionResponse ask(HttpPeers peers, int id) {
-        Endpoint http = new Endpoint(BrokerConfig.HTTP_LISTENER, SecurityProtocol.PLAINTEXT, "127.0.0.1", port);
+        return ask(peers, id, new Endpoint(BrokerConfig.HTTP_LISTENER, SecurityProtocol.PLAINTEXT, "127.0.0.1", port));
+    }
+
+    private static @Nullable InspectionResponse ask(HttpPeers peers, int id, Endpoint http) {
         BrokerView broker = new BrokerView(
                 id,
                 1,
