@@ -90,7 +90,8 @@ final class NetworkSettings {
                             ofListener(config, name, MAX_CONNECTIONS),
                             ofListener(config, name, CREATION_RATE),
                             config.isControllerListener(name)
-                                    || (brokersAlone && name.equals(config.interBrokerListenerName()))));
+                                    || (brokersAlone && name.equals(config.interBrokerListenerName())),
+                            config.isControllerListener(name)));
         }
         return new ConnectionLimits.Limits(
                 config.getInt(MAX_CONNECTIONS),

@@ -1,5 +1,6 @@
 package io.highwater.broker.net;
 
+import io.highwater.controlplane.Hosts;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.vertx.core.Future;
@@ -90,7 +91,8 @@ final class AcceptedConnection implements ConnectionQueue.QueuedConnection {
                             TimeUnit.NANOSECONDS);
             return;
         }
-        String refusal = network.connections().opened(address);
+        ConnectionLimits.Origin origin = network.connections().origin(address, listener);
+        String refusal = network.connections().opened(origin);
         if (refusal != null) {
             LOG.warn("refused connection {} on {}: {}", this, listener, refusal);
             network.metrics().refused();
@@ -99,7 +101,7 @@ final class AcceptedConnection implements ConnectionQueue.QueuedConnection {
         }
         network.metrics().opened(listener);
         channel.closeFuture().addListener(closed -> {
-            network.connections().closed(address);
+            network.connections().closed(origin);
             network.metrics().closed(listener);
         });
         Future<Connection> installed = install.get();
@@ -146,6 +148,6 @@ final class AcceptedConnection implements ConnectionQueue.QueuedConnection {
     /** The address of the client. */
     @Override
     public String toString() {
-        return remote.getAddress().getHostAddress() + ":" + remote.getPort();
+        return Hosts.withPort(remote.getAddress().getHostAddress(), remote.getPort());
     }
 }

@@ -14,12 +14,15 @@ import org.jspecify.annotations.Nullable;
  * listeners. Any thread. New limits apply to new connections.
  */
 public final class ConnectionLimits {
-    private final Map<InetAddress, Integer> openByAddress = new ConcurrentHashMap<>();
+    private final Map<Origin, Integer> openByOrigin = new ConcurrentHashMap<>();
     private final int capacity;
     private final RefusedClientLog evictions = new RefusedClientLog(Connection.LOG, "closed connection");
     private final ConnectionQueue queue;
     private final AddressRates addressRates = new AddressRates();
     private volatile Limits limits;
+
+    /** The controller of a node counts apart from its broker, as in Kafka: the broker itself is one of its clients. */
+    record Origin(InetAddress address, boolean callsController) {}
 
     /**
      * The configured limits.
@@ -66,9 +69,15 @@ public final class ConnectionLimits {
      * @param max {@code listener.name.NAME.max.connections}
      * @param perSecond {@code listener.name.NAME.max.connection.creation.rate}
      * @param ofBrokers whether only brokers and controllers use it: then the limits for all listeners do not hold
+     * @param ofController whether it is the controller's: then its connections take no room from those of the broker
      */
-    public record OfListener(int max, int perSecond, boolean ofBrokers) {
+    public record OfListener(int max, int perSecond, boolean ofBrokers, boolean ofController) {
         static final OfListener NONE = new OfListener(Integer.MAX_VALUE, Integer.MAX_VALUE, false);
+
+        /** A listener of the broker. */
+        public OfListener(int max, int perSecond, boolean ofBrokers) {
+            this(max, perSecond, ofBrokers, false);
+        }
     }
 
     /** Starts with these limits, and the node's {@link ConnectionCapacity}. */
@@ -95,17 +104,22 @@ public final class ConnectionLimits {
         return addressRates;
     }
 
+    /** What a connection counts for. */
+    Origin origin(InetAddress address, String listener) {
+        return new Origin(address, limits.of(listener).ofController());
+    }
+
     /**
      * Counts a new connection. Returns null if it is accepted; then {@link #closed} must be called later. Otherwise
      * returns the reason for the refusal.
      */
     @Nullable
-    String opened(InetAddress address) {
+    String opened(Origin origin) {
         Limits now = limits;
-        int maxHere = now.overrides.getOrDefault(address, now.maxPerAddress);
-        int here = openByAddress.merge(address, 1, Integer::sum);
+        int maxHere = now.overrides.getOrDefault(origin.address, now.maxPerAddress);
+        int here = openByOrigin.merge(origin, 1, Integer::sum);
         if (here > maxHere) {
-            closed(address);
+            closed(origin);
             return "max.connections.per.ip=" + maxHere + " are open from this address";
         }
         queue.keepWithin(capacity);
@@ -118,8 +132,8 @@ public final class ConnectionLimits {
     }
 
     /** A connection has closed. */
-    void closed(InetAddress address) {
-        openByAddress.computeIfPresent(address, (same, count) -> count == 1 ? null : count - 1);
+    void closed(Origin origin) {
+        openByOrigin.computeIfPresent(origin, (same, count) -> count == 1 ? null : count - 1);
     }
 
     /** The number of open connections. */

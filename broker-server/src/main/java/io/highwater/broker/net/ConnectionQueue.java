@@ -133,7 +133,7 @@ final class ConnectionQueue {
                 ownRate.count(nowNanos);
                 if (!own.ofBrokers()) {
                     rate.count(nowNanos);
-                } else if (open > limits.max()) {
+                } else if (!own.ofController() && openAtBroker() > limits.max()) {
                     makeRoom(nowNanos, tasks);
                 }
                 tasks.add(next::admit);
@@ -147,7 +147,7 @@ final class ConnectionQueue {
         }
 
         private boolean hasRoom() {
-            return admitted.size() < own.max() && (own.ofBrokers() || open < limits.max());
+            return admitted.size() < own.max() && (own.ofBrokers() || openAtBroker() < limits.max());
         }
 
         private void retryLater(long waitNanos, ScheduledExecutorService loop, List<Runnable> tasks) {
@@ -203,6 +203,15 @@ final class ConnectionQueue {
             listeners.forEach(queue -> queue.admit(nowNanos, tasks));
         }
         tasks.forEach(Runnable::run);
+    }
+
+    /** Those that {@code max.connections} counts. */
+    private int openAtBroker() {
+        int count = open;
+        for (ListenerQueue queue : listeners) {
+            count -= queue.own.ofController() ? queue.admitted.size() : 0;
+        }
+        return count;
     }
 
     private void makeRoom(long nowNanos, List<Runnable> tasks) {

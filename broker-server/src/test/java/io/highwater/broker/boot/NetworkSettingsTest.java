@@ -27,7 +27,7 @@ class NetworkSettingsTest {
         assertThat(limits.listeners())
                 .containsEntry("OUTSIDE", new OfListener(10, 5, false))
                 .containsEntry("INSIDE", new OfListener(100, ANY, true))
-                .containsEntry("CONTROLLER", new OfListener(100, ANY, true));
+                .containsEntry("CONTROLLER", new OfListener(100, ANY, true, true));
     }
 
     /** Otherwise clients could take all connections, and no limit would hold for them. */

@@ -98,6 +98,21 @@ class ConnectionQueueTest {
     }
 
     @Test
+    void connectionsToTheControllerTakeNoRoomFromClients() {
+        ConnectionQueue queue = queue(1, ANY, Map.of("CONTROLLER", new OfListener(ANY, ANY, true, true)));
+        ConnectionQueue.ListenerQueue controller = queue.add("CONTROLLER", () -> {});
+        ConnectionQueue.ListenerQueue clients = queue.add("CLIENTS", () -> {});
+        accept(controller);
+
+        TestConnection client = accept(clients);
+        accept(controller);
+
+        assertThat(client.isAdmitted()).isTrue();
+        assertThat(client.isEvicted).isFalse();
+        assertThat(accept(clients).isAdmitted()).isFalse();
+    }
+
+    @Test
     void aListenerHasItsOwnLimit() {
         ConnectionQueue queue = queue(ANY, ANY, Map.of("SMALL", new OfListener(1, ANY, false)));
         ConnectionQueue.ListenerQueue small = queue.add("SMALL", () -> {});

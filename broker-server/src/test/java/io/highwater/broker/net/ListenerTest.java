@@ -173,6 +173,21 @@ class ListenerTest {
     }
 
     @Test
+    void connectionsToTheControllerCountApartFromThoseOfTheirAddressToTheBroker() throws IOException {
+        int any = Integer.MAX_VALUE;
+        ConnectionLimits limits = network.connections;
+        limits.update(new ConnectionLimits.Limits(
+                any, any, 1, Map.of("CONTROLLER", new ConnectionLimits.OfListener(any, any, true, true)), 1, Map.of()));
+        ConnectionLimits.Origin own = limits.origin(InetAddress.getLoopbackAddress(), "CONTROLLER");
+        assertThat(limits.opened(own)).isNull();
+
+        network.connect().call(1, new ApiVersionsRequestData(), 0);
+
+        assertThat(network.connect().isClosedByServer()).isTrue();
+        assertThat(limits.opened(own)).contains("max.connections.per.ip=1");
+    }
+
+    @Test
     void aClosedConnectionNoLongerCounts() throws IOException {
         network.connections.update(perAddress(1, Map.of()));
         WireClient first = network.connect();
