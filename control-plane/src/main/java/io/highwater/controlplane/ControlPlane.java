@@ -14,6 +14,7 @@ import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a node asks of the metadata quorum and its controller. {@code broker.boot} uses it in this order: open the
@@ -56,6 +57,10 @@ public interface ControlPlane extends AutoCloseable {
 
     /** How far this node is in the metadata log. */
     MetadataProgress progress();
+
+    /** Why this node has not caught up with a leader of the quorum, as a sentence about "it"; null if it has. */
+    @Nullable
+    String whyBehind();
 
     /** The active controller as far as this node knows. */
     OptionalInt controllerId();

@@ -6,6 +6,11 @@ import static org.awaitility.Awaitility.await;
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.StopRequest;
 import io.highwater.broker.config.BrokerConfig;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -27,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes that are only controllers or only brokers, and a quorum that grows from one voter. */
 class SeparateRolesIT {
     private final Deque<Broker> running = new ArrayDeque<>();
+    private final HttpClient http = HttpClient.newHttpClient();
     private final String clusterId = Uuid.randomUuid().toString();
 
     @TempDir
@@ -77,6 +83,33 @@ class SeparateRolesIT {
         }
     }
 
+    @Test
+    void aControllerIsReadyOnlyWhileItHasAMajority() throws Exception {
+        List<Integer> ports = Ports.free(3);
+        Map<String, String> settings = Map.of(
+                "controller.quorum.voters",
+                "1@127.0.0.1:%d,2@127.0.0.1:%d,3@127.0.0.1:%d".formatted(ports.toArray()),
+                "highwater.http.port",
+                "0");
+        Broker first = controller(1, ports.get(0), settings);
+        assertThat(readiness(first)).startsWith("503 not ready: no leader");
+
+        Broker second = controller(2, ports.get(1), settings);
+        await().until(() ->
+                readiness(first).startsWith("200") && readiness(second).startsWith("200"));
+
+        second.kill();
+        running.remove(second);
+        await().until(() -> readiness(first).startsWith("503 not ready: no leader"));
+    }
+
+    private String readiness(Broker node) throws IOException, InterruptedException {
+        URI uri = URI.create("http://127.0.0.1:" + node.ports().get("highwater.http.port") + "/readyz");
+        HttpResponse<String> answer =
+                http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+        return answer.statusCode() + " " + answer.body();
+    }
+
     private void broker(int id, int port, String controllers) {
         start(
                 id,
@@ -102,7 +135,7 @@ class SeparateRolesIT {
         settings.put("controller.listener.names", "CONTROLLER");
         settings.put("log.dirs", directory.resolve("node-" + id).toString());
         settings.put("highwater.cluster.id", clusterId);
-        settings.put("highwater.http.port", "-1");
+        settings.putIfAbsent("highwater.http.port", "-1");
         settings.put("controller.quorum.election.timeout.ms", "300");
         settings.put("controller.quorum.fetch.timeout.ms", "1000");
         BrokerConfig config = BrokerConfig.of(settings);

@@ -303,6 +303,7 @@ public final class Broker {
                 startBroker(node, status, directories, held);
             } else {
                 var unused = controlPlane.listen(new DynamicConfigListener(node.live()));
+                readiness.setNotReadyWhile(controlPlane::whyBehind);
             }
             readiness.setReady();
             String otlpUrl = config.getString("highwater.metrics.otlp.url");
@@ -401,7 +402,7 @@ public final class Broker {
         steps.done("leading partitions", () -> leave(node.controlPlane()), () -> {});
         waits.starting(() -> "the controller to unfence this broker", lifecycle.readyToUnfence());
         inside = new NodeInspection(node, broker::partition, broker::partitionsApplied);
-        readiness.setNotReadyWhile(lifecycle::fenced, "the controller has fenced it");
+        readiness.setNotReadyWhile(() -> lifecycle.fenced() ? "the controller has fenced it" : null);
     }
 
     /**

@@ -1,14 +1,12 @@
 package io.highwater.broker.boot;
 
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Whether the node can serve clients now, and if not, why. Any thread. */
 final class Readiness {
     private volatile @Nullable Supplier<String> reason = () -> "it is starting";
-    private volatile BooleanSupplier alsoNotReady = () -> false;
-    private volatile String reasonOfCondition = "";
+    private volatile Supplier<@Nullable String> obstacle = () -> null;
 
     /** The node is not ready, for this reason. */
     void setNotReady(String because) {
@@ -25,16 +23,15 @@ final class Readiness {
         reason = null;
     }
 
-    /** The node is also not ready while this condition is true. */
-    void setNotReadyWhile(BooleanSupplier holds, String because) {
-        reasonOfCondition = because;
-        alsoNotReady = holds;
+    /** The node is also not ready while this gives a reason. */
+    void setNotReadyWhile(Supplier<@Nullable String> because) {
+        obstacle = because;
     }
 
     /** Why the node is not ready; null if it is. */
     @Nullable
     String reasonNotReady() {
         Supplier<String> current = reason;
-        return current != null ? current.get() : alsoNotReady.getAsBoolean() ? reasonOfCondition : null;
+        return current != null ? current.get() : obstacle.get();
     }
 }

@@ -27,6 +27,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.security.authenticator.CredentialCache;
 import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCache;
+import org.jspecify.annotations.Nullable;
 
 /** A control plane with a given image, whose controller answers what the test says. */
 public final class FakeControlPlane implements ControlPlane {
@@ -108,6 +109,11 @@ public final class FakeControlPlane implements ControlPlane {
     @Override
     public OptionalInt controllerId() {
         return OptionalInt.empty();
+    }
+
+    @Override
+    public @Nullable String whyBehind() {
+        return null;
     }
 
     @Override

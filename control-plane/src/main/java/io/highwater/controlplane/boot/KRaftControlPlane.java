@@ -320,6 +320,12 @@ public final class KRaftControlPlane implements ControlPlane {
     }
 
     @Override
+    public @Nullable String whyBehind() {
+        Running parts = parts();
+        return parts == null ? "it is starting" : parts.quorum.whyBehind(image().offset());
+    }
+
+    @Override
     public OptionalInt controllerId() {
         Running parts = parts();
         return parts == null ? OptionalInt.empty() : parts.quorum.leader().leaderId();

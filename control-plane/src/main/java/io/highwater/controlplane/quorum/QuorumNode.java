@@ -50,6 +50,7 @@ import org.apache.kafka.raft.RaftUtil;
 import org.apache.kafka.raft.ReplicaKey;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.Feature;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,6 +77,7 @@ public final class QuorumNode {
     private final Faults faults;
     private final MetadataLog log;
     private final EarlyElection earlyElection;
+    private final CatchUp catchUp;
     private final RaftChannel channel;
     private final KafkaRaftClient<ApiMessageAndVersion> client;
     private final Thread thread;
@@ -122,13 +124,15 @@ public final class QuorumNode {
                 executor,
                 this::leader,
                 this::standForElection);
+        this.catchUp = new CatchUp(config.quorum().fetchTimeoutMs());
         this.channel = new RaftChannel(
                 clients.client("quorum", 1, config.quorum().requestTimeoutMs()),
                 listenerName,
                 executor,
                 peers,
                 this::lacksOwnEpoch,
-                earlyElection);
+                earlyElection,
+                catchUp);
         this.client = RaftClients.create(
                 OptionalInt.of(replica.id()),
                 replica.directoryId().orElseThrow(),
@@ -265,6 +269,15 @@ public final class QuorumNode {
 
     public Optional<LeaderContact> lastLeaderContact() {
         return channel.lastLeaderContact();
+    }
+
+    /** Why this node has not caught up with a leader of the quorum, which may be itself; null if it has. */
+    public @Nullable String whyBehind(long appliedOffset) {
+        // A leader has no high watermark before a majority follows it, nor after it has resigned for the lack of one.
+        if (leader().isLeader(settings.nodeId()) && highWatermark().isPresent()) {
+            return appliedOffset >= 0 ? null : "it is reading the metadata log";
+        }
+        return catchUp.whyBehind(appliedOffset, System.nanoTime());
     }
 
     /** The active controller and its address, if both are known. */

@@ -49,6 +49,7 @@ public final class RaftChannel implements NetworkChannel {
     private final Observer observer;
     private final OwnEpochs ownEpochs;
     private final EarlyElection earlyElection;
+    private final CatchUp catchUp;
     private boolean saidForgotten;
     private final AtomicInteger correlationId = new AtomicInteger();
 
@@ -74,13 +75,15 @@ public final class RaftChannel implements NetworkChannel {
             ControlExecutor executor,
             Observer observer,
             OwnEpochs ownEpochs,
-            EarlyElection earlyElection) {
+            EarlyElection earlyElection,
+            CatchUp catchUp) {
         this.client = client;
         this.listenerName = listenerName;
         this.executor = executor;
         this.observer = observer;
         this.ownEpochs = ownEpochs;
         this.earlyElection = earlyElection;
+        this.catchUp = catchUp;
     }
 
     @Override
@@ -127,6 +130,7 @@ public final class RaftChannel implements NetworkChannel {
                         if (isFromLeader(fetched)) {
                             lastLeaderContact = new LeaderContact(peer.id(), System.nanoTime());
                             earlyElection.onFetched(peer);
+                            catchUp.onFetched(peer.id(), highWatermarkIn(fetched), System.nanoTime());
                         }
                     } else if (failure != null) {
                         earlyElection.onUnreachable(peer);
@@ -180,6 +184,14 @@ public final class RaftChannel implements NetworkChannel {
                 && fetched.responses().stream()
                         .flatMap(topic -> topic.partitions().stream())
                         .anyMatch(partition -> partition.errorCode() == Errors.NONE.code());
+    }
+
+    private static long highWatermarkIn(FetchResponseData fetched) {
+        return fetched.responses().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .mapToLong(FetchResponseData.PartitionData::highWatermark)
+                .findFirst()
+                .orElse(-1);
     }
 
     private static int leaderIn(ApiMessage answer) {
