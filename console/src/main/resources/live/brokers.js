@@ -58,7 +58,8 @@ class Item {
       roles.push('tells this page');
     }
     say(this.#state, roles.join(' · '));
-    const place = `${broker.host}:${broker.port}${broker.rack ? ` · rack ${broker.rack}` : ''}`;
+    const host = broker.host.includes(':') ? `[${broker.host}]` : broker.host;
+    const place = `${host}:${broker.port}${broker.rack ? ` · rack ${broker.rack}` : ''}`;
     say(this.#address, place);
     mark(this.#address, 'title', place);
     say(this.#facts, `leads ${broker.leaders.toLocaleString('en')} of ${count(broker.replicas, 'partition')}`);

@@ -6,6 +6,7 @@ import io.highwater.console.view.ClusterReport.BrokerState;
 import io.highwater.console.view.ClusterReport.TopicState;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.Hosts;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import java.util.ArrayList;
@@ -65,7 +66,7 @@ final class ClusterSummary {
                 clients == null ? "" : clients.host(),
                 clients == null ? -1 : clients.port(),
                 broker.rack(),
-                http == null ? null : http.host() + ":" + http.port(),
+                http == null ? null : Hosts.withPort(http.host(), http.port()),
                 counted[0],
                 counted[1]);
     }
