@@ -42,7 +42,7 @@ public final class ConsoleAssembly implements ConsolePlugin {
                 List.of(
                         new WhyRoute(node.why(), thread),
                         new ApiRoutes(view, steps, new LiveStreams(view, thread), thread),
-                        new LivePage(node.vertx())),
+                        new LivePage(thread)),
                 stepMode,
                 (verb, follower) -> steps.here(new StepCommand(verb, follower)));
     }

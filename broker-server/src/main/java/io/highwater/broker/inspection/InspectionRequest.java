@@ -54,6 +54,11 @@ public record InspectionRequest(
      * @param offset what is read next
      */
     public record Position(String topic, int partition, long offset) {
+        /** Refuses what JSON without a topic becomes. */
+        public Position {
+            PartitionName.requireTopic(topic);
+        }
+
         /** A place behind all records, for those who want the high watermark alone. */
         public static Position atEnd(PartitionName name) {
             return new Position(name.topic(), name.partition(), Long.MAX_VALUE);

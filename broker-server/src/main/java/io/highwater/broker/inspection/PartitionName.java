@@ -14,6 +14,17 @@ public record PartitionName(String topic, int partition) implements Comparable<P
     private static final Comparator<PartitionName> ORDER =
             Comparator.comparing(PartitionName::topic).thenComparingInt(PartitionName::partition);
 
+    /** Refuses what JSON without a topic becomes. */
+    public PartitionName {
+        requireTopic(topic);
+    }
+
+    static void requireTopic(@Nullable String topic) {
+        if (topic == null) {
+            throw new IllegalArgumentException("a partition is named as {\"topic\":\"orders\",\"partition\":0}");
+        }
+    }
+
     /** Reads {@code orders-0}; null if it is no such name. */
     public static @Nullable PartitionName parse(String text) {
         int dash = text.lastIndexOf('-');

@@ -18,6 +18,9 @@ public final class GroupMetrics implements SeriesSource {
     private static final String GROUP = "consumergroup";
     private static final double MS_PER_SECOND = 1e3;
 
+    /** On the heap, for a group or an offset. Their names are those of the coordinator. */
+    private static final int BYTES_OF_SAMPLE = 56;
+
     /** Metrics of the older registry, which are 0 before there is a group. */
     private static final List<String> COUNTS = List.of(
             "NumGroups",
@@ -55,6 +58,9 @@ public final class GroupMetrics implements SeriesSource {
             return;
         }
         List<GroupSample> groups = view.groups();
+        out.keep(groups.stream()
+                .mapToLong(group -> (1L + group.offsets().size()) * BYTES_OF_SAMPLE)
+                .sum());
         writeTimeLag(out, groups);
         if (out.dialects().has(Dialect.KE)) {
             writeExporterNames(out, groups);

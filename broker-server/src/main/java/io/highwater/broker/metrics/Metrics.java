@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * or gives a registry. Any thread.
  */
 public final class Metrics implements AutoCloseable {
+    /** About what the state of a replica takes on the heap. */
+    private static final int BYTES_OF_REPLICA = 400;
+
     private final int brokerId;
     private final Dialects dialects;
     private final List<SeriesSource> sources = new CopyOnWriteArrayList<>();
@@ -136,6 +139,7 @@ public final class Metrics implements AutoCloseable {
      */
     public void scrape(SeriesWriter.Sink sink) {
         PrometheusText writer = new PrometheusText(dialects, replicas.states(), sink);
+        writer.keep((long) writer.replicas().size() * BYTES_OF_REPLICA);
         writeTo(writer);
         writer.verbatim(meters().scrape());
         writer.end();

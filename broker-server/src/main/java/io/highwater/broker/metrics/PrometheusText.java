@@ -28,6 +28,11 @@ final class PrometheusText extends SeriesWriter {
     }
 
     @Override
+    void keep(long bytes) {
+        sink.keep(bytes);
+    }
+
+    @Override
     public SeriesWriter family(String name, String type, String help) {
         family = name;
         ascii("# HELP ").ascii(name).put(' ').text(help, false).put('\n');

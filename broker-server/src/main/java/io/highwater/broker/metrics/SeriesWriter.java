@@ -16,6 +16,9 @@ public abstract class SeriesWriter {
     public interface Sink {
         /** The next {@code length} bytes, which are overwritten after this returns. What it throws ends the scrape. */
         void take(byte[] bytes, int length);
+
+        /** The scrape keeps values of about this size while it waits for the sink. What this throws ends it. */
+        default void keep(long bytes) {}
     }
 
     /** @param replicas as this scrape has found them */
@@ -38,6 +41,9 @@ public abstract class SeriesWriter {
     public boolean isForMBeans() {
         return false;
     }
+
+    /** A source keeps values of about this size while it writes them, which takes as long as the reader likes. */
+    void keep(long bytes) {}
 
     /** Starts a family; its samples follow. */
     public abstract SeriesWriter family(String name, String type, String help);

@@ -1,26 +1,30 @@
 package io.highwater.console.http;
 
+import io.highwater.broker.observe.http.AnswerThread;
 import io.highwater.broker.observe.http.Answers;
+import io.highwater.broker.observe.http.BadRequestException;
 import io.highwater.broker.observe.http.HttpRoutes;
-import io.vertx.core.Vertx;
+import io.highwater.broker.observe.http.JsonAnswers;
+import io.highwater.broker.observe.http.Route;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The files of the live view's page, from the class path. A worker reads each once; event loops answer. */
+/** The files of the live view's page, from the class path. The answer thread reads each once; event loops answer. */
 public final class LivePage implements HttpRoutes {
     private static final String ROOT = "live";
 
     /** Longer names are refused before they are matched: a repeated group takes stack for each repetition. */
     private static final int LONGEST_NAME = 200;
 
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]+(/[A-Za-z0-9_-]+)*(\\.[a-z0-9]+)+");
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]+(\\.[a-z0-9]+)+");
     private static final Map<String, String> TYPES = Map.of(
             "html", "text/html; charset=utf-8",
             "css", "text/css; charset=utf-8",
@@ -34,52 +38,53 @@ public final class LivePage implements HttpRoutes {
     private static final int OK = 200;
     private static final int NOT_FOUND = 404;
 
-    private final Vertx vertx;
+    private final JsonAnswers reads;
     private final Map<String, Buffer> files = new ConcurrentHashMap<>();
 
     /** Nothing read yet. */
-    public LivePage(Vertx vertx) {
-        this.vertx = vertx;
+    public LivePage(AnswerThread thread) {
+        this.reads = new JsonAnswers(thread);
     }
 
     @Override
-    public boolean take(HttpServerRequest request) {
-        String path = request.path();
-        String name = path.equals("/") || path.equals("/live/")
-                ? "index.html"
-                : path.startsWith("/live/") ? path.substring("/live/".length()) : null;
-        if (name == null
-                || (!request.method().equals(HttpMethod.GET)
-                        && !request.method().equals(HttpMethod.HEAD))) {
-            return false;
-        }
-        String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
-        if (type == null || name.length() > LONGEST_NAME || !NAME.matcher(name).matches()) {
-            Answers.error(request, NOT_FOUND, "there is no " + path);
-            return true;
-        }
-        Buffer known = files.get(name);
-        if (known != null) {
-            send(request, type, known);
-            return true;
-        }
-        vertx.executeBlocking(() -> read(name), false).onComplete(read -> {
-            Buffer file = read.result();
-            if (file == null) {
-                Answers.error(request, NOT_FOUND, "there is no " + path);
-            } else {
-                files.put(name, file);
-                send(request, type, file);
-            }
-        });
-        return true;
+    public List<Route> routes() {
+        return List.of(
+                Route.get("/", request -> serve(request, "")),
+                Route.get("/live/FILE", request -> serve(request, Route.part(request, 1))));
     }
 
-    private static void send(HttpServerRequest request, String type, Buffer file) {
+    private void serve(HttpServerRequest request, String asked) throws BadRequestException {
+        String name = asked.isEmpty() ? "index.html" : asked;
+        String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
+        if (type == null || name.length() > LONGEST_NAME || !NAME.matcher(name).matches()) {
+            throw new BadRequestException(NOT_FOUND, "there is no " + request.path());
+        }
         request.response()
                 .putHeader("Content-Security-Policy", "default-src 'self'; frame-ancestors 'none'; base-uri 'none'")
                 .putHeader("Referrer-Policy", "no-referrer");
-        Answers.end(request, OK, type, file);
+        Buffer known = files.get(name);
+        if (known != null) {
+            Answers.end(request, OK, type, known);
+            return;
+        }
+        reads.answer(request, () -> {
+            load(request, name, type);
+            return null;
+        });
+    }
+
+    private void load(HttpServerRequest request, String name, String type) {
+        try {
+            Buffer file = read(name);
+            if (file == null) {
+                Answers.error(request, NOT_FOUND, "there is no " + request.path());
+            } else {
+                files.put(name, file);
+                Answers.end(request, OK, type, file);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static @Nullable Buffer read(String name) throws IOException {

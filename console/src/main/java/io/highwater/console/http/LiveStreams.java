@@ -1,6 +1,7 @@
 package io.highwater.console.http;
 
 import io.highwater.broker.observe.http.AnswerThread;
+import io.highwater.broker.observe.http.ClientAccount;
 import io.highwater.console.view.ClusterView;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Set;
@@ -28,14 +29,15 @@ public final class LiveStreams {
         if (open.size() >= MOST) {
             return false;
         }
+        ClientAccount client = ClientAccount.of(request);
         LiveStream stream = new LiveStream(
                 view,
                 wanted,
-                new EventStream(request.response()),
+                new EventStream(request.response(), client),
                 () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         open.add(stream);
         Future<?> ticking = thread.every(stream.periodMs(), stream::tick);
-        request.response().closeHandler(closed -> {
+        client.whenGone(() -> {
             open.remove(stream);
             ticking.cancel(false);
             stream.close();

@@ -1,15 +1,17 @@
 package io.highwater.console.http;
 
 import io.highwater.broker.observe.http.AnswerThread;
-import io.highwater.broker.observe.http.Answers;
 import io.highwater.broker.observe.http.BadRequestException;
+import io.highwater.broker.observe.http.ClientAccount;
 import io.highwater.broker.observe.http.HttpRoutes;
 import io.highwater.broker.observe.http.JsonAnswers;
+import io.highwater.broker.observe.http.Route;
 import io.highwater.broker.observe.why.Inquiry;
 import io.highwater.broker.observe.why.WhyReport;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
+import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,21 +32,23 @@ public final class WhyRoute implements HttpRoutes {
     }
 
     @Override
-    public boolean take(HttpServerRequest request) {
-        if (!request.path().equals("/api/why")
-                || !(request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD))) {
-            return false;
-        }
+    public List<Route> routes() {
+        return List.of(Route.get("/api/why", this::ask, "group", "topic"));
+    }
+
+    private void ask(HttpServerRequest request) throws BadRequestException {
         String group = request.getParam("group");
         String topic = request.getParam("topic");
+        BooleanSupplier isGone = ClientAccount.of(request)::isGone;
         if (group != null && topic == null) {
-            answers.answer(request, () -> why.group(group).thenApply(report -> found(report, "group " + group)));
+            answers.answer(
+                    request, () -> why.group(group, isGone).thenApply(report -> found(report, "group " + group)));
         } else if (topic != null && group == null) {
-            answers.answer(request, () -> why.topic(topic).thenApply(report -> found(report, "topic " + topic)));
+            answers.answer(
+                    request, () -> why.topic(topic, isGone).thenApply(report -> found(report, "topic " + topic)));
         } else {
-            Answers.error(request, BAD_REQUEST, "ask /api/why?group=NAME or /api/why?topic=NAME");
+            throw new BadRequestException(BAD_REQUEST, "ask /api/why?group=NAME or /api/why?topic=NAME");
         }
-        return true;
     }
 
     private static WhyReport found(@Nullable WhyReport report, String subject) {

@@ -3,6 +3,7 @@ package io.highwater.console.view;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,8 @@ public record EventCursor(Map<Integer, Long> numbers) {
     /** Nothing read yet. */
     public static final EventCursor START = new EventCursor(Map.of());
 
+    private static final Pattern PART = Pattern.compile("\\d{1,9}:\\d{1,18}");
+
     public EventCursor {
         numbers = Collections.unmodifiableMap(new TreeMap<>(numbers));
     }
@@ -23,7 +26,7 @@ public record EventCursor(Map<Integer, Long> numbers) {
     public static @Nullable EventCursor parse(String text) {
         Map<Integer, Long> numbers = new TreeMap<>();
         for (String part : text.split(",", -1)) {
-            if (!part.matches("\\d{1,9}:\\d{1,18}")) {
+            if (!PART.matcher(part).matches()) {
                 return null;
             }
             int colon = part.indexOf(':');

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.metrics.Dialects;
 import io.highwater.broker.metrics.Metrics;
+import io.highwater.broker.observe.http.AnswerThread;
 import io.highwater.broker.observe.http.HttpEndpoint;
 import io.highwater.broker.observe.http.HttpSecurity;
 import io.vertx.core.Future;
@@ -20,13 +21,15 @@ import org.junit.jupiter.api.Test;
 
 class LivePageTest {
     private final Vertx vertx = Vertx.vertx();
+    private final AnswerThread thread = new AnswerThread();
     private final HttpEndpoint endpoint = new HttpEndpoint(
-            vertx, new Metrics(1, Dialects.usual()), () -> null, HttpSecurity.NONE, List.of(new LivePage(vertx)));
+            vertx, new Metrics(1, Dialects.usual()), () -> null, HttpSecurity.NONE, List.of(new LivePage(thread)));
     private final int port = wait(endpoint.start("127.0.0.1", 0));
 
     @AfterEach
     void close() {
         wait(endpoint.close());
+        thread.close();
         wait(vertx.close());
     }
 

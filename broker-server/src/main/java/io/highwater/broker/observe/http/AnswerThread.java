@@ -4,6 +4,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,6 +17,7 @@ public final class AnswerThread implements Executor, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AnswerThread.class);
 
     private final ScheduledThreadPoolExecutor executor;
+    private final Semaphore placesToWait = new Semaphore(AnswerQueue.MOST_WAITING_IN_ALL);
 
     /** No thread yet. */
     public AnswerThread() {
@@ -35,6 +37,11 @@ public final class AnswerThread implements Executor, AutoCloseable {
         } catch (RejectedExecutionException e) {
             LOG.debug("a request comes too late: the broker stops");
         }
+    }
+
+    /** For the requests of one route. */
+    AnswerQueue newQueue() {
+        return new AnswerQueue(this, placesToWait);
     }
 
     /** Runs it again and again, that long after the end of each run, until it is cancelled or this is closed. */

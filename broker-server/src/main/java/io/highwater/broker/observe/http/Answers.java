@@ -1,6 +1,7 @@
 package io.highwater.broker.observe.http;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -8,33 +9,57 @@ import io.vertx.core.http.HttpServerResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends answers. On the event loop of the request. */
+/** Sends answers, and charges the client's account with them until they are read. Any thread. */
 public final class Answers {
     /** The content type of JSON. */
     public static final String JSON = "application/json; charset=utf-8";
 
+    /** A sentence may repeat a client's text. A longer one loses its middle. */
+    private static final int LONGEST_SENTENCE = 1_500;
+
+    private static final int UNAVAILABLE = 503;
     private static final Logger LOG = LoggerFactory.getLogger(Answers.class);
 
     private Answers() {}
 
-    /** One sentence, as {@code {"error": "..."}}. */
+    /** One sentence, as {@code {"error": "..."}}. Never refused: the charge for a request includes it. */
     public static void error(HttpServerRequest request, int status, String sentence) {
-        // Without the mapper, whose first use would hold up the event loop.
-        String escaped = new String(JsonStringEncoder.getInstance().quoteAsString(sentence));
-        end(request, status, JSON, Buffer.buffer("{\"error\":\"" + escaped + "\"}"));
+        Buffer body = Buffer.buffer(errorText(sentence));
+        ClientAccount.of(request).onLoop(() -> send(request, status, JSON, body).onFailure(Answers::wentAway));
     }
 
-    /** Sends {@code body}, unless the connection is gone. */
+    static String errorText(String sentence) {
+        int half = LONGEST_SENTENCE / 2;
+        String shown = sentence.length() <= LONGEST_SENTENCE
+                ? sentence
+                : sentence.substring(0, half) + "..." + sentence.substring(sentence.length() - half);
+        // Without the mapper, whose first use would hold up the event loop.
+        return "{\"error\":\"" + new String(JsonStringEncoder.getInstance().quoteAsString(shown)) + "\"}";
+    }
+
+    /** Sends {@code body}, unless the connection is gone. Without room for it, the answer is 503. */
     public static void end(HttpServerRequest request, int status, String type, Buffer body) {
+        ClientAccount client = ClientAccount.of(request);
+        int bytes = request.method().equals(HttpMethod.HEAD) ? 0 : body.length();
+        if (client.take(bytes)) {
+            client.onLoop(() -> send(request, status, type, body)
+                    .onFailure(Answers::wentAway)
+                    .onComplete(written -> client.give(bytes)));
+        } else {
+            error(request, UNAVAILABLE, client.noRoom());
+        }
+    }
+
+    private static Future<Void> send(HttpServerRequest request, int status, String type, Buffer body) {
         HttpServerResponse response = request.response();
         if (response.closed() || response.ended()) {
-            return;
+            return Future.succeededFuture();
         }
         response.setStatusCode(status)
                 .putHeader("Content-Type", type)
                 .putHeader("Cache-Control", "no-store")
                 .putHeader("X-Content-Type-Options", "nosniff");
-        (request.method().equals(HttpMethod.HEAD) ? response.end() : response.end(body)).onFailure(Answers::wentAway);
+        return request.method().equals(HttpMethod.HEAD) ? response.end() : response.end(body);
     }
 
     /** The client has closed its connection before it had its answer: only worth a debug line. */

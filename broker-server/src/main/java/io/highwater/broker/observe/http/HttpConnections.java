@@ -1,5 +1,6 @@
 package io.highwater.broker.observe.http;
 
+import io.highwater.broker.security.RefusedClientLog;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.vertx.core.Vertx;
@@ -9,7 +10,6 @@ import io.vertx.core.net.impl.ConnectionBase;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -18,13 +18,16 @@ import org.slf4j.LoggerFactory;
 /**
  * The open connections. Their number is limited, and so is the time without a request: the connection of a client that
  * sends its request byte by byte, or nothing, is closed. So is that of a client that does not read its answer. One
- * connection too many replaces the one that has been without a request for longest. Event loops.
+ * connection too many replaces the one that has been without a whole request for longest. Each has a
+ * {@link ClientAccount}. Event loops.
  */
 final class HttpConnections {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnections.class);
 
     private final Limits limits;
     private final LongSupplier monotonicMs;
+    private final HttpMemory memory;
+    private final RefusedClientLog closings = new RefusedClientLog(LOG, "closed an HTTP connection of");
     private final Map<HttpConnection, Use> open = new ConcurrentHashMap<>();
     private long timer = -1;
 
@@ -47,8 +50,8 @@ final class HttpConnections {
 
     /** One connection. */
     private static final class Use {
-        /** Requests that are being answered; several only with HTTP/2. */
-        final AtomicInteger answering = new AtomicInteger();
+        /** The request that is being answered, if any. */
+        volatile @Nullable HttpServerRequest request;
 
         /** Since when its socket has been seen full each time; -1 if it was not. */
         long fullSinceMs = -1;
@@ -62,7 +65,13 @@ final class HttpConnections {
         }
 
         boolean isIdle() {
-            return answering.get() == 0;
+            return request == null;
+        }
+
+        /** Also while a request waits for its body or for the check of its rights, which anybody can bring about. */
+        boolean mayBeReplaced() {
+            HttpServerRequest current = request;
+            return current == null || !current.isEnded();
         }
     }
 
@@ -71,6 +80,11 @@ final class HttpConnections {
     }
 
     HttpConnections(Limits limits, LongSupplier monotonicMs) {
+        this(limits, HttpMemory.ofHeap(Runtime.getRuntime().maxMemory(), monotonicMs), monotonicMs);
+    }
+
+    HttpConnections(Limits limits, HttpMemory memory, LongSupplier monotonicMs) {
+        this.memory = memory;
         this.limits = limits;
         this.monotonicMs = monotonicMs;
     }
@@ -88,6 +102,8 @@ final class HttpConnections {
     void opened(HttpConnection connection) {
         connection.exceptionHandler(
                 cause -> LOG.debug("{} broke its connection: {}", connection.remoteAddress(), cause.toString()));
+        ChannelHandlerContext context = context(connection);
+        RequestMeter.install(context, new ClientAccount(context.channel(), memory, closings));
         if (open.size() >= limits.most && !makeRoom()) {
             close(connection, "there are " + limits.most + " connections already, and all are in use");
             return;
@@ -102,11 +118,14 @@ final class HttpConnections {
         if (use == null) {
             return; // too many: it is being closed
         }
-        use.answering.incrementAndGet();
+        use.request = request;
         request.response().endHandler(ended -> {
             use.idleSinceMs = monotonicMs.getAsLong();
             use.mostIdleMs = limits.idleMs;
-            use.answering.decrementAndGet();
+            // The next request may have begun while this answer was written.
+            if (request.equals(use.request)) {
+                use.request = null;
+            }
         });
     }
 
@@ -135,7 +154,7 @@ final class HttpConnections {
         long since = Long.MAX_VALUE;
         for (Map.Entry<HttpConnection, Use> each : open.entrySet()) {
             Use use = each.getValue();
-            if (use.isIdle() && use.idleSinceMs < since) {
+            if (use.mayBeReplaced() && use.idleSinceMs < since) {
                 idlest = each.getKey();
                 since = use.idleSinceMs;
             }
@@ -165,7 +184,7 @@ final class HttpConnections {
         ChannelFuture unused = context(connection).close();
     }
 
-    private static ChannelHandlerContext context(HttpConnection connection) {
+    static ChannelHandlerContext context(HttpConnection connection) {
         return ((ConnectionBase) connection).channelHandlerContext();
     }
 }

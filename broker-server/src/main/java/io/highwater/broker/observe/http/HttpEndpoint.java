@@ -2,15 +2,18 @@ package io.highwater.broker.observe.http;
 
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.peer.HostResolver;
+import io.highwater.broker.security.LogText;
 import io.highwater.controlplane.Hosts;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpMethod;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpServerResponse;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
@@ -19,21 +22,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code /metrics} in Prometheus' text format, {@code /healthz} (no fatal error) and {@code /readyz} (it serves
- * clients).
+ * The HTTP port. It checks the rights of each request and gives it to the {@link Router}, and answers {@code /healthz}
+ * (no fatal error) and {@code /readyz} (it serves clients) itself.
  */
 public final class HttpEndpoint {
     private static final Logger LOG = LoggerFactory.getLogger(HttpEndpoint.class);
     private static final String TEXT = "text/plain; charset=utf-8";
-    private static final String PROMETHEUS_TEXT = "text/plain; version=0.0.4; charset=utf-8";
 
     /** Of bytes; a stream names up to 300 partitions in it. */
     private static final int LONGEST_REQUEST_LINE = 1 << 16;
 
     private static final int OK = 200;
-    private static final int NOT_FOUND = 404;
     private static final int BAD_REQUEST = 400;
-    private static final int METHOD_NOT_ALLOWED = 405;
     private static final int FAILED = 500;
     private static final int UNAVAILABLE = 503;
 
@@ -42,9 +42,8 @@ public final class HttpEndpoint {
     private final Supplier<@Nullable String> notReadyBecause;
     private final HttpSecurity security;
     private final HttpGuard guard;
-    private final List<HttpRoutes> routes;
+    private final Router router;
     private final HttpConnections connections;
-    private final Scrapes scrapes = new Scrapes();
     private final @Nullable HttpRights rights;
     private @Nullable HttpServer server;
     private volatile Supplier<@Nullable String> fault = () -> null;
@@ -104,7 +103,10 @@ public final class HttpEndpoint {
         this.notReadyBecause = notReadyBecause;
         this.security = security;
         this.guard = new HttpGuard(security);
-        this.routes = List.copyOf(routes);
+        List<HttpRoutes> all = new ArrayList<>(routes);
+        all.add(new MetricsRoute(vertx, metrics));
+        all.add(() -> List.of(Route.get("/healthz", this::healthy), Route.get("/readyz", this::ready)));
+        this.router = new Router(all);
         this.connections = connections;
     }
 
@@ -193,6 +195,10 @@ public final class HttpEndpoint {
                     request, BAD_REQUEST, "the query cannot be decoded: a % is followed by two hexadecimal digits");
             return;
         }
+        if (request.path() == null) {
+            Answers.error(request, BAD_REQUEST, "a request names a path");
+            return;
+        }
         answerSurely(request, () -> handle(request));
     }
 
@@ -201,7 +207,7 @@ public final class HttpEndpoint {
         try {
             handler.run();
         } catch (RuntimeException | StackOverflowError e) {
-            LOG.error("{} {} could not be answered", request.method(), request.path(), e);
+            LOG.error("{} {} could not be answered", request.method(), LogText.of(request.path()), e);
             Answers.error(request, FAILED, "this could not be answered: " + e);
         }
     }
@@ -216,19 +222,33 @@ public final class HttpEndpoint {
             return;
         }
         request.pause();
-        asked.check(request)
-                .onSuccess(refusal -> {
-                    if (refusal == null) {
-                        answerSurely(request, () -> route(request));
-                        request.resume(); // now that somebody reads its body
-                    } else {
-                        refuse(request, refusal);
-                    }
-                })
-                .onFailure(cause -> {
-                    LOG.error("the rights for {} {} cannot be checked", request.method(), request.path(), cause);
-                    Answers.error(request, FAILED, "your rights cannot be checked: " + cause);
-                });
+        // A promise forgets its listeners when it fails, so a check that goes on does not keep the request in the heap.
+        Promise<HttpRights.@Nullable Refusal> checked = Promise.promise();
+        ClientAccount client = ClientAccount.of(request);
+        client.whenGone(() -> checked.tryFail("its client has gone"));
+        asked.check(request).onSuccess(checked::tryComplete).onFailure(checked::tryFail);
+        checked.future().onComplete(result -> {
+            if (!client.isGone()) {
+                onChecked(request, result);
+                request.resume(); // now that its body is read or dropped
+            }
+        });
+    }
+
+    private void onChecked(HttpServerRequest request, AsyncResult<HttpRights.@Nullable Refusal> checked) {
+        HttpRights.Refusal refusal = checked.result();
+        if (checked.failed()) {
+            LOG.error(
+                    "the rights for {} {} cannot be checked",
+                    request.method(),
+                    LogText.of(request.path()),
+                    checked.cause());
+            Answers.error(request, FAILED, "your rights cannot be checked: " + checked.cause());
+        } else if (refusal == null) {
+            answerSurely(request, () -> route(request));
+        } else {
+            refuse(request, refusal);
+        }
     }
 
     private static void refuse(HttpServerRequest request, HttpRights.Refusal refusal) {
@@ -240,20 +260,14 @@ public final class HttpEndpoint {
     }
 
     private void route(HttpServerRequest request) {
-        for (HttpRoutes each : routes) {
-            if (each.take(request)) {
-                return;
-            }
-        }
-        if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
-            answer(request, METHOD_NOT_ALLOWED, TEXT, "only GET\n");
-            return;
-        }
-        switch (request.path()) {
-            case "/metrics" -> scrape(request);
-            case "/healthz" -> healthy(request);
-            case "/readyz" -> ready(request);
-            default -> answer(request, NOT_FOUND, TEXT, "there are /metrics, /healthz, /readyz and /api/\n");
+        ClientAccount client = ClientAccount.of(request);
+        client.onBodyTaken();
+        if (HttpGuard.isForEverybody(request) || client.admit()) {
+            router.route(request);
+        } else {
+            request.response().putHeader("Connection", "close");
+            Answers.error(request, UNAVAILABLE, client.noRoom());
+            client.close(client.noRoom());
         }
     }
 
@@ -264,64 +278,22 @@ public final class HttpEndpoint {
 
     private void healthy(HttpServerRequest request) {
         if (fault.get() == null) {
-            answer(request, OK, TEXT, "ok\n");
+            answer(request, OK, "ok\n");
         } else {
-            answer(request, UNAVAILABLE, TEXT, "stopping after a fatal error; the log has the cause\n");
+            answer(request, UNAVAILABLE, "stopping after a fatal error; the log has the cause\n");
         }
     }
 
     private void ready(HttpServerRequest request) {
         String reason = fault.get() == null ? notReadyBecause.get() : "it is stopping";
         if (reason == null) {
-            answer(request, OK, TEXT, "ready\n");
+            answer(request, OK, "ready\n");
         } else {
-            answer(request, UNAVAILABLE, TEXT, "not ready: " + reason + "\n");
+            answer(request, UNAVAILABLE, "not ready: " + reason + "\n");
         }
     }
 
-    private void scrape(HttpServerRequest request) {
-        if (request.method().equals(HttpMethod.HEAD)) {
-            answer(request, OK, PROMETHEUS_TEXT, "");
-            return;
-        }
-        HttpServerResponse response = request.response();
-        ScrapeStream stream = new ScrapeStream(response);
-        if (!scrapes.begin(stream)) {
-            answer(request, UNAVAILABLE, TEXT, Scrapes.MOST + " scrapes are under way already\n");
-            return;
-        }
-        response.setChunked(true).putHeader("Content-Type", PROMETHEUS_TEXT);
-        // Not in order: otherwise a scrape would wait for the slow client of the one before it.
-        vertx.executeBlocking(
-                        () -> {
-                            metrics.scrape(stream);
-                            return null;
-                        },
-                        false)
-                .onComplete(done -> scrapes.end(stream))
-                .onSuccess(done -> response.end())
-                .onFailure(cause -> broken(request, cause));
-    }
-
-    private static void broken(HttpServerRequest request, Throwable cause) {
-        if (cause instanceof ScrapeStream.BrokenOffException) {
-            LOG.debug("{} broke off its scrape: {}", request.remoteAddress(), cause.getMessage());
-        } else {
-            LOG.error("metrics cannot be written", cause);
-        }
-        if (request.response().headWritten()) {
-            HttpConnections.abort(request.connection());
-        } else {
-            request.response().setChunked(false);
-            answer(request, FAILED, TEXT, "metrics cannot be written: " + cause + "\n");
-        }
-    }
-
-    private static void answer(HttpServerRequest request, int status, String type, String body) {
-        request.response()
-                .setStatusCode(status)
-                .putHeader("Content-Type", type)
-                .end(request.method().equals(HttpMethod.HEAD) ? "" : body)
-                .onFailure(cause -> LOG.debug("{} went away: {}", request.remoteAddress(), cause.toString()));
+    private static void answer(HttpServerRequest request, int status, String body) {
+        Answers.end(request, status, TEXT, Buffer.buffer(body));
     }
 }

@@ -31,7 +31,12 @@ final class HttpGuard {
 
     /** Whether a request needs no user: it asks for health, or it has shown the token. */
     boolean needsNoUser(HttpServerRequest request) {
-        return security.token() != null || OPEN.contains(request.path());
+        return security.token() != null || isForEverybody(request);
+    }
+
+    /** Whether a request asks for health, which shows no right. */
+    static boolean isForEverybody(HttpServerRequest request) {
+        return OPEN.contains(request.path());
     }
 
     /** True if the request may go on; otherwise it has been answered. */
@@ -50,7 +55,7 @@ final class HttpGuard {
             Answers.error(request, FORBIDDEN, "this page is of another site");
             return false;
         }
-        if (security.token() == null || OPEN.contains(request.path())) {
+        if (security.token() == null || isForEverybody(request)) {
             return true;
         }
         if (security.isRight(request.getHeader("Authorization"))) {

@@ -82,6 +82,7 @@ public final class HttpRights {
         String authorization = request.getHeader("Authorization");
         SSLSession session = request.isSSL() ? request.connection().sslSession() : null;
         InetAddress from = address(request);
+        SocketAddress client = request.remoteAddress();
         boolean commands =
                 request.path().startsWith(STEP_MODE) && request.method().equals(HttpMethod.POST);
         Callable<@Nullable Refusal> check = () -> mayDo(
@@ -97,7 +98,7 @@ public final class HttpRights {
                 return Future.succeededFuture(NOT_LOADED);
             }
             return cause instanceof AuthenticationException
-                    ? refuseLate(from, request.remoteAddress(), ifUnknown)
+                    ? refuseLate(from, client, ifUnknown)
                     : Future.failedFuture(cause);
         });
     }
@@ -109,7 +110,10 @@ public final class HttpRights {
         }
         return passwords.begin(from)
                 ? passwordThreads.executeBlocking(check, false).onComplete(done -> passwords.end(from))
-                : Future.succeededFuture(new Refusal(UNAVAILABLE, "too many passwords are being checked"));
+                : Future.succeededFuture(new Refusal(
+                        UNAVAILABLE,
+                        "too many passwords are being checked: at most " + PasswordLimit.IN_ALL + ", and "
+                                + PasswordLimit.FOR_ONE_ADDRESS + " from one address"));
     }
 
     private Future<@Nullable Refusal> onPluginThread(Callable<@Nullable Refusal> check) {

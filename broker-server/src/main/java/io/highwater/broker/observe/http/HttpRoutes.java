@@ -1,10 +1,14 @@
 package io.highwater.broker.observe.http;
 
 import io.vertx.core.http.HttpServerRequest;
+import java.util.List;
 
-/** Answers some of the requests. Event loops. */
+/** Answers some of the requests. */
 @FunctionalInterface
 public interface HttpRoutes {
-    /** True if the request is one of these; then it is answered, now or later. */
-    boolean take(HttpServerRequest request);
+    /** Which ones. Asked once. */
+    List<Route> routes();
+
+    /** Sees each request that has its rights before any route does, and may refuse it. Event loops. */
+    default void screen(HttpServerRequest request) throws BadRequestException {}
 }

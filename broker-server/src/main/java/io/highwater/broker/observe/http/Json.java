@@ -4,13 +4,20 @@ import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +29,7 @@ public final class Json {
             .visibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
             .enable(SerializationFeature.WRITE_ENUMS_USING_TO_STRING)
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
             .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
             .withConfigOverride(
                     List.class, lists -> lists.setSetterInfo(JsonSetter.Value.construct(Nulls.AS_EMPTY, Nulls.SKIP)))
@@ -35,6 +43,35 @@ public final class Json {
             return MAPPER.writeValueAsString(value);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("cannot be written as JSON: " + e.getMessage(), e);
+        }
+    }
+
+    /** The text between two others; null as soon as it is longer than {@code mostBytes}. */
+    public static @Nullable Buffer write(String before, Object value, String after, long mostBytes) {
+        AnswerBytes bytes = new AnswerBytes(mostBytes);
+        try (Writer text = new OutputStreamWriter(bytes, StandardCharsets.UTF_8)) {
+            text.write(before);
+            MAPPER.writeValue(text, value);
+            text.write(after);
+        } catch (IOException e) {
+            if (bytes.isTooLong()) {
+                return null;
+            }
+            throw new IllegalStateException("cannot be written as JSON: " + e.getMessage(), e);
+        }
+        return bytes.toBuffer();
+    }
+
+    /** Whether the text has more names, values and brackets than that. Builds nothing of them. */
+    static boolean hasMoreTokens(String text, int most) {
+        try (JsonParser parser = MAPPER.createParser(text)) {
+            int count = 0;
+            while (count <= most && parser.nextToken() != null) {
+                count++;
+            }
+            return count > most;
+        } catch (IOException e) {
+            throw new IllegalArgumentException("not a JSON object: " + e.getMessage(), e);
         }
     }
 

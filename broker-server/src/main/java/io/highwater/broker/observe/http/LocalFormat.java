@@ -17,6 +17,7 @@ import io.highwater.broker.observe.journal.IsrChange;
 import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,6 +100,13 @@ final class LocalFormat {
             return Math.min(version, VERSION);
         }
         throw new IllegalArgumentException("version is a number from 1 on, not " + named);
+    }
+
+    /** Whether the answer to a request of any version waits for a coordinator. */
+    static boolean asksCoordinators(JsonObject request) {
+        return Stream.of("groups", "transactions", "groupFacts")
+                .map(request::getValue)
+                .anyMatch(value -> value != null && !value.equals(false));
     }
 
     /** Reads a response of any version. */

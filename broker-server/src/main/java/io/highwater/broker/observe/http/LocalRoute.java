@@ -1,14 +1,15 @@
 package io.highwater.broker.observe.http;
 
+import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
 import io.highwater.broker.inspection.InspectionRequest;
 import io.highwater.broker.observe.status.BrokerStatus;
-import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
-import java.util.Objects;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code /api/local}: what this broker knows about itself, for other brokers and scripts. Takes an
@@ -18,72 +19,80 @@ public final class LocalRoute implements HttpRoutes {
     /** Where other brokers ask. */
     static final String PATH = "/api/local";
 
+    /** A few bytes of JSON become a map on the heap. The longest questions of brokers have less than half as many. */
+    static final int MOST_TOKENS = 400_000;
+
     private static final int BAD_REQUEST = 400;
-    private static final int METHOD_NOT_ALLOWED = 405;
     private static final int TOO_LARGE = 413;
 
     private final BrokerStatus status;
     private final StepCommands steps;
     private final JsonAnswers answers;
-    private final QuestionReader questions = new QuestionReader();
+
+    /** Apart, so that a coordinator that stands still does not make this broker seem silent. */
+    private final JsonAnswers answersOfCoordinators;
 
     /** Answers are made on {@code thread}. */
     public LocalRoute(BrokerStatus status, StepCommands steps, AnswerThread thread) {
         this.status = status;
         this.steps = steps;
         this.answers = new JsonAnswers(thread);
+        this.answersOfCoordinators = new JsonAnswers(thread);
     }
 
     @Override
-    public boolean take(HttpServerRequest request) {
-        if (!request.path().equals(PATH)) {
-            return false;
-        }
+    public List<Route> routes() {
+        return List.of(Route.post(PATH, this::read));
+    }
+
+    private void read(HttpServerRequest request) throws BadRequestException {
         String length = request.getHeader("Content-Length");
-        if (!request.method().equals(HttpMethod.POST)) {
-            Answers.error(
-                    request,
-                    METHOD_NOT_ALLOWED,
-                    "post a question here: {\"replicas\":[{\"topic\":\"orders\",\"partition\":0}]}");
-        } else if (length == null
-                || !length.matches("\\d{1,9}")
-                || Integer.parseInt(length) > QuestionReader.MOST_BYTES) {
-            Answers.error(
-                    request,
-                    TOO_LARGE,
-                    "a question says how long it is, at most " + QuestionReader.MOST_BYTES + " bytes");
-        } else {
-            read(request);
+        if (length == null || !length.matches("\\d{1,9}") || Integer.parseInt(length) > QuestionReader.MOST_BYTES) {
+            throw new BadRequestException(
+                    TOO_LARGE, "a question says how long it is, at most " + QuestionReader.MOST_BYTES + " bytes");
         }
-        return true;
+        QuestionReader.read(request, text -> answers.answer(request, () -> answerOrPassOn(request, text)));
     }
 
-    private void read(HttpServerRequest request) {
-        Vertx vertx = Objects.requireNonNull(Vertx.currentContext()).owner();
-        questions
-                .read(vertx, request)
-                .onSuccess(question -> answers.answer(request, () -> {
-                    try {
-                        return answer(question.text());
-                    } finally {
-                        questions.answered(question);
-                    }
-                }))
-                .onFailure(Answers::wentAway);
+    /** A question that is passed on is parsed again in its turn: only its bytes are in the client's account. */
+    private @Nullable CompletionStage<? extends Record> answerOrPassOn(
+            HttpServerRequest request, Supplier<String> text) {
+        JsonObject question = parse(text.get());
+        if (!LocalFormat.asksCoordinators(question)) {
+            return answer(question);
+        }
+        ClientAccount.of(request).onLoop(() -> answersOfCoordinators.answer(request, () -> answer(parse(text.get()))));
+        return null;
     }
 
-    private CompletionStage<? extends Record> answer(String text) {
+    private static JsonObject parse(String text) {
         try {
-            JsonObject json = Json.parse(text);
+            if (Json.hasMoreTokens(text, MOST_TOKENS)) {
+                throw refusal(TOO_LARGE, "a question has at most " + MOST_TOKENS + " names, values and brackets");
+            }
+            return Json.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw refusal(BAD_REQUEST, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private CompletionStage<? extends Record> answer(JsonObject json) {
+        try {
             return LocalFormat.versionOf(json) == LocalFormatV1.VERSION
                     ? answer(Json.read(json, LocalFormatV1.Request.class))
                     : status.answer(Json.read(json, InspectionRequest.class))
                             .thenApply(response -> LocalFormat.response(status.nodeId(), status.clusterId(), response));
         } catch (IllegalArgumentException e) {
-            throw new CompletionException(new BadRequestException(BAD_REQUEST, String.valueOf(e.getMessage())));
+            // Jackson wraps what a record says about its members.
+            Throwable cause = e.getCause() instanceof ValueInstantiationException refused ? refused.getCause() : null;
+            throw refusal(BAD_REQUEST, String.valueOf((cause == null ? e : cause).getMessage()));
         } catch (BadRequestException e) {
             throw new CompletionException(e);
         }
+    }
+
+    private static CompletionException refusal(int status, String sentence) {
+        return new CompletionException(new BadRequestException(status, sentence));
     }
 
     private CompletionStage<LocalFormatV1.Response> answer(LocalFormatV1.Request request) throws BadRequestException {

@@ -1,94 +1,74 @@
 package io.highwater.broker.observe.http;
 
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
- * Reads the bodies of questions from other brokers. Only bytes that have arrived count: a client that announces a long
- * body and sends nothing takes no room. When all bodies together are too long, the connection of the oldest unfinished
- * one is closed. Any thread.
+ * Reads the body of a question from another broker. Only bytes that have arrived count: a client that announces a long
+ * body and sends nothing takes no room. The request's event loop.
  */
 final class QuestionReader {
     /** One question is no longer than this. */
     static final int MOST_BYTES = 4 << 20;
 
-    /** Of all questions that are arriving or being answered. */
-    static final int MOST_BYTES_TOGETHER = 4 * MOST_BYTES;
-
     /** The longest time that a question may take to arrive. */
     private static final long MOST_MS = 10_000;
 
-    /** The oldest first. Guarded by this. */
-    private final Set<Question> arriving = new LinkedHashSet<>();
+    private static final int UNAVAILABLE = 503;
 
-    /** Of the questions that are arriving or being answered. Guarded by this. */
-    private int bytesTogether;
+    private final HttpServerRequest request;
+    private final ClientAccount client;
+    private final List<Buffer> pieces = new ArrayList<>();
+    private boolean isRefused;
 
-    /** One question; its room is free again once it is {@link #answered}. */
-    static final class Question {
-        private final HttpConnection connection;
-        private final Buffer body = Buffer.buffer();
+    private QuestionReader(HttpServerRequest request) {
+        this.request = request;
+        this.client = ClientAccount.of(request);
+    }
 
-        /** Guarded by the reader. */
-        private int bytes;
+    /**
+     * Reads it. If there is no room for it, the answer is 503.
+     *
+     * @param onArrived gets the means to make its text, on any thread
+     */
+    static void read(HttpServerRequest request, Consumer<Supplier<String>> onArrived) {
+        QuestionReader reader = new QuestionReader(request);
+        Vertx vertx = Objects.requireNonNull(Vertx.currentContext()).owner();
+        long timer = vertx.setTimer(
+                MOST_MS, late -> reader.client.close("its question has not arrived within " + MOST_MS + " ms"));
+        request.handler(reader::add)
+                .end()
+                .onComplete(ended -> vertx.cancelTimer(timer))
+                .onFailure(Answers::wentAway)
+                .onSuccess(ended -> {
+                    if (!reader.isRefused) {
+                        onArrived.accept(reader::text);
+                    }
+                });
+    }
 
-        Question(HttpConnection connection) {
-            this.connection = connection;
+    private void add(Buffer piece) {
+        if (isRefused) {
+            return;
         }
-
-        String text() {
-            return body.toString();
+        if (client.takeForRequest((long) piece.length() + RequestMeter.PART_BYTES)) {
+            pieces.add(piece);
+        } else {
+            isRefused = true;
+            pieces.clear();
+            Answers.error(request, UNAVAILABLE, client.noRoom());
         }
     }
 
-    /** On the request's event loop. Fails if the question does not arrive. */
-    Future<Question> read(Vertx vertx, HttpServerRequest request) {
-        Question question = new Question(request.connection());
-        synchronized (this) {
-            arriving.add(question);
-        }
-        long timer = vertx.setTimer(MOST_MS, late -> request.connection().close());
-        request.handler(piece -> {
-            if (makeRoom(question, piece.length())) {
-                question.body.appendBuffer(piece);
-            }
-        });
-        return request.end().map(question).onComplete(read -> {
-            vertx.cancelTimer(timer);
-            arrived(question);
-            if (read.failed()) {
-                answered(question);
-            }
-        });
-    }
-
-    synchronized void answered(Question question) {
-        bytesTogether -= question.bytes;
-        question.bytes = 0;
-    }
-
-    private synchronized void arrived(Question question) {
-        arriving.remove(question);
-    }
-
-    /** False if the question has been given up. */
-    private synchronized boolean makeRoom(Question question, int bytes) {
-        if (!arriving.contains(question)) {
-            return false;
-        }
-        question.bytes += bytes;
-        bytesTogether += bytes;
-        while (bytesTogether > MOST_BYTES_TOGETHER && !arriving.isEmpty()) {
-            Question oldest = arriving.iterator().next();
-            arriving.remove(oldest);
-            answered(oldest);
-            oldest.connection.close().onFailure(Answers::wentAway);
-        }
-        return arriving.contains(question);
+    private String text() {
+        Buffer whole = Buffer.buffer(pieces.stream().mapToInt(Buffer::length).sum());
+        pieces.forEach(whole::appendBuffer);
+        return whole.toString();
     }
 }

@@ -1,6 +1,7 @@
 package io.highwater.broker.observe.http;
 
 import io.vertx.core.http.HttpServerRequest;
+import java.util.List;
 
 /**
  * Refuses requests that another broker has meant for a different node. An address may lead to the wrong one: a loopback
@@ -24,12 +25,15 @@ public final class WrongNode implements HttpRoutes {
     }
 
     @Override
-    public boolean take(HttpServerRequest request) {
+    public List<Route> routes() {
+        return List.of();
+    }
+
+    @Override
+    public void screen(HttpServerRequest request) throws BadRequestException {
         String meant = request.getHeader(HEADER);
-        if (meant == null || meant.equals(own)) {
-            return false;
+        if (meant != null && !meant.equals(own)) {
+            throw new BadRequestException(MISDIRECTED, "this is node " + own + ", not " + meant);
         }
-        Answers.error(request, MISDIRECTED, "this is node " + own + ", not " + meant);
-        return true;
     }
 }

@@ -73,7 +73,7 @@ public final class GroupLagSource implements GroupMetrics.View {
     }
 
     @Override
-    public List<GroupSample> groups() {
+    public synchronized List<GroupSample> groups() {
         long giveUpAtMs = clock.monotonicMs() + PATIENCE_MS;
         if (asked.isDone()) {
             asked = local.all().toCompletableFuture();

@@ -22,11 +22,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -46,19 +48,29 @@ public record Inquiry(
 
     /** Why a group rebalances or stands still; null if there is no such group. */
     public CompletionStage<@Nullable WhyReport> group(String id) {
+        return group(id, () -> false);
+    }
+
+    /** The same, but it fails before its next step once nobody waits for it. */
+    public CompletionStage<@Nullable WhyReport> group(String id, BooleanSupplier isAbandoned) {
         GroupQuery query = new GroupQuery(id, null, true);
-        return new Run(query, query).start().thenApply(evidence -> GroupDiagnosis.of(evidence, id));
+        return new Run(query, query, isAbandoned).start().thenApply(evidence -> GroupDiagnosis.of(evidence, id));
     }
 
     /** What keeps a topic from being written and read; null if there is no such topic. */
     public CompletionStage<@Nullable WhyReport> topic(String name) {
+        return topic(name, () -> false);
+    }
+
+    /** The same, but it fails before its next step once nobody waits for it. */
+    public CompletionStage<@Nullable WhyReport> topic(String name, BooleanSupplier isAbandoned) {
         GroupQuery query = new GroupQuery(null, name, true);
-        return new Run(query, query).start().thenApply(evidence -> TopicDiagnosis.of(evidence, name));
+        return new Run(query, query, isAbandoned).start().thenApply(evidence -> TopicDiagnosis.of(evidence, name));
     }
 
     /** About the groups of this coordinator. Without one, no other broker is asked. */
     CompletionStage<Evidence> ownGroups() {
-        return new Run(new GroupQuery(null, null, true), new GroupQuery(null, null, false)).start();
+        return new Run(new GroupQuery(null, null, true), new GroupQuery(null, null, false), () -> false).start();
     }
 
     /** One inquiry. Its fields change on {@link #merging}. */
@@ -66,6 +78,7 @@ public record Inquiry(
         private final ClusterImage now = image.get();
         private final GroupQuery here;
         private final GroupQuery elsewhere;
+        private final BooleanSupplier isAbandoned;
         private final Map<Integer, GroupFacts> facts = new TreeMap<>();
         private final Map<PartitionName, ReplicaState> leaders = new HashMap<>();
         private final Map<PartitionName, Integer> lost = new TreeMap<>();
@@ -73,9 +86,10 @@ public record Inquiry(
         private final List<CoordinatedTransaction> transactions = new ArrayList<>();
         private final Map<Integer, String> gaps = new TreeMap<>();
 
-        Run(GroupQuery here, GroupQuery elsewhere) {
+        Run(GroupQuery here, GroupQuery elsewhere, BooleanSupplier isAbandoned) {
             this.here = here;
             this.elsewhere = elsewhere;
+            this.isAbandoned = isAbandoned;
         }
 
         CompletionStage<Evidence> start() {
@@ -173,6 +187,9 @@ public record Inquiry(
                 Set<Integer> brokers,
                 Function<Integer, InspectionRequest> request,
                 BiConsumer<Integer, InspectionResponse> onAnswer) {
+            if (isAbandoned.getAsBoolean()) {
+                return CompletableFuture.failedFuture(new CancellationException("nobody waits for the answer"));
+            }
             List<CompletableFuture<?>> asked = new ArrayList<>();
             for (int id : brokers) {
                 asked.add(ask(id, request.apply(id))

@@ -117,12 +117,27 @@ class HttpConnectionsTest {
         assertThat(line(newcomer)).isEqualTo("HTTP/1.1 200 OK");
     }
 
+    /** Otherwise anybody could keep probes out, with requests that wait for a check of their password. */
+    @Test
+    void aNewcomerTakesThePlaceOfARequestThatHasNotArrivedWhole() throws Exception {
+        int port = start(new Limits(1, NEVER_MS, NEVER_MS, NEVER_MS, NEVER_MS));
+        Socket unfinished = connect(port);
+        send(unfinished, "GET /later HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1\r\n\r\n");
+        assertThat(unanswered.poll(10, TimeUnit.SECONDS)).isNotNull();
+
+        Socket probe = connect(port);
+        send(probe, "GET /readyz HTTP/1.1\r\nHost: localhost\r\n\r\n");
+
+        assertThat(line(probe)).isEqualTo("HTTP/1.1 200 OK");
+        assertThat(line(unfinished)).isNull();
+    }
+
     private int start(Limits limits) {
         return start(new HttpConnections(limits));
     }
 
     private int start(HttpConnections connections) {
-        HttpRoutes later = request -> request.path().equals("/later") && unanswered.add(request.response());
+        HttpRoutes later = () -> List.of(Route.get("/later", request -> unanswered.add(request.response())));
         return wait(new HttpEndpoint(
                         vertx,
                         new Metrics(1, Dialects.usual()),

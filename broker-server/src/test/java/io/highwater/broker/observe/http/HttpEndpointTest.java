@@ -160,9 +160,9 @@ class HttpEndpointTest {
     /** Its connection would be in use for ever. */
     @Test
     void aRequestWhoseRouteFailsIsAnswered() throws Exception {
-        HttpRoutes failing = request -> {
+        HttpRoutes failing = () -> List.of(Route.get("/", request -> {
             throw new IllegalStateException("on purpose");
-        };
+        }));
         HttpEndpoint other = new HttpEndpoint(vertx, metrics, notReady::get, HttpSecurity.NONE, List.of(failing));
         int otherPort = wait(other.start("127.0.0.1", 0));
 

@@ -18,6 +18,7 @@ import io.netty.pkitesting.X509Bundle;
 import io.netty.util.NetUtil;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,9 +61,16 @@ class HttpPeersTest {
             () -> null,
             HttpSecurity.NONE,
             List.of(
-                    request -> {
-                        received.add(String.valueOf(request.getHeader("Authorization")));
-                        return false;
+                    new HttpRoutes() {
+                        @Override
+                        public List<Route> routes() {
+                            return List.of();
+                        }
+
+                        @Override
+                        public void screen(HttpServerRequest request) {
+                            received.add(String.valueOf(request.getHeader("Authorization")));
+                        }
                     },
                     new WrongNode("one", 2),
                     new LocalRoute(

@@ -100,7 +100,7 @@ class HttpRightsTest {
                         () -> null,
                         security,
                         new HttpRights(vertx, logins, new ByName(), () -> isLoaded, 1),
-                        List.of(HttpRightsTest::failOnPurpose))
+                        List.of(() -> List.of(Route.get("/broken", HttpRightsTest::failOnPurpose))))
                 .start("127.0.0.1", 0)
                 .toCompletionStage()
                 .toCompletableFuture()
@@ -229,11 +229,8 @@ class HttpRightsTest {
         assertThat(status(null, "", "/readyz", "GET")).isEqualTo(200);
     }
 
-    private static boolean failOnPurpose(HttpServerRequest request) {
-        if (request.path().equals("/broken")) {
-            throw new IllegalStateException("a test");
-        }
-        return false;
+    private static void failOnPurpose(HttpServerRequest request) {
+        throw new IllegalStateException("a test");
     }
 
     @Test
