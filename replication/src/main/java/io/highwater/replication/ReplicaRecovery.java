@@ -72,6 +72,9 @@ public final class ReplicaRecovery {
     private int electionEpoch;
     private boolean awaitsProposal;
 
+    /** While OFFLINE because files of the log are gone. */
+    private @Nullable LostLog lost;
+
     // While REPAIRING and VERIFYING. An answer waits here for the next transition.
     private @Nullable RepairAttempts attempts;
     private RepairRules.@Nullable Outcome repaired;
@@ -105,6 +108,7 @@ public final class ReplicaRecovery {
         onClosed();
         // A late fetch of the old log may put its new copy into the ISR too early.
         mayLackRecords |= mayHaveLost || (isReplacement && hasOldLog);
+        lost = null;
         isIncomplete = isReplacement;
         isDirectoryNew = true;
         copiedTo = -1;
@@ -123,6 +127,18 @@ public final class ReplicaRecovery {
         return mustGo && canGo && metadata.hasSuccessor(brokers)
                 ? List.of(RecoveryAction.of(Kind.HAND_OVER))
                 : List.of();
+    }
+
+    /**
+     * The log cannot be opened, because something else has removed files of it.
+     *
+     * @param highWatermark the last that is known of it
+     * @param isAfterCrash whether that is from a checkpoint which a crash has left
+     */
+    public void onFilesLost(long highWatermark, boolean isAfterCrash) {
+        if (lost == null) {
+            lost = new LostLog(highWatermark, isAfterCrash);
+        }
     }
 
     /** Whether there is an old log that a new copy is to replace. */
@@ -157,12 +173,17 @@ public final class ReplicaRecovery {
     public void onLogEnd(int brokerId, int leaderEpoch, LogExtent log) {
         if (election != null && leaderEpoch == electionEpoch) {
             election.onAnswer(brokerId, log);
+        } else if (lost != null) {
+            lost.onLogEnd(brokerId, leaderEpoch, log);
         }
     }
 
     /** The controller has answered {@link Kind#TAKE_INTO_ISR}; its metadata tell how. */
     public void onProposalEnded() {
         awaitsProposal = false;
+        if (lost != null) {
+            lost.onProposalEnded();
+        }
     }
 
     /** The answer to {@link Kind#REPAIR}. */
@@ -197,6 +218,9 @@ public final class ReplicaRecovery {
             close(Kind.RESTORE_LOG, actions);
         } else if (log == null || state == State.OFFLINE) {
             onClosed();
+            if (lost != null && lost.search(metadata, brokers, nowMs, actions)) {
+                handOver(metadata, actions);
+            }
         } else {
             copyEpoch = metadata.leaderEpoch();
             elect(metadata, log, nowMs, actions);
@@ -479,7 +503,10 @@ public final class ReplicaRecovery {
 
     /** Whether time alone can cause a transition. */
     public boolean isBusy() {
-        return state == State.COMPARING || state == State.LEAVING || attempts != null;
+        return state == State.COMPARING
+                || state == State.LEAVING
+                || attempts != null
+                || (lost != null && lost.isSearching());
     }
 
     /** Whether the log may lack records that the controller counts on. To be stored at a clean stop. */
@@ -494,6 +521,9 @@ public final class ReplicaRecovery {
 
     /** The logs of the other replicas, as far as a comparison knows them. */
     public Map<Integer, LogExtent> logEnds() {
+        if (lost != null) {
+            return lost.logEnds();
+        }
         return election == null ? Map.of() : Map.copyOf(election.answers());
     }
 }

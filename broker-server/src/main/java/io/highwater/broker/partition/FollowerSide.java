@@ -178,11 +178,14 @@ public final class FollowerSide {
         listener = newListener;
     }
 
-    /** How far the log reaches; null unless this replica follows in that epoch, and while its log is truncated. */
+    /**
+     * How far the log reaches; null unless this replica follows in that epoch, and while its log is truncated. Its high
+     * watermark does not vouch for the epoch of a damaged end.
+     */
     public @Nullable LogExtent extent(int leaderEpoch) {
         return lock.ask(
                 role -> role.follower() != null && role.published().role().leaderEpoch() == leaderEpoch
-                        ? LogExtent.of(facts, role.published().highWatermark())
+                        ? LogExtent.of(facts, Math.min(role.published().highWatermark(), log.readableEndOffset()))
                         : null);
     }
 
@@ -423,7 +426,9 @@ public final class FollowerSide {
             Path folder = tasks.directory()
                     .aside()
                     .keep(new TopicIdPartition(topicId, log.topicPartition()), what, new LogTail(log, from));
-            services.events().onCommittedCut(log.topicPartition(), what, folder);
+            if (folder != null || from < log.readableEndOffset()) { // otherwise they were lost before
+                services.events().onCommittedCut(log.topicPartition(), what, folder);
+            }
         }
     }
 

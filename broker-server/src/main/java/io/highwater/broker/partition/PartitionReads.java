@@ -47,9 +47,16 @@ public final class PartitionReads {
         if (error != Errors.NONE) {
             return FetchOutcome.refused(error);
         }
+        if (spec.follower() != null && mayHaveLostRecordsOf(spec)) {
+            return FetchOutcome.refused(Errors.KAFKA_STORAGE_ERROR);
+        }
         // The watermarks must be read before the records.
         long highWatermark = state.highWatermark();
         long lastStableOffset = state.lastStableOffset();
+        if (spec.lastFetchedEpoch() != -1 && !state.role().leading()) { // a comparison; see FollowerSide.extent
+            highWatermark = Math.min(highWatermark, log.readableEndOffset());
+            lastStableOffset = Math.min(lastStableOffset, highWatermark);
+        }
         LeaderAnswer answer = LeaderAnswer.to(spec.fetchOffset(), spec.lastFetchedEpoch(), facts, highWatermark);
         if (answer.refusal() == Refusal.MOVED_TO_TIER) {
             return notLocal(spec.fetchOffset());
@@ -83,6 +90,12 @@ public final class PartitionReads {
             return FetchOutcome.refused(
                     failed(e), known != null && known.contains(spec.fetchOffset()) ? known.endOffset() : -1);
         }
+    }
+
+    /** The history would call such a follower's log diverging, and it would remove what the repair needs. */
+    private boolean mayHaveLostRecordsOf(FetchSpec follower) {
+        Damage lostEnd = log.damage().isEmpty() ? null : log.lostEndThatMayHave(follower.lastFetchedEpoch());
+        return lostEnd != null && follower.fetchOffset() > lostEnd.firstOffset();
     }
 
     /** Kafka's followers take the log start from the error for a remote offset. */

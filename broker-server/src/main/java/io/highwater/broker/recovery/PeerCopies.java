@@ -4,6 +4,7 @@ import io.highwater.broker.recovery.BatchSearch.Certainty;
 import io.highwater.replication.OfferedBatch;
 import io.highwater.replication.RepairRules;
 import io.highwater.storage.damage.AsideBatches;
+import io.highwater.storage.damage.Damage;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.repair.BatchSource;
 import io.highwater.storage.repair.Hole;
@@ -270,12 +271,14 @@ final class PeerCopies implements BatchSource {
         Integer count = batch.countOrNull();
         int epoch = batch.partitionLeaderEpoch();
         int ownEpoch = log.epochAt(batch.lastOffset());
-        // Old formats have no epochs, and the history may begin after the log.
+        Damage lostEnd = log.lostEndThatMayHave(epoch);
+        // Old formats have no epochs. The history may begin after the log, and says nothing sure about a lost end.
+        boolean isUnknown = epoch == -1 || ownEpoch == -1 || (lostEnd != null && lostEnd.contains(batch.lastOffset()));
         return new OfferedBatch(
                 batch.baseOffset(),
                 batch.nextOffset(),
                 epoch,
-                epoch == -1 || ownEpoch == -1 ? epoch : ownEpoch,
+                isUnknown ? epoch : ownEpoch,
                 count == null ? !isCompacted() : count == batch.nextOffset() - batch.baseOffset());
     }
 

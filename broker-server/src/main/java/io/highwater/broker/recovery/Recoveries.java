@@ -108,6 +108,13 @@ public final class Recoveries {
         return !wanted.isEmpty();
     }
 
+    /** See {@link ReplicaRecovery#onFilesLost}. */
+    public void onFilesLost(PartitionView view, long highWatermark, boolean isAfterCrash) {
+        RecoveringReplica replica = replicaOf(idOf(view));
+        replica.tell(machine -> machine.onFilesLost(highWatermark, isAfterCrash));
+        stepAfter(replica, () -> {});
+    }
+
     /** This broker should not have the replica any more. */
     public void forget(TopicIdPartition id) {
         RecoveringReplica replica = replicas.remove(id);

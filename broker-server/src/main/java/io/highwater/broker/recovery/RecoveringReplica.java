@@ -36,7 +36,7 @@ final class RecoveringReplica {
     }
 
     /** The same for an event of one log; it is dropped if another log has been opened since. */
-    synchronized void tell(Partition of, Consumer<ReplicaRecovery> event) {
+    synchronized void tell(@Nullable Partition of, Consumer<ReplicaRecovery> event) {
         if (partition == of) {
             event.accept(machine);
         }

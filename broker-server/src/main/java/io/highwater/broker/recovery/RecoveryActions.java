@@ -8,6 +8,7 @@ import io.highwater.replication.CopyRules;
 import io.highwater.replication.CopyRules.Verdict;
 import io.highwater.replication.InSyncReplicasProposal;
 import io.highwater.replication.InSyncReplicasProposal.Member;
+import io.highwater.replication.LogExtent;
 import io.highwater.replication.RecoveryAction;
 import io.highwater.replication.RepairRules;
 import io.highwater.replication.ReplicaRecovery;
@@ -99,12 +100,15 @@ final class RecoveryActions {
     }
 
     private void takeIntoIsr(RecoveringReplica replica, PartitionView view, int chosen) {
-        Partition partition = partitionOf(replica);
+        Partition partition = replica.partition;
+        LogExtent own = partition == null || partition.isGone()
+                ? LogExtent.UNKNOWN
+                : Objects.requireNonNullElse(partition.followerSide().extent(view.leaderEpoch()), LogExtent.UNKNOWN);
         LOG.warn(
                 "[{}] Broker {} is to lead, with the most complete log: this one ends at {}, the others at {}",
                 view.topicPartition(),
                 chosen,
-                partition.followerSide().extent(view.leaderEpoch()),
+                own,
                 replica.ask(ReplicaRecovery::logEnds));
         List<Member> members = Stream.of(services.nodeId(), chosen)
                 .map(id -> new Member(id, services.membership().brokerEpoch(id)))
@@ -115,8 +119,8 @@ final class RecoveryActions {
                 members,
                 InSyncReplicasProposal.Cause.CAUGHT_UP,
                 List.of(),
-                partition.logEndOffset(),
-                partition.highWatermark());
+                own.logEndOffset(),
+                own.highWatermark());
         var unused = services.controller()
                 .propose(view.topicId(), view.index(), proposal)
                 .whenComplete((answer, failure) -> replica.tell(partition, ReplicaRecovery::onProposalEnded));

@@ -4,6 +4,7 @@ import io.highwater.broker.config.AcceptedLoss;
 import io.highwater.broker.partition.Partition;
 import io.highwater.replication.CopyRules.Obstacle;
 import io.highwater.replication.RepairRules.Outcome;
+import io.highwater.storage.dir.AsideFiles;
 import io.highwater.storage.repair.Hole;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -12,6 +13,9 @@ import java.util.stream.Collectors;
 final class RepairReports {
     /** Further ranges are named once these are repaired or given up. */
     private static final int MAX_NAMED = 200;
+
+    private static final String KEPT_ELSEWHERE = ". If another broker has kept them in its " + AsideFiles.DIRECTORY_NAME
+            + ", copy that folder into this broker's";
 
     private final Partition partition;
     private final RepairEvents events;
@@ -48,7 +52,7 @@ final class RepairReports {
         if (outcome == Outcome.UNFIT) {
             String inPlace = holes.isEmpty()
                     ? ". It cannot be repaired in place: " + why
-                    : ". Another replica may have offsets " + ranges(holes, why)
+                    : ". Another replica may have offsets " + ranges(holes, why) + aboutMarkers()
                             + ". To take whatever the others have there, which can bring deleted keys back: "
                             + command(holes);
             once("Waits to copy its damaged log anew: " + inWords(obstacle) + inPlace, List.of());
@@ -58,7 +62,8 @@ final class RepairReports {
             boolean isLost = outcome == Outcome.LOST;
             once(
                     (isLost ? "No replica has a good copy of offsets " : "Waits for a good copy of offsets ")
-                            + ranges(holes, why) + ". To give these records up: " + command(holes),
+                            + ranges(holes, why) + (isLost ? KEPT_ELSEWHERE : "") + aboutMarkers()
+                            + ". To give these records up: " + command(holes),
                     isLost ? holes : List.of());
         }
     }
@@ -69,6 +74,17 @@ final class RepairReports {
         return holes.stream().limit(MAX_NAMED).toList() + (holes.size() > MAX_NAMED ? " and more: " : ": ") + why
                 + (useless.isEmpty() ? "" : "; the accepted losses " + useless + " do not cover them")
                 + ". Readers stop there, and the damaged files stay";
+    }
+
+    private String aboutMarkers() {
+        boolean hasTransactions = !partition.log().damage().txnIndexes().isEmpty()
+                || partition.activeProducers().stream()
+                        .anyMatch(producer ->
+                                producer.coordinatorEpoch() >= 0 || producer.openTransactionFirstOffset() >= 0);
+        return hasTransactions
+                ? ". If a commit or abort marker is among them, its loss affects the whole transaction, which may then"
+                        + " end as the producer's next one does"
+                : "";
     }
 
     private String command(List<Hole> holes) {

@@ -135,7 +135,8 @@ final class ReplicaStore {
             throw new NoSuchFileException(
                     known.lost().toString(),
                     null,
-                    "something else has removed it. If no other replica can lead, restore it and restart the broker;"
+                    "something else has removed it. Another replica takes over if it has the committed records. If none"
+                            + " does, start the absent ones, or restore it and restart the broker;"
                             + " or accept the loss of records with unclean.leader.election.enable=true for this topic");
         }
         PartitionMetadata.confirm(options.directory(), replica.topicId());
@@ -183,6 +184,12 @@ final class ReplicaStore {
                 DiskFull.causes(cause) ? ReplicaRecovery.Failure.FULL_DISK : ReplicaRecovery.Failure.FILES;
         boolean filesAreGood = cause instanceof ConfigException || cause instanceof CodecUnavailableException;
         recoveries.onFailed(view, filesAreGood ? ReplicaRecovery.Failure.SETTINGS : ofFiles);
+        TopicIdPartition replica = new TopicIdPartition(view.topicId(), view.topicPartition());
+        DataDirectory directory = directories.ofClosedLog(replica);
+        ClosedLog known = directory == null ? null : directory.closedLog(replica);
+        if (known != null && known.lost() != null) {
+            recoveries.onFilesLost(view, known.highWatermark(), !known.clean() && !known.wasOpen());
+        }
     }
 
     /** Keeps what is left of a closed log under another name, so that the replica can be created anew. */

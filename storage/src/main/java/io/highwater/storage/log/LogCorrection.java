@@ -2,11 +2,13 @@ package io.highwater.storage.log;
 
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.dir.DurableFiles;
+import io.highwater.storage.epoch.LeaderEpoch;
 import io.highwater.storage.producer.MissedBatches;
 import io.highwater.storage.producer.TransactionWatch;
 import io.highwater.storage.segment.Segment;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +16,7 @@ import java.util.Set;
 
 /**
  * Corrects what a running log has derived from its batches, when a repair finds that they say something else: the
- * producers' state, its snapshots, and the transaction indexes. A wrong index becomes known damage, and so gets a repair
+ * leader epochs, the producers' state, its snapshots, and the transaction indexes. A wrong index becomes known damage, and so gets a repair
  * of its own. For one repair, on its thread. <em>Owner</em> is meant as in {@link PartitionLog}.
  */
 public final class LogCorrection implements AutoCloseable {
@@ -22,8 +24,11 @@ public final class LogCorrection implements AutoCloseable {
     private final List<Damage> added = new ArrayList<>();
     private final Set<Long> wrongSnapshots = new HashSet<>();
 
+    private final int truncations;
+
     LogCorrection(LogState state) {
         this.state = state;
+        this.truncations = state.truncations();
     }
 
     /** Owner. Lasts until {@link #close}. */
@@ -84,6 +89,23 @@ public final class LogCorrection implements AutoCloseable {
         if (state.producers.catchUp(missed, nowMs)) {
             distrustSnapshotsAbove(baseOffset);
         }
+    }
+
+    /** Owner. Adds epochs that were lost with their batches. Returns false if the log has been truncated meanwhile. */
+    public boolean restoreEpochs(List<LeaderEpoch> lost) {
+        if (truncations != state.truncations()) {
+            return false;
+        }
+        List<LeaderEpoch> all = new ArrayList<>(state.epochs.entries());
+        all.addAll(lost);
+        all.sort(Comparator.comparingLong(LeaderEpoch::startOffset));
+        state.epochs.replace(all, state.logStartOffset);
+        return true;
+    }
+
+    /** Waits until the history of leader epochs is on disk. */
+    public void storeEpochs() throws IOException {
+        state.epochs.flush();
     }
 
     /** Waits until a start would not believe what is distrusted. */

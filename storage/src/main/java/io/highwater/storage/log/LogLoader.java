@@ -130,7 +130,7 @@ final class LogLoader {
                 logEndOffset,
                 Math.max(recoveryPoint, localStart),
                 damage.known(),
-                wasCut || logEndOffset < claimedEnd);
+                wasCut || logEndOffset < claimedEnd || damage.known().covers(logEndOffset - 1));
     }
 
     /** Closes what a failed {@link #load} had opened. */

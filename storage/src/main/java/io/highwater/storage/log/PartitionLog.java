@@ -1,5 +1,6 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.KnownDamage;
 import io.highwater.storage.epoch.LeaderEpoch;
 import io.highwater.storage.epoch.LeaderEpochHistory;
@@ -113,9 +114,16 @@ public final class PartitionLog implements AutoCloseable {
         return state.logEndOffset;
     }
 
+    /** The log end, or the start of the damaged records with which the log ends. */
+    public long readableEndOffset() {
+        long end = state.logEndOffset;
+        Damage last = state.damage.from(end - 1, Damage.Kind.RECORDS);
+        return last == null ? end : last.firstOffset();
+    }
+
     /**
-     * Whether the log may lack its newest records: when it was opened, its end was cut, or lay below the stored high
-     * watermark or the recovery point of a clean stop.
+     * Whether the log may lack its newest records: when it was opened, its end was cut or damaged, or lay below the
+     * stored high watermark or the recovery point of a clean stop.
      */
     public boolean endsEarly() {
         return state.endsEarly;
@@ -340,6 +348,11 @@ public final class PartitionLog implements AutoCloseable {
     /** The leader epoch in which an offset was written; -1 if the history begins later. */
     public int epochAt(long offset) {
         return state.epochs.epochAt(offset);
+    }
+
+    /** The lost offsets that may have been written in an epoch which the history lacks; null if none. See {@link LostEpochs}. */
+    public @Nullable Damage lostEndThatMayHave(int leaderEpoch) {
+        return LostEpochs.endThatMayHave(state, leaderEpoch);
     }
 
     /** The log start offset; timestamp -1. */

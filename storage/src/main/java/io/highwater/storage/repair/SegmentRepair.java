@@ -5,11 +5,13 @@ import io.highwater.storage.damage.SegmentBytes;
 import io.highwater.storage.damage.SegmentWalk;
 import io.highwater.storage.damage.StoredBatch;
 import io.highwater.storage.epoch.LeaderEpoch;
+import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.log.LogChecks;
 import io.highwater.storage.log.LogCompaction;
 import io.highwater.storage.log.LogCorrection;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.segment.AbortedTxn;
+import io.highwater.storage.segment.BatchHeader;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentFiles;
 import io.highwater.storage.segment.SegmentLease;
@@ -79,6 +81,7 @@ public final class SegmentRepair {
             if (!filling.missing.isEmpty()) {
                 return filling.missing;
             }
+            restoreEpochs(filling.lostEpochs, correction);
             boolean mayHaveMisled =
                     transactions.run(leases, segments.get(index + 1).baseOffset(), known, nowMs);
             target.finish(damaged.modifiedMs());
@@ -110,6 +113,17 @@ public final class SegmentRepair {
                 .forEach(log.damage()::remove);
         log.damage().store();
         return List.of();
+    }
+
+    /** Before the swap: once the damage is gone, nothing would cast doubt on the history. */
+    private void restoreEpochs(List<LeaderEpoch> lost, LogCorrection correction) throws IOException {
+        if (lost.isEmpty()) {
+            return;
+        }
+        if (!owner.asOwner(() -> correction.restoreEpochs(lost))) {
+            throw new RepairAbortedException("the log has changed meanwhile");
+        }
+        correction.storeEpochs();
     }
 
     private void checkRoomFor(long sizeBytes) throws IOException {
@@ -162,6 +176,10 @@ public final class SegmentRepair {
     private final class Filling implements BatchSource.Target {
         private final Segment target;
         private final List<Hole> missing = new ArrayList<>();
+
+        /** Those of restored batches that the history lacks, ascending. */
+        private final List<LeaderEpoch> lostEpochs = new ArrayList<>();
+
         private boolean hasRestored;
         private boolean hasLoss;
 
@@ -175,7 +193,20 @@ public final class SegmentRepair {
             boolean isUnknownSize = !hasRestored && segments.get(index).isEmpty();
             checkRoomFor(isUnknownSize ? log.settings().segment().bytes() : batches.remaining());
             hasRestored = true;
+            noteEpochs(batches);
             append(batches);
+        }
+
+        private void noteEpochs(ByteBuffer batches) {
+            for (int at = batches.position(); at < batches.limit(); at += BatchHeader.sizeInBytes(batches, at)) {
+                long offset = BatchHeader.baseOffset(batches, at);
+                int epoch = BatchHeader.leaderEpoch(batches, at);
+                int known = LeaderEpochHistory.epochAt(epochs, BatchHeader.lastOffset(batches, at));
+                if (known != LeaderEpochHistory.UNDEFINED
+                        && epoch > Math.max(known, LeaderEpochHistory.epochAt(lostEpochs, offset))) {
+                    lostEpochs.add(new LeaderEpoch(epoch, offset));
+                }
+            }
         }
 
         @Override
@@ -197,7 +228,9 @@ public final class SegmentRepair {
         public void onLoss(Hole lost) throws IOException {
             hasLoss = true;
             List<AbortedTxn> aborted = AbortSearch.readableEntries(segments.get(index));
-            for (ByteBuffer batch : LossBatches.of(lost, epochs, aborted)) {
+            List<LeaderEpoch> all = new ArrayList<>(epochs);
+            all.addAll(lostEpochs);
+            for (ByteBuffer batch : LossBatches.of(lost, all, aborted)) {
                 append(batch);
             }
         }

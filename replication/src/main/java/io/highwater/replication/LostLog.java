@@ -1,0 +1,85 @@
+package io.highwater.replication;
+
+import io.highwater.replication.RecoveryAction.Kind;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks for a successor of a replica that is elected, but cannot open its log because files are gone. Only a log that
+ * reaches this one's high watermark will do. Without such a log the replica stays offline, and goes on looking.
+ */
+final class LostLog {
+    private final long highWatermark;
+    private final boolean isAfterCrash;
+
+    /** Null unless the replica is elected. */
+    private @Nullable LogElection election;
+
+    private int electionEpoch;
+    private boolean awaitsProposal;
+
+    LostLog(long highWatermark, boolean isAfterCrash) {
+        this.highWatermark = highWatermark;
+        this.isAfterCrash = isAfterCrash;
+    }
+
+    void onLogEnd(int brokerId, int leaderEpoch, LogExtent log) {
+        if (election != null && leaderEpoch == electionEpoch) {
+            election.onAnswer(brokerId, log);
+        }
+    }
+
+    void onProposalEnded() {
+        awaitsProposal = false;
+    }
+
+    /** Takes the next step. Returns whether a successor is in sync, so that the replica can hand over. */
+    boolean search(ReplicaMetadata metadata, Membership brokers, long nowMs, List<RecoveryAction> actions) {
+        if (!metadata.isElected()
+                || metadata.replicas().size() == 1
+                || metadata.directory() == ReplicaMetadata.Directory.UNSUPPORTED) {
+            election = null;
+            return false;
+        }
+        if (election == null || electionEpoch != metadata.leaderEpoch()) {
+            election = new LogElection(metadata.localId(), nowMs + metadata.maxElectionWaitMs(), true);
+            electionEpoch = metadata.leaderEpoch();
+            awaitsProposal = false;
+        }
+        if (metadata.inSync().size() == 1 && !awaitsProposal) {
+            compare(election, metadata, brokers, nowMs, actions);
+        }
+        return metadata.hasSource();
+    }
+
+    private void compare(
+            LogElection logs, ReplicaMetadata metadata, Membership brokers, long nowMs, List<RecoveryAction> actions) {
+        int chosen = logs.choose(LogExtent.UNKNOWN, metadata.others(), brokers, nowMs);
+        LogExtent best = logs.answers().get(chosen);
+        if (best != null && hasAllCommitted(best)) {
+            awaitsProposal = true;
+            actions.add(new RecoveryAction(Kind.TAKE_INTO_ISR, List.of(chosen)));
+            return;
+        }
+        List<Integer> missing = logs.missing(metadata.others(), brokers).stream()
+                .filter(id -> chosen == LogElection.UNDECIDED || brokers.isActive(id))
+                .toList();
+        if (!missing.isEmpty()) {
+            actions.add(new RecoveryAction(Kind.ASK_LOG_ENDS, missing));
+        }
+    }
+
+    /** Above its own high watermark, a log may have other records. But a crash leaves all high watermarks behind. */
+    private boolean hasAllCommitted(LogExtent other) {
+        return (isAfterCrash ? other.logEndOffset() : other.highWatermark()) >= highWatermark;
+    }
+
+    boolean isSearching() {
+        return election != null;
+    }
+
+    Map<Integer, LogExtent> logEnds() {
+        return election == null ? Map.of() : Map.copyOf(election.answers());
+    }
+}

@@ -1,0 +1,43 @@
+package io.highwater.storage.log;
+
+import io.highwater.storage.damage.Damage;
+import io.highwater.storage.epoch.LeaderEpochHistory;
+import io.highwater.storage.segment.Segment;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A log that has lost its end may have lost the end of its epoch history too, for example if an older copy of its
+ * directory was put back. It goes on in a new segment behind the lost offsets, and these only seem to belong to the last
+ * epoch that it still knows. Any thread.
+ */
+final class LostEpochs {
+    private LostEpochs() {}
+
+    /** See {@link PartitionLog#lostEndThatMayHave}. */
+    static @Nullable Damage endThatMayHave(LogState state, int epoch) {
+        // The damage is read first: a repair corrects the history before it removes the damage.
+        for (Damage damage : state.damage.list()) {
+            if (damage.kind() == Damage.Kind.RECORDS
+                    && !damage.isEmpty()
+                    && endsSegment(state, damage)
+                    && hasRoomFor(epoch, state, damage.endOffset())) {
+                return damage;
+            }
+        }
+        return null;
+    }
+
+    private static boolean endsSegment(LogState state, Damage damage) {
+        Segment behind = state.segments.floor(damage.endOffset());
+        return behind != null && behind.baseOffset() == damage.endOffset();
+    }
+
+    /** Whether the epoch lies between that of the last offset before {@code end}, and that of any offset from there on. */
+    private static boolean hasRoomFor(int epoch, LogState state, long end) {
+        int before = state.epochs.epochAt(end - 1);
+        return before != LeaderEpochHistory.UNDEFINED
+                && before < epoch
+                && (epoch < state.epochs.epochAt(end)
+                        || (end == state.logEndOffset && state.epochs.latestEpoch() == before));
+    }
+}
