@@ -7,6 +7,7 @@ import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.PartitionLookup;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.coordination.runtime.StateTopic;
+import io.highwater.storage.codec.Codecs;
 import io.highwater.storage.log.AppendOrigin;
 import io.highwater.storage.producer.VerificationGuards;
 import io.vertx.core.Future;
@@ -80,7 +81,9 @@ public final class LocalStateTopic implements StateTopic {
 
     @Override
     public MemoryRecords read(int partition, int leaderEpoch, long offset, int maxBytes) {
-        return led(partition, leaderEpoch).reads().readToLoad(offset, maxBytes);
+        MemoryRecords records = led(partition, leaderEpoch).reads().readToLoad(offset, maxBytes);
+        records.batches().forEach(Codecs::requireForRecords);
+        return records;
     }
 
     @Override
