@@ -25,6 +25,7 @@ import org.apache.kafka.common.requests.FetchRequest;
  * @param onDoneWithRecords see {@link #doneWithRecords()}
  * @param whenFollowed takes one idempotent action, and runs it on any thread once the connection's next request waits
  *     for this one
+ * @param whenAbandoned the same, once the connection has ended without the response
  */
 public record ApiRequest(
         ApiKeys api,
@@ -34,12 +35,13 @@ public record ApiRequest(
         Client client,
         long arrivalNanos,
         Runnable onDoneWithRecords,
-        Consumer<Runnable> whenFollowed)
+        Consumer<Runnable> whenFollowed,
+        Consumer<Runnable> whenAbandoned)
         implements ClientRequest {
     /** From this version on, only brokers send AddPartitionsToTxn. */
     private static final int VERIFIES_FROM = 4;
 
-    /** A request that no other one follows. */
+    /** A request that no other one follows, and whose client stays. */
     public ApiRequest(
             ApiKeys api,
             RequestHeaderData header,
@@ -48,7 +50,7 @@ public record ApiRequest(
             Client client,
             long arrivalNanos,
             Runnable onDoneWithRecords) {
-        this(api, header, body, sizeBytes, client, arrivalNanos, onDoneWithRecords, action -> {});
+        this(api, header, body, sizeBytes, client, arrivalNanos, onDoneWithRecords, action -> {}, action -> {});
     }
 
     @Override

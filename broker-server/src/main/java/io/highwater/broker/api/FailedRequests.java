@@ -2,6 +2,7 @@ package io.highwater.broker.api;
 
 import io.highwater.broker.disk.FatalErrors;
 import io.highwater.controlplane.access.ErrorAnswers;
+import io.highwater.wire.frame.LimitException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -44,6 +45,9 @@ final class FailedRequests {
         Throwable cause = ErrorAnswers.unwrap(failure);
         if (cause instanceof UnanswerableException known) {
             throw known;
+        }
+        if (cause instanceof LimitException) {
+            throw new UnanswerableException(Errors.MESSAGE_TOO_LARGE, String.valueOf(cause.getMessage()));
         }
         if (cause instanceof UnsupportedVersionException) {
             // The controller supports other versions than this broker. The client asks for the versions again when it

@@ -138,6 +138,7 @@ public final class RequestRouter {
 
         Future<@Nullable ApiMessage> handle(ApiRequest request) {
             Q body = bodyType.cast(request.body());
+            RepeatedNames.remove(request.api(), body);
             Rejection rejection = rule.check(request, body);
             return rejection == null ? handler.handle(request, body) : reject(rejection, request, body);
         }

@@ -3,12 +3,12 @@ package io.highwater.broker.boot;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.BrokerVersions;
 import io.highwater.broker.api.RequestRouter;
+import io.highwater.broker.api.UnknownTopicIds;
 import io.highwater.broker.api.configs.ConfigsApis;
 import io.highwater.broker.api.configs.ConfigsServices;
 import io.highwater.broker.fencing.EarlyFencing;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.access.Access;
-import io.highwater.controlplane.access.AccessRule;
 import io.highwater.wire.api.ApiSupport;
 import io.highwater.wire.api.ListenerRole;
 import io.vertx.core.Future;
@@ -34,8 +34,12 @@ final class ControllerRouter {
         ConfigsApis.addSettingsTo(router, configs);
         for (ApiKeys api : ApiSupport.known(ListenerRole.CONTROLLER)) {
             if (api != ApiKeys.API_VERSIONS && !ConfigsApis.OF_SETTINGS.contains(api)) {
+                // The controller checks the rights.
                 router.handle(
-                        api, api.messageType.newRequest().getClass(), AccessRule.controllerAsks(), (request, body) -> {
+                        api,
+                        api.messageType.newRequest().getClass(),
+                        UnknownTopicIds.limit(controlPlane::image),
+                        (request, body) -> {
                             Future<@Nullable ApiMessage> answer = answer(controlPlane, request);
                             return fencing == null ? answer : seenBy(fencing, request, answer);
                         });

@@ -84,7 +84,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
         encoder.setContext(context);
         encoder.setPattern(PATTERN);
         encoder.start();
-        ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
+        ConsoleAppender<ILoggingEvent> console = new LimitedConsole(System::nanoTime);
         console.setContext(context);
         console.setTarget(target);
         console.setEncoder(encoder);

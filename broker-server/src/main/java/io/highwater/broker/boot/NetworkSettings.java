@@ -7,6 +7,7 @@ import io.highwater.broker.config.SettingTable;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.net.ConnectionCapacity;
 import io.highwater.broker.net.ConnectionLimits;
+import io.highwater.broker.net.CostAccount;
 import io.highwater.broker.net.ListenerSettings;
 import io.highwater.broker.net.MemoryBudget;
 import io.highwater.broker.net.NetworkContext;
@@ -45,6 +46,7 @@ final class NetworkSettings {
                         config.getInt("socket.listen.backlog.size"),
                         config.getLong("connections.max.idle.ms")),
                 new MemoryBudget(memoryBytes > 0 ? memoryBytes : MemoryBudget.defaultLimitBytes()),
+                CostAccount.ofHeap(),
                 new ConnectionLimits(limits(config), connectionCapacity(config)),
                 new ClientRates(quotaWindows(config)),
                 metrics.network(),

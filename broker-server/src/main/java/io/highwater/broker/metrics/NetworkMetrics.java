@@ -53,6 +53,9 @@ public final class NetworkMetrics implements SeriesSource, MeterBinder {
     private volatile LongSupplier memoryUsedBytes = () -> 0;
     private volatile LongSupplier memoryLimitBytes = () -> 0;
 
+    private volatile LongSupplier costUsedBytes = () -> 0;
+    private volatile LongSupplier costLimitBytes = () -> 0;
+
     NetworkMetrics() {}
 
     /** Who has logged in. */
@@ -64,6 +67,12 @@ public final class NetworkMetrics implements SeriesSource, MeterBinder {
     public void watchMemory(LongSupplier usedBytes, LongSupplier limitBytes) {
         memoryUsedBytes = usedBytes;
         memoryLimitBytes = limitBytes;
+    }
+
+    /** Reports the heap that unanswered requests become. */
+    public void watchCosts(LongSupplier usedBytes, LongSupplier limitBytes) {
+        costUsedBytes = usedBytes;
+        costLimitBytes = limitBytes;
     }
 
     /** A connection was accepted; {@link #closed} must be called later. */
@@ -244,6 +253,10 @@ public final class NetworkMetrics implements SeriesSource, MeterBinder {
                 .sample(usedBytes);
         out.gauge(SOCKET_SERVER + "memorypoolavailable", "Bytes of requests for which there is room")
                 .sample(memoryLimitBytes.getAsLong() - usedBytes);
+        out.gauge("highwater_network_request_heap_bytes", "Estimated heap of unanswered requests, without small ones")
+                .sample(costUsedBytes.getAsLong());
+        out.gauge("highwater_network_request_heap_max_bytes", "The limit of highwater_network_request_heap_bytes")
+                .sample(costLimitBytes.getAsLong());
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.highwater.wire.frame.FrameDecoder;
 import io.highwater.wire.frame.FrameException;
 import io.highwater.wire.frame.FrameGate;
 import io.highwater.wire.frame.LeasedRecords;
+import io.highwater.wire.frame.LimitException;
 import io.highwater.wire.frame.Request;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
@@ -24,6 +25,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -41,7 +43,8 @@ import org.slf4j.LoggerFactory;
  * <p>It stops reading from the socket while the next request waits for earlier ones ({@link ResponseOrder}), while the
  * client does not read its responses, while there is no memory for the next request ({@link FrameMemory}), or while the
  * client waits because of its quota ({@link ConnectionQuota}). If the client sends invalid data or exceeds the
- * {@link IdleTimeouts}, only its own connection is closed, with one log line.
+ * {@link IdleTimeouts}, only its own connection is closed, with one log line. So it is if a request costs too much
+ * ({@link CostAccount}).
  */
 final class Connection extends ChannelInboundHandlerAdapter {
     /** The maximum number of Produce requests of one connection without a response. */
@@ -53,6 +56,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final NetworkMetrics metrics;
     private final Clock clock;
     private final FrameMemory memory;
+    private final CostAccount costs;
+    private final Executor workers;
     final TimeoutChecks timeouts;
 
     private final RefusedClientLog refusals;
@@ -81,7 +86,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /**
      * A connection that has not sent anything yet.
      *
-     * @param workers runs work that takes long
+     * @param workers decode and handle large requests
      */
     Connection(
             Client client, RequestRouter router, NetworkContext network, Executor workers, RefusedClientLog refusals) {
@@ -94,6 +99,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.metrics = network.metrics();
         this.software = new ClientSoftware(metrics, client.listener());
         this.memory = new FrameMemory(network.memory(), metrics, this::retryAdmission);
+        this.workers = workers;
+        this.costs = network.costs();
         this.writer = new ResponseWriter(metrics, network.memory().unreadResponses(), this::closeUnread, clock);
         this.quota = new ConnectionQuota(network.clientRates(), clock);
         this.decoder = new FrameDecoder(network.sockets().maxRequestBytes(), this::admit);
@@ -152,6 +159,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (closed
                 || isHeld
                 || !responses.mayBegin(apiKey)
+                || (responses.size() > 0 && costs.isTight())
                 || !context().channel().isWritable()
                 || decoding.isBusy()
                 || recordsInUse.mustWait()
@@ -180,7 +188,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (closed) {
             drop(frame);
         } else {
-            decoding.decode(frame, nowNanos);
+            decoding.decode(frame, new RequestCost(costs, client, responses.size()), nowNanos);
         }
     }
 
@@ -198,8 +206,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /** A frame is decoded. */
-    void take(ByteBuf frame, Request request, long nowNanos) {
+    void take(ByteBuf frame, Request request, RequestCost cost, long nowNanos) {
         if (closed) {
+            cost.release();
             drop(frame);
             return;
         }
@@ -213,20 +222,20 @@ final class Connection extends ChannelInboundHandlerAdapter {
                     context().channel());
         }
         if (request.refersToFrame()) {
-            InFlightRequest inFlight = new InFlightRequest(this, request, nowNanos, frame);
-            route(inFlight);
+            InFlightRequest inFlight = new InFlightRequest(this, request, cost, nowNanos, frame);
+            route(inFlight, cost.isLarge());
             recordsInUse.add(inFlight);
         } else {
             drop(frame);
-            route(new InFlightRequest(this, request, nowNanos, null));
+            route(new InFlightRequest(this, request, cost, nowNanos, null), cost.isLarge());
         }
     }
 
-    private void route(InFlightRequest inFlight) {
+    private void route(InFlightRequest inFlight, boolean isLarge) {
         responses.add(inFlight);
         ApiRequest request = inFlight.toApiRequest();
         quota.onRequest(request, request.body(), clientId, request.sizeBytes(), request.arrivalNanos());
-        Future<@Nullable ApiMessage> future = router.route(request);
+        Future<@Nullable ApiMessage> future = isLarge ? routeOnWorker(request) : router.route(request);
         long handledNanos = clock.nanos();
         inFlight.handled(handledNanos);
         quota.onHandled(handledNanos - request.arrivalNanos(), handledNanos);
@@ -236,6 +245,18 @@ final class Connection extends ChannelInboundHandlerAdapter {
         } else {
             future.onComplete(inFlight);
         }
+    }
+
+    private Future<@Nullable ApiMessage> routeOnWorker(ApiRequest request) {
+        Promise<@Nullable ApiMessage> response = Promise.promise();
+        workers.execute(() -> {
+            long startNanos = clock.nanos();
+            Future<@Nullable ApiMessage> handled = router.route(request);
+            long endNanos = clock.nanos();
+            onLoop(() -> quota.onHandled(endNanos - startNanos, endNanos));
+            handled.onComplete(response);
+        });
+        return response.future();
     }
 
     @Override
@@ -254,7 +275,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (context().executor().inEventLoop()) {
             finish(inFlight, result);
         } else if (!onLoop(() -> finish(inFlight, result))) {
-            inFlight.run();
+            inFlight.end();
             LeasedRecords.releaseAll(result.result());
         }
     }
@@ -279,7 +300,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     private void finish(InFlightRequest inFlight, AsyncResult<@Nullable ApiMessage> result) {
         if (closed) {
-            inFlight.run();
+            inFlight.end();
             LeasedRecords.releaseAll(result.result());
             return;
         }
@@ -293,13 +314,15 @@ final class Connection extends ChannelInboundHandlerAdapter {
             close(context(), inFlight.request().describe() + " failed: " + e.getMessage());
             return;
         } finally {
-            inFlight.run();
+            inFlight.end();
         }
         long nowNanos = clock.nanos();
         inFlight.answered(answer, nowNanos, quota.onAnswer(answer, nowNanos));
         timeouts.onResponse(nowNanos);
         try {
             writer.writeReady(context(), responses);
+        } catch (LimitException e) {
+            close(context(), e.getMessage());
         } catch (IllegalStateException e) {
             fail(context(), String.valueOf(e.getMessage()), e);
         }

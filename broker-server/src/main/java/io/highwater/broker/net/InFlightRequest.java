@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class InFlightRequest implements Runnable, Handler<AsyncResult<@Nullable ApiMessage>>, AnsweredRequest {
     private final Connection connection;
     private final Request request;
+    private final RequestCost cost;
     private final long arrivalNanos;
     private final AtomicReference<@Nullable ByteBuf> frame;
 
@@ -38,11 +39,15 @@ final class InFlightRequest implements Runnable, Handler<AsyncResult<@Nullable A
 
     private volatile boolean isFollowed;
     private volatile @Nullable Runnable followedAction;
+    private volatile boolean isAbandoned;
+    private volatile @Nullable Runnable abandonedAction;
 
     /** @param frame released by this object; null if the body does not refer to it */
-    InFlightRequest(Connection connection, Request request, long arrivalNanos, @Nullable ByteBuf frame) {
+    InFlightRequest(
+            Connection connection, Request request, RequestCost cost, long arrivalNanos, @Nullable ByteBuf frame) {
         this.connection = connection;
         this.request = request;
+        this.cost = cost;
         this.arrivalNanos = arrivalNanos;
         this.frame = new AtomicReference<>(frame);
     }
@@ -55,6 +60,12 @@ final class InFlightRequest implements Runnable, Handler<AsyncResult<@Nullable A
             held.release();
             connection.onFrameReleased(request.sizeBytes());
         }
+    }
+
+    /** The handler has its result, so the request needs no memory any more. */
+    void end() {
+        run();
+        cost.release();
     }
 
     /** Whether the records are still needed. Any thread. */
@@ -100,7 +111,8 @@ final class InFlightRequest implements Runnable, Handler<AsyncResult<@Nullable A
                 connection.client(),
                 arrivalNanos,
                 this,
-                this::whenFollowed);
+                this::whenFollowed,
+                this::whenAbandoned);
     }
 
     /** The next request of the connection waits for this one. */
@@ -115,6 +127,22 @@ final class InFlightRequest implements Runnable, Handler<AsyncResult<@Nullable A
     private void whenFollowed(Runnable action) {
         followedAction = action;
         if (isFollowed) {
+            action.run();
+        }
+    }
+
+    /** The connection has ended before the response. */
+    void onAbandoned() {
+        isAbandoned = true;
+        Runnable action = abandonedAction;
+        if (action != null) {
+            action.run();
+        }
+    }
+
+    private void whenAbandoned(Runnable action) {
+        abandonedAction = action;
+        if (isAbandoned) {
             action.run();
         }
     }

@@ -2,6 +2,7 @@ package io.highwater.broker.net;
 
 import io.highwater.broker.api.Client;
 import io.highwater.broker.api.RequestRouter;
+import io.highwater.broker.disk.FatalErrors;
 import io.highwater.broker.observe.watch.ThreadActivity;
 import io.highwater.broker.peer.HostResolver;
 import io.highwater.broker.security.ListenerSecurity;
@@ -27,6 +28,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.WorkerExecutor;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetServer;
@@ -64,11 +66,13 @@ public final class Listener {
     /** Of 64 KiB at most: decryption takes time, and other connections of the event loop need a turn. */
     private static final int TLS_READS_PER_TURN = 4;
 
+    private static final int LARGE_REQUEST_THREADS = 2;
     private static final String ALL_ADDRESSES = "0.0.0.0";
     private static final AtomicInteger FREE_PORT_IDS = new AtomicInteger();
     private static final AtomicLong CONNECTION_NUMBERS = new AtomicLong();
 
     private final VertxInternal vertx;
+    private final WorkerExecutor largeRequests;
     private final ListenerSettings settings;
     private final RequestRouter router;
     private final NetworkContext network;
@@ -98,6 +102,9 @@ public final class Listener {
             NetworkContext network,
             ListenerSecurity security) {
         this.vertx = (VertxInternal) vertx;
+        // Ends with Vert.x. Each listener has its own, so that the requests of nodes do not wait for those of clients.
+        this.largeRequests = vertx.createSharedWorkerExecutor(
+                "highwater-large-" + settings.name().value(), LARGE_REQUEST_THREADS);
         this.settings = settings;
         this.router = router;
         this.network = network;
@@ -307,12 +314,14 @@ public final class Listener {
     }
 
     private void runOnWorker(Runnable task) {
-        Future<Void> unused = vertx.executeBlocking(
-                () -> {
-                    task.run();
-                    return null;
-                },
-                false);
+        Future<Void> unused = largeRequests
+                .executeBlocking(
+                        () -> {
+                            task.run();
+                            return (Void) null;
+                        },
+                        false)
+                .onFailure(FatalErrors::check);
     }
 
     private Client client(Channel channel, InetSocketAddress remote, @Nullable SslHandler tls, Future<Void> closed) {

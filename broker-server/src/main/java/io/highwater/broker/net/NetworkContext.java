@@ -11,6 +11,7 @@ import io.highwater.controlplane.quota.ClientQuotas;
  *
  * @param sockets the settings of connections
  * @param memory limits the memory of requests
+ * @param costs limits the heap that they become
  * @param connections limits the number of connections
  * @param clientRates what clients with a quota use
  * @param metrics the network metrics
@@ -20,6 +21,7 @@ import io.highwater.controlplane.quota.ClientQuotas;
 public record NetworkContext(
         SocketSettings sockets,
         MemoryBudget memory,
+        CostAccount costs,
         ConnectionLimits connections,
         ClientRates clientRates,
         NetworkMetrics metrics,
@@ -29,6 +31,7 @@ public record NetworkContext(
     /** Adds the memory budget to the metrics. */
     public NetworkContext {
         metrics.watchMemory(memory::usedBytes, memory::limitBytes);
+        metrics.watchCosts(costs::usedBytes, costs::limitBytes);
     }
 
     /** Uses these quotas from now on. */

@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * milliseconds. Used on the event loop of the connection. Hot.
  */
 final class RequestDecoding {
-    /** Larger requests are decoded by a worker. Except Produce requests, whose records are not decoded. */
+    /** Larger requests go to a worker at once. Except Produce requests, whose records are not decoded. */
     static final int MAX_ON_LOOP_BYTES = 256 << 10;
 
     private final Connection connection;
@@ -33,25 +33,37 @@ final class RequestDecoding {
     }
 
     /** Passes the request to {@link Connection#take}, now or later. */
-    void decode(ByteBuf frame, long arrivalNanos) {
-        if (frame.readableBytes() > MAX_ON_LOOP_BYTES && frame.getShort(frame.readerIndex()) != ApiKeys.PRODUCE.id) {
+    void decode(ByteBuf frame, RequestCost cost, long arrivalNanos) {
+        boolean isLarge =
+                frame.readableBytes() > MAX_ON_LOOP_BYTES && frame.getShort(frame.readerIndex()) != ApiKeys.PRODUCE.id;
+        if (isLarge || !decodeOnLoop(frame, cost, arrivalNanos)) {
             isBusy = true;
-            workers.execute(() -> decodeOnWorker(frame, arrivalNanos));
-            return;
-        }
-        try {
-            connection.take(frame, reader.read(frame), arrivalNanos);
-        } catch (FrameException e) {
-            connection.refuse(frame, e);
+            cost.leaveLoop();
+            workers.execute(() -> decodeOnWorker(frame, cost, arrivalNanos));
         }
     }
 
-    private void decodeOnWorker(ByteBuf frame, long arrivalNanos) {
+    /** Returns false if the request has turned out to take too long. */
+    private boolean decodeOnLoop(ByteBuf frame, RequestCost cost, long arrivalNanos) {
+        try {
+            connection.take(frame, reader.read(frame, cost), cost, arrivalNanos);
+        } catch (FrameException e) {
+            cost.release();
+            if (cost.isLarge()) {
+                return false;
+            }
+            connection.refuse(frame, e);
+        }
+        return true;
+    }
+
+    private void decodeOnWorker(ByteBuf frame, RequestCost cost, long arrivalNanos) {
         Runnable next;
         try {
-            Request request = reader.read(frame);
-            next = () -> connection.take(frame, request, arrivalNanos);
+            Request request = reader.read(frame, cost);
+            next = () -> connection.take(frame, request, cost, arrivalNanos);
         } catch (FrameException e) {
+            cost.release();
             next = () -> connection.refuse(frame, e);
         }
         Runnable onLoop = next;
@@ -61,6 +73,7 @@ final class RequestDecoding {
             connection.decoder().resume();
         });
         if (!mayContinue) {
+            cost.release();
             connection.drop(frame);
         }
     }

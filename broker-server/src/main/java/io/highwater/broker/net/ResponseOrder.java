@@ -38,11 +38,13 @@ final class ResponseOrder {
         return oldest != null && oldest.isDone() ? requests.poll() : null;
     }
 
-    /** Releases all responses that are still waiting. */
+    /** Releases all responses that are still waiting, and tells the other requests that nobody waits for them. */
     void cleanUp() {
         for (InFlightRequest inFlight : requests) {
             if (inFlight.isDone()) {
                 LeasedRecords.releaseAll(inFlight.answer());
+            } else {
+                inFlight.onAbandoned();
             }
         }
         requests.clear();

@@ -3,6 +3,7 @@ package io.highwater.broker.net;
 import io.highwater.broker.metrics.NetworkMetrics;
 import io.highwater.broker.time.Clock;
 import io.highwater.wire.frame.EncodedResponse;
+import io.highwater.wire.frame.LimitException;
 import io.highwater.wire.frame.Request;
 import io.highwater.wire.frame.ResponseEncoder;
 import io.netty.channel.Channel;
@@ -61,6 +62,7 @@ final class ResponseWriter {
     /**
      * Writes all responses that can be sent now.
      *
+     * @throws LimitException if a response is too large
      * @throws IllegalStateException if a response cannot be encoded, which is a bug. The connection must be closed
      *     then, because the client would wait forever
      */
@@ -89,6 +91,8 @@ final class ResponseWriter {
                     request.answerHeaderVersion(),
                     answer,
                     request.answerVersion());
+        } catch (LimitException e) {
+            throw new LimitException(request.describe() + " failed: " + e.getMessage());
         } catch (RuntimeException e) {
             throw new IllegalStateException("the response to " + request.describe() + " cannot be encoded", e);
         }

@@ -1,11 +1,13 @@
 package io.highwater.broker.net;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
- * Limits the memory of responses that clients do not read. Above the limit, the connection that stopped reading first
- * is closed, unless it is the only one. Records of fetches do not count, because they are in files. Any thread.
+ * Limits the memory of responses that clients do not read. Above the limit, the connections that stopped reading first
+ * are closed, except the last one. Records of fetches do not count, because they are in files. Any thread.
  */
 final class UnreadResponses {
     private final long limitBytes;
@@ -25,18 +27,17 @@ final class UnreadResponses {
      * @param close closes the connection and identifies it here; called at most once, on any thread
      */
     void add(Runnable close, long sizeBytes) {
-        Runnable slowest = null;
+        List<Runnable> slowest = new ArrayList<>();
         synchronized (this) {
             bytes += sizeBytes;
             unread.merge(close, sizeBytes, Long::sum);
-            if (bytes > limitBytes && unread.size() > 1) {
-                slowest = unread.keySet().iterator().next();
-                forget(slowest);
+            while (bytes > limitBytes && unread.size() > 1) {
+                Runnable first = unread.keySet().iterator().next();
+                forget(first);
+                slowest.add(first);
             }
         }
-        if (slowest != null) {
-            slowest.run();
-        }
+        slowest.forEach(Runnable::run);
     }
 
     /** The client has read almost everything, or has disconnected. */

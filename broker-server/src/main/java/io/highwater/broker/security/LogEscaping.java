@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes logback's patterns escape line breaks and other control characters in messages, also in those of exceptions. So
- * no text of a client can forge a log line, whichever class or library logs it.
+ * no text of a client can forge a log line or make it endless, whichever class or library logs it.
  */
 public final class LogEscaping {
     /** Loggers with messages of several lines, and no text of clients: the summary of a start, the stack of a stall. */
@@ -30,6 +30,9 @@ public final class LogEscaping {
 
     /** Control characters but the tab, separators of lines, and invisible characters, which can reorder text. */
     private static final Pattern UNSAFE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}&&[^\\t]]");
+
+    /** A longer message loses its middle. */
+    public static final int MAX_LENGTH = 8_000;
 
     private LogEscaping() {}
 
@@ -44,9 +47,16 @@ public final class LogEscaping {
     private static @Nullable String escape(@Nullable String text) {
         return text == null
                 ? null
-                : UNSAFE.matcher(text)
+                : UNSAFE.matcher(shortened(text))
                         .replaceAll(found ->
                                 Matcher.quoteReplacement(escape(found.group().codePointAt(0))));
+    }
+
+    private static String shortened(String text) {
+        return text.length() <= MAX_LENGTH
+                ? text
+                : text.substring(0, MAX_LENGTH / 2) + " [" + (text.length() - MAX_LENGTH) + " characters left out] "
+                        + text.substring(text.length() - MAX_LENGTH / 2);
     }
 
     private static String escape(int character) {

@@ -22,6 +22,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NetworkFixture implements AutoCloseable {
     static final long LIMIT_BYTES = 1 << 20;
+    static final long COST_LIMIT_BYTES = 64 << 20;
     static final long DAY_MS = 24 * SkippingClock.HOUR_MS;
 
     /** Kafka's sizes, and timeouts that end only if the test skips time. */
@@ -52,6 +55,7 @@ final class NetworkFixture implements AutoCloseable {
     final Vertx vertx;
     final Metrics metrics = new Metrics(1, Dialects.usual());
     final MemoryBudget memory = new MemoryBudget(LIMIT_BYTES);
+    final CostAccount costs = new CostAccount(COST_LIMIT_BYTES);
     final ConnectionLimits connections = new ConnectionLimits(ConnectionLimits.Limits.none(), Integer.MAX_VALUE);
     final ClientRates clientRates = new ClientRates(new QuotaWindows(2, 1));
     final LogLines log = new LogLines(Connection.class.getName());
@@ -61,6 +65,7 @@ final class NetworkFixture implements AutoCloseable {
     final int port;
     final TestSecurity security;
 
+    private final Queue<Promise<@Nullable ApiMessage>> promises = new ConcurrentLinkedQueue<>();
     private final List<WireClient> clients = new ArrayList<>();
 
     /** A request that waits for the test to answer it. */
@@ -110,6 +115,7 @@ final class NetworkFixture implements AutoCloseable {
                 new NetworkContext(
                         sockets,
                         memory,
+                        costs,
                         connections,
                         clientRates,
                         metrics.network(),
@@ -120,6 +126,7 @@ final class NetworkFixture implements AutoCloseable {
 
     private Future<@Nullable ApiMessage> ask(ApiRequest request, ApiMessage body) {
         Promise<@Nullable ApiMessage> promise = Promise.promise();
+        promises.add(promise);
         calls.add(new Call(request, promise, Thread.currentThread()));
         return promise.future();
     }
@@ -179,8 +186,8 @@ final class NetworkFixture implements AutoCloseable {
         }
         await("memory released, connections closed").until(() -> {
             // Requests that a client sent before it disconnected are still handled.
-            calls.forEach(call -> call.promise.tryComplete(null));
-            return memory.usedBytes() == 0 && connections.open() == 0;
+            promises.forEach(promise -> promise.tryComplete(null));
+            return memory.usedBytes() == 0 && costs.usedBytes() == 0 && connections.open() == 0;
         });
         wait(listener.close());
         security.close();

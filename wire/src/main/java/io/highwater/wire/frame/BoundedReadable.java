@@ -1,37 +1,34 @@
 package io.highwater.wire.frame;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
- * Reads the fields of a request and counts the heap that they take. A frame of tiny elements (100 MB of empty topic
- * names would become gigabytes of objects) is refused half-way instead of exhausting the broker's heap. Byte arrays and
- * records are not counted: they take no more than they took on the wire.
- *
- * <p>The counted sizes are rough and a little low, but proportional to the real ones. Hot.
+ * Reads the fields of a request, and counts the heap that they become: the decoded objects, the work on each, and its
+ * part of the response. A frame of tiny elements (100 MB of empty topic names would become gigabytes of objects) is
+ * refused half-way. Records are not counted: they stay in the frame. Hot.
  */
 final class BoundedReadable implements Readable {
-    /**
-     * Heap for the decoded fields of one request, in bytes by our rough count. 16 MiB is three times what a fetch of
-     * 100 000 partitions needs.
-     */
-    static final int MAX_COST_BYTES = 16 << 20;
+    private static final int SCALAR_COST_BYTES = 64;
+    private static final int OBJECT_COST_BYTES = 256;
 
-    private static final int SCALAR_COST_BYTES = 8;
-    private static final int OBJECT_COST_BYTES = 56;
+    /** Text is decoded, copied into keys or errors, and encoded again. */
+    private static final int COST_PER_BYTE = 4;
+
+    /** A byte that is not UTF-8 is written as a replacement character of this size. */
+    private static final int REPLACEMENT_BYTES = 3;
 
     private final ByteBuffer bytes;
-    private int budgetBytes;
+    private final RequestRoom room;
+    private long costBytes;
+    private long grantedBytes;
     private boolean handedOutSlices;
 
-    BoundedReadable(ByteBuffer bytes) {
-        this(bytes, MAX_COST_BYTES);
-    }
-
-    private BoundedReadable(ByteBuffer bytes, int budgetBytes) {
+    BoundedReadable(ByteBuffer bytes, RequestRoom room) {
         this.bytes = bytes;
-        this.budgetBytes = budgetBytes;
+        this.room = room;
     }
 
     /** Whether anything that was read is a view of the bytes rather than a copy. */
@@ -39,13 +36,9 @@ final class BoundedReadable implements Readable {
         return handedOutSlices;
     }
 
-    /**
-     * The generated readers refuse a collection with more elements than this, before they allocate it: no more than
-     * there are bytes left, and no more than the budget allows.
-     */
     @Override
     public int remaining() {
-        return Math.min(bytes.remaining(), budgetBytes / SCALAR_COST_BYTES);
+        return bytes.remaining();
     }
 
     @Override
@@ -98,11 +91,22 @@ final class BoundedReadable implements Readable {
 
     @Override
     public byte[] readArray(int sizeBytes) {
-        spend(OBJECT_COST_BYTES);
         requireRemaining(sizeBytes);
+        spend(OBJECT_COST_BYTES + (long) COST_PER_BYTE * sizeBytes);
         byte[] array = new byte[sizeBytes];
         bytes.get(array);
         return array;
+    }
+
+    /** Refuses text that could not be written again: it would spoil each response and record that contains it. */
+    @Override
+    public String readString(int sizeBytes) {
+        String text = new String(readArray(sizeBytes), StandardCharsets.UTF_8);
+        if (sizeBytes > Short.MAX_VALUE / REPLACEMENT_BYTES
+                && text.getBytes(StandardCharsets.UTF_8).length > Short.MAX_VALUE) {
+            throw new IllegalArgumentException("a string of " + sizeBytes + " bytes is not UTF-8");
+        }
+        return text;
     }
 
     @Override
@@ -115,9 +119,17 @@ final class BoundedReadable implements Readable {
         return slice;
     }
 
+    /** Goes past a field. A negative size stands for null. */
+    void skip(int sizeBytes) {
+        if (sizeBytes > 0) {
+            requireRemaining(sizeBytes);
+            bytes.position(bytes.position() + sizeBytes);
+        }
+    }
+
     @Override
     public Readable slice() {
-        return new BoundedReadable(bytes.slice(), budgetBytes);
+        return new BoundedReadable(bytes.slice(), cost -> room.growTo(costBytes + cost) - costBytes);
     }
 
     private void requireRemaining(int sizeBytes) {
@@ -127,10 +139,15 @@ final class BoundedReadable implements Readable {
         }
     }
 
-    private void spend(int costBytes) {
-        budgetBytes -= costBytes;
-        if (budgetBytes < 0) {
-            throw new IllegalArgumentException("more elements than one request may hold");
+    /** @throws LimitException if the request may not cost so much more */
+    void spend(long moreBytes) {
+        costBytes += moreBytes;
+        if (costBytes > grantedBytes) {
+            if (costBytes > RequestReader.MAX_COST_BYTES) {
+                throw new LimitException("its fields would become over " + (RequestReader.MAX_COST_BYTES >> 20)
+                        + " MiB of heap, the limit for one request");
+            }
+            grantedBytes = Math.min(RequestReader.MAX_COST_BYTES, room.growTo(costBytes));
         }
     }
 }

@@ -16,7 +16,9 @@ public final class FrameException extends Exception {
         /** A known API in a version that this listener does not answer. */
         UNSUPPORTED_VERSION,
         /** The bytes do not form the message that the header announces. */
-        MALFORMED
+        MALFORMED,
+        /** The request would become more heap or work than it may have. */
+        TOO_COSTLY
     }
 
     private final Reason reason;

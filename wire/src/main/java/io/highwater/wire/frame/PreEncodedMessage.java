@@ -3,9 +3,9 @@ package io.highwater.wire.frame;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.MessageSizeAccumulator;
-import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;
@@ -26,10 +26,18 @@ public final class PreEncodedMessage implements ApiMessage {
         this.bytes = bytes;
     }
 
-    /** Encodes the message, which takes long for a large one: not for an event loop. */
+    /**
+     * Encodes the message, which takes long for a large one: not for an event loop.
+     *
+     * @throws LimitException if it is too large
+     */
     public static PreEncodedMessage of(ApiMessage message, short version) {
-        ByteBuffer written = MessageUtil.toByteBufferAccessor(message, version).buffer();
-        return new PreEncodedMessage(message, version, MessageUtil.byteBufferToArray(written));
+        ObjectSerializationCache cache = new ObjectSerializationCache();
+        MessageSizeAccumulator size = new MessageSizeAccumulator();
+        ResponseEncoder.addSize(message, size, cache, version);
+        byte[] bytes = new byte[size.totalSize()];
+        message.write(new ByteBufferAccessor(ByteBuffer.wrap(bytes)), cache, version);
+        return new PreEncodedMessage(message, version, bytes);
     }
 
     /** The message that was encoded. */

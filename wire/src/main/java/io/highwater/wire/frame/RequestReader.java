@@ -15,6 +15,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * {@link BoundedReadable} limits the heap that the other fields take. Stateless, so any thread may call.
  */
 public final class RequestReader {
+    /** The heap that one request may become. A fetch of 100,000 partitions costs a sixth of it. */
+    public static final int MAX_COST_BYTES = 256 << 20;
+
     private final ApiSupport support;
 
     /** A reader for a listener that answers these APIs. */
@@ -26,9 +29,9 @@ public final class RequestReader {
      * Reads header and body. The reference count and the indexes of the frame stay as they are.
      *
      * @param frame the bytes after the length
-     * @throws FrameException if this is not a request that can be answered
+     * @throws FrameException if this is not a request that can be answered, or {@code room} refuses it
      */
-    public Request read(ByteBuf frame) throws FrameException {
+    public Request read(ByteBuf frame, RequestRoom room) throws FrameException {
         int sizeBytes = frame.readableBytes();
         ByteBuffer bytes = frame.nioBuffer();
         if (sizeBytes < FrameDecoder.MIN_FRAME_BYTES) {
@@ -51,13 +54,18 @@ public final class RequestReader {
                     Reason.UNSUPPORTED_VERSION,
                     api.name + " v" + version + " is not answered, only v" + range.min() + " to v" + range.max());
         }
-        return parse(bytes, api, version, versionKnown);
+        return parse(bytes, room, api, version, versionKnown);
     }
 
-    private static Request parse(ByteBuffer bytes, ApiKeys api, short version, boolean versionKnown)
+    /** Like the method above, limited only by {@link #MAX_COST_BYTES}. */
+    public Request read(ByteBuf frame) throws FrameException {
+        return read(frame, RequestRoom.ANY);
+    }
+
+    private static Request parse(ByteBuffer bytes, RequestRoom room, ApiKeys api, short version, boolean versionKnown)
             throws FrameException {
         int sizeBytes = bytes.remaining();
-        BoundedReadable readable = new BoundedReadable(bytes);
+        BoundedReadable readable = new BoundedReadable(bytes, room);
         try {
             RequestHeaderData header = new RequestHeaderData(readable, api.requestHeaderVersion(version));
             if (header.clientId() == null) {
@@ -66,9 +74,18 @@ public final class RequestReader {
             if (!versionKnown) {
                 return new Request(header, api, new ApiVersionsRequestData(), false, false, sizeBytes);
             }
+            KeyedArrays.check(bytes, room, api, version);
             ApiMessage body = api.messageType.newRequest();
             body.read(readable, version);
+            if (api != ApiKeys.PRODUCE && api != ApiKeys.FETCH) {
+                ResponseKeys.check(body, readable);
+                readable.spend(CopiedGroupId.costBytes(body));
+            }
             return new Request(header, api, body, true, readable.handedOutSlices(), sizeBytes);
+        } catch (LimitException e) {
+            throw new FrameException(
+                    Reason.TOO_COSTLY,
+                    api.name + " v" + version + " of " + sizeBytes + " bytes is refused: " + e.getMessage());
         } catch (RuntimeException e) {
             // The generated readers pass on every exception of the buffer. All of them mean a malformed request.
             String why = e.getMessage() == null ? "it ends too early" : e.getMessage();

@@ -11,7 +11,29 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
  * between. Hot: one call for each response. Stateless.
  */
 public final class ResponseEncoder {
+    /** The max size of a response without its records: a quarter of the max heap, from 64 MiB to 1 GiB. */
+    static final long MAX_FIELD_BYTES =
+            Math.min(1L << 30, Math.max(64L << 20, Runtime.getRuntime().maxMemory() / 4));
+
     private ResponseEncoder() {}
+
+    /** @throws LimitException if the body or one of its strings is too large */
+    static void addSize(ApiMessage body, MessageSizeAccumulator size, ObjectSerializationCache cache, short version) {
+        try {
+            body.addSize(size, cache, version);
+        } catch (RuntimeException e) {
+            // An error message that quotes a name of the max length. The library has no type for this failure.
+            if (String.valueOf(e.getMessage()).endsWith("too long to be serialized")) {
+                throw new LimitException("its names are too long for its response: " + e.getMessage());
+            }
+            throw e;
+        }
+        // A size is negative if it has overflowed.
+        if (size.sizeExcludingZeroCopy() < 0 || size.sizeExcludingZeroCopy() > MAX_FIELD_BYTES) {
+            throw new LimitException("its response would have over " + (MAX_FIELD_BYTES >> 20)
+                    + " MiB without records, a quarter of the max heap; ask for less at once");
+        }
+    }
 
     /**
      * Encodes one response. Becomes the owner of every {@link LeasedRecords} in the body, also when it throws.
@@ -19,6 +41,7 @@ public final class ResponseEncoder {
      * @param allocator for the direct buffer of header and fields
      * @param headerVersion of the response header, as {@link Request#answerHeaderVersion()} says
      * @param version of the body, as {@link Request#answerVersion()} says
+     * @throws LimitException if the response is too large
      * @throws RuntimeException if the body cannot be written in this version, which is a bug of this broker
      */
     public static EncodedResponse encode(
@@ -29,7 +52,7 @@ public final class ResponseEncoder {
         ResponsePartsWriter writer = null;
         try {
             header.addSize(size, cache, headerVersion);
-            body.addSize(size, cache, version);
+            addSize(body, size, cache, version);
             writer = new ResponsePartsWriter(allocator.directBuffer(Integer.BYTES + size.sizeExcludingZeroCopy()));
             writer.writeInt(size.totalSize());
             header.write(writer, cache, headerVersion);

@@ -21,7 +21,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FrameDecoderTest {
     private static final int MAX_BYTES = 10_000;
 
-    private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
+    /** Without the leak detector, which wraps a random buffer now and then. */
+    private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true, true);
+
     private final List<Integer> asked = new ArrayList<>();
     private boolean open = true;
 

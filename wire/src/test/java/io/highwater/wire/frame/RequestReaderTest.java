@@ -12,6 +12,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -196,11 +197,24 @@ class RequestReaderTest {
 
     @Test
     void tinyElementsByTheMillionAreRefusedBeforeTheyFillTheHeap() {
-        int topics = 20_000_000;
+        int topics = 1_000_000;
         ByteBuf frame = Unpooled.buffer(topics * 2 + 100)
                 .writeBytes(Frames.header(ApiKeys.METADATA.id, 1))
                 .writeInt(topics)
                 .writeZero(topics * Short.BYTES);
+
+        assertThat(refusal(brokerReader, frame)).isEqualTo(Reason.TOO_COSTLY);
+    }
+
+    @Test
+    void textThatCouldNotBeWrittenAgainIsRefused() {
+        byte[] name = new byte[20_000];
+        Arrays.fill(name, (byte) 0xff);
+        ByteBuf frame = Unpooled.buffer()
+                .writeBytes(Frames.header(ApiKeys.METADATA.id, 1))
+                .writeInt(1)
+                .writeShort(name.length)
+                .writeBytes(name);
 
         assertThat(refusal(brokerReader, frame)).isEqualTo(Reason.MALFORMED);
     }

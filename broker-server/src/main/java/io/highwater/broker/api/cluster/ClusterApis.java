@@ -2,6 +2,7 @@ package io.highwater.broker.api.cluster;
 
 import io.highwater.broker.api.PartitionsPerRequest;
 import io.highwater.broker.api.RequestRouter;
+import io.highwater.broker.api.UnknownTopicIds;
 import io.highwater.controlplane.access.AccessRule;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
@@ -39,7 +40,8 @@ public final class ClusterApis {
         router.handle(
                         ApiKeys.METADATA,
                         MetadataRequestData.class,
-                        AccessRule.handlerAsks(),
+                        UnknownTopicIds.<MetadataRequestData>limit(services.controlPlane()::image)
+                                .and(AccessRule.handlerAsks()),
                         new MetadataHandler(services, autoCreation, leaderWait))
                 .handle(
                         ApiKeys.DESCRIBE_CLUSTER,
@@ -61,7 +63,12 @@ public final class ClusterApis {
                         CreatePartitionsRequestData.class,
                         AccessRule.controllerAsks(),
                         admission.ofPartitions(new CreatePartitionsHandler(forwarding, leaderWait)));
-        forward(router, ApiKeys.DELETE_TOPICS, DeleteTopicsRequestData.class, forwarding);
+        router.handle(
+                ApiKeys.DELETE_TOPICS,
+                DeleteTopicsRequestData.class,
+                UnknownTopicIds.<DeleteTopicsRequestData>limit(services.controlPlane()::image)
+                        .and(AccessRule.controllerAsks()),
+                new ForwardHandler<>(forwarding));
         PartitionsPerRequest named = new PartitionsPerRequest(services.controlPlane()::image);
         router.handle(
                         ApiKeys.ELECT_LEADERS,

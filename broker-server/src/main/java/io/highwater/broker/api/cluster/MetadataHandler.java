@@ -11,6 +11,7 @@ import io.highwater.controlplane.access.AuthorizedOperations;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +80,9 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
     public Future<@Nullable ApiMessage> handle(ApiRequest request, MetadataRequestData body) {
         Optional<String> wrong = whatIsWrong(request.version(), body);
         if (wrong.isPresent()) {
+            Set<String> named = new HashSet<>();
+            // The response keys its topics by name, and is slow for many equal ones.
+            body.setTopics(body.topics().stream().filter(topic -> named.add(String.valueOf(topic.name()))).toList());
             return Future.succeededFuture(new MetadataRequest(body, request.version())
                     .getErrorResponse(0, new InvalidRequestException(wrong.get()))
                     .data());

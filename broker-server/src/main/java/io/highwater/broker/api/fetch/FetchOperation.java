@@ -326,6 +326,7 @@ final class FetchOperation {
         if (moved != null) {
             var unused = moved.thenRun(delayed::wake);
         }
+        request.whenAbandoned().accept(delayed::wake);
         if (FetchRequest.isValidBrokerId(replicaId)) {
             // This is how a follower says that it wants to fetch more partitions.
             request.whenFollowed().accept(delayed::wake);

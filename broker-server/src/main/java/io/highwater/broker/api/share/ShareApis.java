@@ -26,6 +26,9 @@ public final class ShareApis {
                         ApiKeys.SHARE_FETCH,
                         ShareFetchRequestData.class,
                         named.limit(ShareFetchRequestData::topics, ShareFetchRequestData.FetchTopic::partitions)
+                                .and(named.limit(
+                                        ShareFetchRequestData::forgottenTopicsData,
+                                        ShareFetchRequestData.ForgottenTopic::partitions))
                                 .and(toRead(ShareFetchRequestData::groupId)),
                         new ShareFetchHandler(services))
                 .handle(

@@ -1,0 +1,82 @@
+package io.highwater.wire.frame;
+
+import java.util.Arrays;
+
+/**
+ * Estimates the work of Kafka's keyed collections. They probe linearly, and each removal, also when they grow, moves all
+ * later neighbours again. So the work is cubic in the number of keys with one hash code: 2,000 take seconds.
+ */
+final class HashCrowding {
+    /** The highest capacity with which a reader begins a collection. It grows when it is half full. */
+    private static final int READER_CAPACITY = 2_001;
+
+    /** The first capacity of a collection in a response. */
+    private static final int LEAST_CAPACITY = 5;
+
+    /** Fewer keys are harmless. */
+    static final int MIN_CHECKED = 32;
+
+    /** So many probes count as one byte of a request's cost: they take about as long as the work on that byte. */
+    private static final int PROBES_PER_BYTE = 5;
+
+    /** Counting ends here. */
+    private static final long MAX_PROBES = (long) PROBES_PER_BYTE * RequestReader.MAX_COST_BYTES;
+
+    private static final int EMPTY = -1;
+
+    private HashCrowding() {}
+
+    /** Adds to a request's cost what it takes to read keys with these hash codes, and to remove them. */
+    static void ofRequest(int[] hashCodes, BoundedReadable cost) {
+        add(hashCodes, Math.min(2 * hashCodes.length + 1, READER_CAPACITY), cost);
+    }
+
+    /** The same for keys that are added to a response. */
+    static void ofResponse(int[] hashCodes, BoundedReadable cost) {
+        if (hashCodes.length >= MIN_CHECKED) {
+            add(hashCodes, LEAST_CAPACITY, cost);
+        }
+    }
+
+    private static void add(int[] hashCodes, int firstCapacity, BoundedReadable cost) {
+        int capacity = firstCapacity;
+        long probes = toEmpty(hashCodes, capacity);
+        while (capacity / 2 < hashCodes.length && probes <= MAX_PROBES) {
+            capacity = 2 * capacity + 1;
+            probes += toEmpty(hashCodes, capacity);
+        }
+        try {
+            cost.spend(probes / PROBES_PER_BYTE);
+        } catch (LimitException e) {
+            throw new LimitException("its " + hashCodes.length
+                    + " keys are equal or have similar hash codes, which counts as heap: " + e.getMessage());
+        }
+    }
+
+    /** The probes to remove each key from a table that is as full as it gets. */
+    private static long toEmpty(int[] hashCodes, int capacity) {
+        int[] displacements = new int[capacity];
+        Arrays.fill(displacements, EMPTY);
+        long probes = 0;
+        for (int i = 0; i < Math.min(hashCodes.length, capacity / 2); i++) {
+            int slot = (hashCodes[i] & Integer.MAX_VALUE) % capacity;
+            int displacement = 0;
+            for (; displacements[slot] != EMPTY; displacement++) {
+                slot = slot + 1 == capacity ? 0 : slot + 1;
+            }
+            displacements[slot] = displacement;
+            // It is moved once for each key that it had to pass.
+            probes += (long) displacement * displacement / 2;
+            if (probes > MAX_PROBES) {
+                return probes;
+            }
+        }
+        probes = 0;
+        long before = 0;
+        for (int displacement : displacements) {
+            probes += displacement == EMPTY ? 0 : before * (1 + displacement / 2);
+            before = displacement == EMPTY ? 0 : before + 1;
+        }
+        return probes;
+    }
+}
