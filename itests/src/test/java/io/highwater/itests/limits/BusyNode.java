@@ -1,0 +1,330 @@
+package io.highwater.itests.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.tools.attach.VirtualMachine;
+import io.highwater.itests.Clients;
+import io.highwater.itests.NodeProcess;
+import io.highwater.itests.Ports;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import javax.management.remote.JMXConnector;
+import javax.management.remote.JMXConnectorFactory;
+import javax.management.remote.JMXServiceURL;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.SyncGroupResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+
+/** A node with a heap of 256 MiB, logins and ACLs. Each kind of name has an example with a lot of state behind it. */
+final class BusyNode implements AutoCloseable {
+    static final String ALL_RIGHTS = "admin";
+    static final String NO_RIGHTS = "nobody";
+    static final String TOPIC = "wide";
+    static final int PARTITIONS = 200;
+    static final String TRANSACTION = "open";
+
+    private static final String SMALL_TOPIC = "small";
+    private static final Pattern NO_REQUESTS = Pattern.compile("\nhighwater_network_request_heap_bytes\\S* 0(\\.0)?\n");
+    private static final String TOKEN = "a-token-for-this-test";
+    private static final int HOUR_MS = 3_600_000;
+    private static final String LOGIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
+
+    /** For clients, of the controller, and for HTTP. */
+    final List<Integer> ports = Ports.free(3);
+
+    private final HttpClient http = HttpClient.newHttpClient();
+    private final Path directory;
+    private final NodeProcess process;
+    private final Admin admin;
+    private final KafkaProducer<String, String> producer;
+    private Uuid topicId;
+
+    /** Does not start it. */
+    BusyNode(Path directory) {
+        this.directory = directory;
+        process = new NodeProcess(directory, "-Xmx256m", "-XX:+ExitOnOutOfMemoryError");
+        admin = Admin.create(Map.copyOf(bystander()));
+        producer = Clients.producer(address(), bystander());
+    }
+
+    static String groupFor(ApiKeys api) {
+        return List.of("Streams", "Share", "Consumer").stream()
+                .filter(api.name::contains)
+                .findAny()
+                .orElse("Classic");
+    }
+
+    void start() throws Exception {
+        String users = LOGIN + " username=\"node\" password=\"node\" user_node=\"node\" user_admin=\"admin\""
+                + " user_nobody=\"nobody\" user_bystander=\"bystander\";";
+        process.startHighwater(Files.writeString(directory.resolve("server.properties"), """
+            process.roles=broker,controller
+            node.id=1
+            listeners=CLIENTS://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d
+            listener.security.protocol.map=CLIENTS:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT
+            inter.broker.listener.name=CLIENTS
+            controller.listener.names=CONTROLLER
+            controller.quorum.voters=1@127.0.0.1:%2$d
+            sasl.enabled.mechanisms=PLAIN
+            sasl.mechanism.inter.broker.protocol=PLAIN
+            sasl.mechanism.controller.protocol=PLAIN
+            listener.name.clients.plain.sasl.jaas.config=%4$s
+            listener.name.controller.plain.sasl.jaas.config=%4$s
+            authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+            super.users=User:node;User:admin;User:bystander
+            auto.create.topics.enable=false
+            offsets.topic.replication.factor=1
+            offsets.topic.num.partitions=4
+            transaction.state.log.replication.factor=1
+            transaction.state.log.min.isr=1
+            transaction.state.log.num.partitions=2
+            transaction.max.timeout.ms=%5$d
+            share.coordinator.state.topic.replication.factor=1
+            share.coordinator.state.topic.min.isr=1
+            share.coordinator.state.topic.num.partitions=2
+            group.initial.rebalance.delay.ms=0
+            group.streams.initial.rebalance.delay.ms=0
+            group.max.session.timeout.ms=%5$d
+            group.consumer.session.timeout.ms=%5$d
+            group.consumer.max.session.timeout.ms=%5$d
+            group.share.session.timeout.ms=%5$d
+            group.share.max.session.timeout.ms=%5$d
+            group.streams.session.timeout.ms=%5$d
+            group.streams.max.session.timeout.ms=%5$d
+            highwater.http.port=%6$d
+            highwater.http.token=%7$s
+            log.dirs=%3$s
+            """.formatted(
+                        ports.get(0), ports.get(1), directory.resolve("data"), users, HOUR_MS, ports.get(2), TOKEN)));
+        await().atMost(Duration.ofSeconds(90))
+                .until(() -> process.console().contains("serves after") || !process.isRunning());
+        assertThat(process.isRunning()).as(process.console()).isTrue();
+        var created = admin.createTopics(
+                List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1), new NewTopic(SMALL_TOPIC, 1, (short) 1)));
+        created.all().get();
+        topicId = created.topicId(TOPIC).get();
+        commitOffsets();
+        openTransaction();
+        try (RawConnection raw = new RawConnection(ports.get(0), ALL_RIGHTS)) {
+            joinGroups(raw);
+            writeAsManyProducers(raw);
+        }
+    }
+
+    Uuid topicId() {
+        return topicId;
+    }
+
+    /** A write, a commit, and a request that goes to the controller. */
+    void assertBystanderIsServed() throws Exception {
+        assertAlive();
+        producer.send(new ProducerRecord<>(SMALL_TOPIC, "value")).get();
+        admin.alterConsumerGroupOffsets(
+                        "bystander", Map.of(new TopicPartition(SMALL_TOPIC, 0), new OffsetAndMetadata(0)))
+                .all()
+                .get();
+        admin.createTopics(List.of(new NewTopic("other", 1, (short) 1)), new CreateTopicsOptions().validateOnly(true))
+                .all()
+                .get();
+    }
+
+    /** Until the work on all large requests has ended. */
+    void awaitNoRequests() {
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(2) + "/metrics"))
+                .header("Authorization", "Bearer " + TOKEN)
+                .build();
+        await("the requests of closed connections end")
+                .atMost(Duration.ofSeconds(90))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(200))
+                .until(() -> NO_REQUESTS
+                        .matcher(http.send(request, HttpResponse.BodyHandlers.ofString())
+                                .body())
+                        .find());
+    }
+
+    void assertAlive() {
+        if (!process.isRunning()) {
+            throw new AssertionError("the node has ended:\n" + endOfLog());
+        }
+    }
+
+    String endOfLog() {
+        String log = process.console();
+        return log.substring(Math.max(0, log.length() - 2_000));
+    }
+
+    long logBytes() throws IOException {
+        return Files.size(directory.resolve("console.log"));
+    }
+
+    /** After a full collection. */
+    long heapBytes() throws Exception {
+        VirtualMachine jvm = VirtualMachine.attach(Long.toString(process.pid()));
+        try (JMXConnector jmx = JMXConnectorFactory.connect(new JMXServiceURL(jvm.startLocalManagementAgent()))) {
+            MemoryMXBean memory =
+                    ManagementFactory.getPlatformMXBean(jmx.getMBeanServerConnection(), MemoryMXBean.class);
+            memory.gc();
+            return memory.getHeapMemoryUsage().getUsed();
+        } finally {
+            jvm.detach();
+        }
+    }
+
+    @Override
+    public void close() {
+        producer.close(Duration.ZERO);
+        admin.close(Duration.ZERO);
+        process.close();
+    }
+
+    private String address() {
+        return "127.0.0.1:" + ports.get(0);
+    }
+
+    private Map<String, String> bystander() {
+        return new HashMap<>(Map.of(
+                "bootstrap.servers", address(),
+                "reconnect.backoff.max.ms", "100",
+                "linger.ms", "0",
+                "security.protocol", "SASL_PLAINTEXT",
+                "sasl.mechanism", "PLAIN",
+                "sasl.jaas.config", LOGIN + " username=\"bystander\" password=\"bystander\";"));
+    }
+
+    private void commitOffsets() throws Exception {
+        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+        for (int i = 0; i < PARTITIONS; i++) {
+            offsets.put(new TopicPartition(TOPIC, i), new OffsetAndMetadata(0, "x".repeat(4_000)));
+        }
+        admin.alterConsumerGroupOffsets(groupFor(ApiKeys.OFFSET_FETCH), offsets)
+                .all()
+                .get();
+    }
+
+    private void openTransaction() {
+        Map<String, String> settings = bystander();
+        settings.put("transactional.id", TRANSACTION);
+        settings.put("transaction.timeout.ms", Integer.toString(HOUR_MS));
+        KafkaProducer<String, String> open = Clients.producer(address(), settings);
+        try {
+            open.initTransactions();
+            open.beginTransaction();
+            for (int i = 1; i < PARTITIONS; i++) {
+                var unused = open.send(new ProducerRecord<>(TOPIC, i, null, "value"));
+            }
+            open.flush();
+        } finally {
+            open.close(Duration.ZERO);
+        }
+    }
+
+    private void joinGroups(RawConnection raw) throws IOException {
+        List<String> names = IntStream.range(0, 2_000)
+                .mapToObj(i -> i == 0 ? TOPIC : "absent-" + i)
+                .toList();
+        var classic = new JoinGroupRequestData()
+                .setGroupId(groupFor(ApiKeys.DESCRIBE_GROUPS))
+                .setProtocolType("any")
+                .setSessionTimeoutMs(HOUR_MS)
+                .setRebalanceTimeoutMs(HOUR_MS);
+        classic.protocols()
+                .add(new JoinGroupRequestData.JoinGroupRequestProtocol()
+                        .setName("any")
+                        .setMetadata(new byte[300_000]));
+        JoinGroupResponseData joined = raw.call(classic, 3);
+        SyncGroupResponseData synced = raw.call(
+                new SyncGroupRequestData()
+                        .setGroupId(classic.groupId())
+                        .setMemberId(joined.memberId())
+                        .setGenerationId(joined.generationId()),
+                3);
+        ConsumerGroupHeartbeatResponseData consumer = raw.call(
+                new ConsumerGroupHeartbeatRequestData()
+                        .setGroupId(groupFor(ApiKeys.CONSUMER_GROUP_DESCRIBE))
+                        .setMemberId("first")
+                        .setRebalanceTimeoutMs(HOUR_MS)
+                        .setSubscribedTopicNames(names)
+                        .setTopicPartitions(List.of()),
+                1);
+        ShareGroupHeartbeatResponseData share = raw.call(
+                new ShareGroupHeartbeatRequestData()
+                        .setGroupId(groupFor(ApiKeys.SHARE_FETCH))
+                        .setMemberId("first")
+                        .setSubscribedTopicNames(names),
+                1);
+        StreamsGroupHeartbeatResponseData streams = raw.call(
+                new StreamsGroupHeartbeatRequestData()
+                        .setGroupId(groupFor(ApiKeys.STREAMS_GROUP_DESCRIBE))
+                        .setMemberId("first")
+                        .setProcessId("first")
+                        .setRebalanceTimeoutMs(HOUR_MS)
+                        .setActiveTasks(List.of())
+                        .setStandbyTasks(List.of())
+                        .setWarmupTasks(List.of())
+                        .setTopology(new StreamsGroupHeartbeatRequestData.Topology()
+                                .setSubtopologies(IntStream.range(0, 1_000)
+                                        .mapToObj(i -> new StreamsGroupHeartbeatRequestData.Subtopology()
+                                                .setSubtopologyId(Integer.toString(i))
+                                                .setSourceTopics(List.of(SMALL_TOPIC)))
+                                        .toList())),
+                0);
+        assertThat(List.of(synced.errorCode(), consumer.errorCode(), share.errorCode(), streams.errorCode()))
+                .containsOnly((short) 0);
+    }
+
+    private void writeAsManyProducers(RawConnection raw) throws IOException {
+        for (int id = 10_000; id < 10_300; id++) {
+            var request = new ProduceRequestData().setAcks((short) 1).setTimeoutMs(HOUR_MS);
+            request.topicData()
+                    .add(new ProduceRequestData.TopicProduceData()
+                            .setName(TOPIC)
+                            .setPartitionData(List.of(new ProduceRequestData.PartitionProduceData()
+                                    .setRecords(MemoryRecords.withIdempotentRecords(
+                                            Compression.NONE, id, (short) 0, 0, new SimpleRecord(new byte[1]))))));
+            ProduceResponseData response = raw.call(request, 9);
+            assertThat(response.responses()
+                            .iterator()
+                            .next()
+                            .partitionResponses()
+                            .get(0)
+                            .errorCode())
+                    .isZero();
+        }
+    }
+}
