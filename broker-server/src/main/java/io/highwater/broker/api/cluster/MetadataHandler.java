@@ -82,7 +82,9 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
         if (wrong.isPresent()) {
             Set<String> named = new HashSet<>();
             // The response keys its topics by name, and is slow for many equal ones.
-            body.setTopics(body.topics().stream().filter(topic -> named.add(String.valueOf(topic.name()))).toList());
+            body.setTopics(body.topics().stream()
+                    .filter(topic -> named.add(String.valueOf(topic.name())))
+                    .toList());
             return Future.succeededFuture(new MetadataRequest(body, request.version())
                     .getErrorResponse(0, new InvalidRequestException(wrong.get()))
                     .data());
