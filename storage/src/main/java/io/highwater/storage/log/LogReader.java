@@ -4,6 +4,7 @@ import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.DamageWatcher;
 import io.highwater.storage.damage.RepeatedReads;
 import io.highwater.storage.segment.AbortedTxn;
+import io.highwater.storage.segment.BatchIterator;
 import io.highwater.storage.segment.LogSlice;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentLease;
@@ -138,7 +139,7 @@ final class LogReader {
     /** The offset behind the last whole batch of a slice, from the headers; -1 if it has none. */
     private static long endOffsetOf(LogSlice slice) throws IOException {
         long end = -1;
-        for (RecordBatch batch : MemoryRecords.readableRecords(slice.view()).batches()) {
+        for (RecordBatch batch : BatchIterator.over(MemoryRecords.readableRecords(slice.view()))) {
             end = Math.max(end, batch.nextOffset());
         }
         return end;

@@ -3,6 +3,7 @@ package io.highwater.storage.log;
 import io.highwater.storage.damage.SegmentBytes;
 import io.highwater.storage.damage.SegmentWalk;
 import io.highwater.storage.damage.StoredBatch;
+import io.highwater.storage.segment.BatchIterator;
 import io.highwater.storage.segment.LogSlice;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentLease;
@@ -48,8 +49,7 @@ final class SegmentBatches {
             }
             slice = lease.read(start, Integer.MAX_VALUE, end, true);
             if (slice != null && !slice.isEmpty()) {
-                for (RecordBatch batch :
-                        MemoryRecords.readableRecords(slice.view()).batches()) {
+                for (RecordBatch batch : BatchIterator.over(MemoryRecords.readableRecords(slice.view()))) {
                     if (wanted.test(batch)) {
                         return true;
                     }

@@ -6,6 +6,7 @@ import io.highwater.storage.log.AppendOrigin;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.log.PreparedBatch;
 import io.highwater.storage.log.ValidatedRecords;
+import io.highwater.storage.segment.BatchIterator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
@@ -52,7 +53,7 @@ public final class BatchValidator {
     public ValidatedRecords validate(
             MemoryRecords records, LogSettings settings, AppendOrigin origin, long nowMs, ValidationBudget budget) {
         try {
-            Iterator<MutableRecordBatch> batches = records.batches().iterator();
+            Iterator<MutableRecordBatch> batches = new BatchIterator(records);
             if (!batches.hasNext()) {
                 return refused("the records hold no complete batch");
             }

@@ -15,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
@@ -113,6 +114,14 @@ class FindingDamageTest {
         damaged.crash(END, () -> damaged.cut(END, (int) Files.size(damaged.file(END, ".log")) - 1));
 
         assertThat(damaged.log.logEndOffset()).isEqualTo(END);
+    }
+
+    @Test
+    void aLengthThatOverflowsIsCorruptForAProducer() {
+        MemoryRecords records = LogFixture.records(NOW, "value");
+        records.buffer().putInt(8, Integer.MAX_VALUE);
+
+        assertThat(damaged.fixture.append(damaged.log, 4, records).error()).isEqualTo(Errors.CORRUPT_MESSAGE);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.highwater.tiering.read;
 
 import io.highwater.storage.codec.FirstOffset;
 import io.highwater.storage.segment.BatchHeader;
+import io.highwater.storage.segment.BatchIterator;
 import io.highwater.tiering.access.RemoteStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -61,7 +62,7 @@ record Range(int position, ByteBuffer batches, long startOffset, long endOffset,
         long end = segment.startOffset();
         int sizeBytes = 0;
         try {
-            for (RecordBatch batch : MemoryRecords.readableRecords(bytes).batches()) {
+            for (RecordBatch batch : BatchIterator.over(MemoryRecords.readableRecords(bytes))) {
                 batch.ensureValid();
                 long first = FirstOffset.of(batch);
                 int next = sizeBytes + batch.sizeInBytes();

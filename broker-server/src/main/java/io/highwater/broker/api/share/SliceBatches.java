@@ -3,6 +3,7 @@ package io.highwater.broker.api.share;
 import io.highwater.coordination.delivery.LogBatches;
 import io.highwater.storage.codec.FirstOffset;
 import io.highwater.storage.segment.AbortedTxn;
+import io.highwater.storage.segment.BatchIterator;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,7 @@ final class SliceBatches implements LogBatches {
      */
     SliceBatches(ByteBuffer slice, long endOffset, @Nullable List<AbortedTxn> aborted) {
         this.slice = slice.slice();
-        this.batches = MemoryRecords.readableRecords(slice.slice()).batchIterator();
+        this.batches = new BatchIterator(MemoryRecords.readableRecords(slice.slice()));
         this.copy = new byte[Math.min(COPY_BYTES, slice.remaining())];
         this.endOffset = endOffset;
         this.abortedByProducer = aborted == null || aborted.isEmpty()

@@ -31,6 +31,11 @@ class SliceBatchesTest {
     }
 
     @Test
+    void itEndsBeforeALengthThatOverflows() {
+        assertThat(offsets(batches(1).putInt(8, Integer.MAX_VALUE))).isEmpty();
+    }
+
+    @Test
     void aFileThatIsCutWithinABatchDoesNotKillTheProcess(@TempDir Path directory) throws IOException {
         try (FileChannel file = FileChannel.open(directory.resolve("segment"), CREATE, READ, WRITE)) {
             int sizeBytes = file.write(batches(2));
