@@ -8,14 +8,19 @@ import io.highwater.controlplane.quorum.StaticConfig;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides with which voters a controller's empty directory is formatted. The directory cannot tell a new cluster from a
  * new disk. So it begins a quorum only if the user says so or its settings show no other controller, and never if a quorum
- * is found: a flag or variable may be left over from the first start.
+ * is found: a flag or variable may be left over from the first start. If the node's other directories show that its
+ * cluster is not new, silent controllers are no proof that there is no quorum.
  */
 final class FirstVoters {
+    /** Where the steps for a lost metadata log are. */
+    static final String MANUAL = "\"Replace a disk\" in docs/operations.md";
+
     private final NodeSettings settings;
     private final StaticConfig config;
     private final Wording wording;
@@ -46,15 +51,16 @@ final class FirstVoters {
 
     /**
      * @param named by the user, or null
+     * @param isInCluster whether another directory of the node is formatted or has data
      * @throws ControlPlaneException with what to set
      */
-    InitialVoters choose(@Nullable InitialVoters named, OtherControllers others) {
+    InitialVoters choose(@Nullable InitialVoters named, OtherControllers others, boolean isInCluster) {
         Kind kind = named == null ? null : named.kind();
         if (kind == Kind.JOINING) {
             return InitialVoters.joining();
         }
         if (!config.staticVoters().isEmpty() || kind == Kind.LISTED) {
-            requireLeaderIfBegun(others);
+            requireLeaderIfBegun(others, isInCluster && !isOnlyStaticVoter());
             return named == null ? InitialVoters.joining() : named;
         }
         Optional<String> member = others.findMember();
@@ -72,6 +78,11 @@ final class FirstVoters {
                     + " second cluster: if its disk is not mounted, mount it; if it was replaced, " + use(wording.join)
                     + ", and list the other controllers in controller.quorum.bootstrap.servers");
         }
+        if (kind == null && isInCluster && othersCanJoin()) {
+            throw refused("other directories of this node belong to a cluster already, which other controllers may have"
+                    + " joined: if this disk is not mounted, mount it; if there are others, see " + MANUAL + " and "
+                    + use(wording.join) + "; to begin again without any topic, " + use(wording.begin));
+        }
         return InitialVoters.standalone();
     }
 
@@ -81,6 +92,11 @@ final class FirstVoters {
         return servers.isEmpty() || (servers.size() == 1 && settings.isOwnController(servers.get(0)));
     }
 
+    /** Whether {@code controller.quorum.voters} names this controller and no other. */
+    boolean isOnlyStaticVoter() {
+        return config.staticVoters().keySet().equals(Set.of(settings.nodeId()));
+    }
+
     /** Whether other controllers can have joined without a change of the settings here. */
     boolean othersCanJoin() {
         return config.staticVoters().isEmpty()
@@ -88,13 +104,14 @@ final class FirstVoters {
     }
 
     /** An empty voter is harmless under a leader. Without one, it could elect a controller that lacks metadata. */
-    private void requireLeaderIfBegun(OtherControllers others) {
-        Optional<String> member = others.findMember();
-        if (member.isPresent() && !others.haveLeader()) {
-            throw refused("the controller at " + member.get() + " has a quorum already but no leader, so empty"
-                    + " controllers could outvote it: if this disk is not mounted, mount it; otherwise start the other"
-                    + " controllers first, or see \"Replace a disk\" in docs/operations.md before you "
-                    + use(wording.join));
+    private void requireLeaderIfBegun(OtherControllers others, boolean isInCluster) {
+        Optional<String> sign = isInCluster
+                ? Optional.of("other directories of this node belong to a cluster that has controllers")
+                : others.findMember().map(member -> "the controller at " + member + " has a quorum");
+        if (sign.isPresent() && !others.haveLeader()) {
+            throw refused(sign.get() + " already but no leader, so empty controllers could outvote one that has the"
+                    + " metadata: if this disk is not mounted, mount it; otherwise start the other controllers first,"
+                    + " or see " + MANUAL + " before you " + use(wording.join));
         }
     }
 

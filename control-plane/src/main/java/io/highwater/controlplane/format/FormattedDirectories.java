@@ -139,7 +139,10 @@ final class FormattedDirectories {
         if (settings.isController()
                 && found.emptyLogDirs().contains(metadata.toString())
                 && !DirectoryContent.holdsMetadata(metadata)) {
-            return firstVoters.choose(named, others);
+            boolean isInCluster = found.clusterId().isPresent()
+                    || settings.logDirectories().stream()
+                            .anyMatch(other -> !other.equals(metadata) && DirectoryContent.holdsData(other));
+            return firstVoters.choose(named, others, isInCluster);
         }
         return named == null ? InitialVoters.joining() : named;
     }

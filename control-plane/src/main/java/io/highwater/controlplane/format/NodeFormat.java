@@ -51,6 +51,11 @@ public final class NodeFormat {
         }
     }
 
+    /** Any damage of a stopped metadata log, by the log's own directory. Reads all of it, and writes nothing. */
+    public static Optional<String> checkMetadataLog(Path directory) throws IOException {
+        return MetadataLogRepair.findDamage(directory);
+    }
+
     /** Whether all readable directories are formatted. */
     public static boolean isFormatted(NodeSettings settings) {
         return FormattedDirectories.load(settings).complete();

@@ -49,7 +49,7 @@ final class StartRules {
                 && !DirectoryContent.holdsFirstMetadata(metadataDirectory)) {
             throw refused("there is no metadata log in " + metadataDirectory + ", although it is formatted: set"
                     + " metadata.log.dir to the directory that holds " + DirectoryContent.METADATA_LOG
-                    + "; if it is lost, set it to an empty directory and run " + FORMAT);
+                    + "; if it is lost, see " + FirstVoters.MANUAL);
         }
         String formatCommand = FORMAT
                 + (formatted.isEmpty() && clusterId == null
@@ -138,9 +138,7 @@ final class StartRules {
     }
 
     boolean isOnlyVoter() {
-        return config.staticVoters().isEmpty()
-                ? firstVoters.isAloneByAddress()
-                : config.staticVoters().keySet().equals(Set.of(settings.nodeId()));
+        return config.staticVoters().isEmpty() ? firstVoters.isAloneByAddress() : firstVoters.isOnlyStaticVoter();
     }
 
     private String otherControllers() {

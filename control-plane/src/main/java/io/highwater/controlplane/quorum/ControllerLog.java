@@ -24,13 +24,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class ControllerLog implements RaftLog {
     private final RaftLog log;
+    private final Path directory;
     private final FlushedEnd flushed;
+
+    /** Until a copy is kept, or the log has a high watermark, below which the library refuses to truncate. */
+    private boolean needsCopy = true;
 
     /** The end of the log that this one replaces; null once it is reached. */
     private volatile @Nullable LogEnd owed;
 
     ControllerLog(RaftLog log, Path directory) throws IOException {
         this.log = log;
+        this.directory = directory;
         this.owed = FlushedEnd.read(directory).filter(end()::isBefore).orElse(null);
         this.flushed = new FlushedEnd(directory);
     }
@@ -63,6 +68,7 @@ final class ControllerLog implements RaftLog {
 
     @Override
     public void truncateTo(long offset) {
+        keepCopyIfLosing(offset);
         // First, or a crash in between would look like a loss.
         if (owed == null && offset < log.endOffset().offset()) {
             store(LogEnd.EMPTY, true);
@@ -71,12 +77,32 @@ final class ControllerLog implements RaftLog {
         flush(false);
     }
 
+    /** A follower fetches the leader's snapshot, which will replace the log. */
+    @Override
+    public Optional<RawSnapshotWriter> createNewSnapshotUnchecked(OffsetAndEpoch id) {
+        keepCopyIfLosing(id.offset());
+        return log.createNewSnapshotUnchecked(id);
+    }
+
+    @Override
+    public void updateHighWatermark(LogOffsetMetadata offset) {
+        needsCopy = false;
+        log.updateHighWatermark(offset);
+    }
+
     @Override
     public void close() {
         try (flushed) {
             log.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    private void keepCopyIfLosing(long fromOffset) {
+        if (needsCopy && fromOffset < log.endOffset().offset()) {
+            needsCopy = false;
+            LogBeforeTruncation.keep(directory, end(), fromOffset);
         }
     }
 
@@ -143,11 +169,6 @@ final class ControllerLog implements RaftLog {
     }
 
     @Override
-    public void updateHighWatermark(LogOffsetMetadata offset) {
-        log.updateHighWatermark(offset);
-    }
-
-    @Override
     public boolean deleteBeforeSnapshot(OffsetAndEpoch id) {
         return log.deleteBeforeSnapshot(id);
     }
@@ -170,11 +191,6 @@ final class ControllerLog implements RaftLog {
     @Override
     public Optional<RawSnapshotWriter> createNewSnapshot(OffsetAndEpoch id) {
         return log.createNewSnapshot(id);
-    }
-
-    @Override
-    public Optional<RawSnapshotWriter> createNewSnapshotUnchecked(OffsetAndEpoch id) {
-        return log.createNewSnapshotUnchecked(id);
     }
 
     @Override

@@ -58,9 +58,12 @@ public final class MetadataLogRepair {
     public static Optional<String> findRefusal(NodeSettings settings, Path directory) throws IOException {
         return !Files.isDirectory(directory) || new QuorumInquiry(settings, PeerAddresses.NONE).knowsOthers()
                 ? Optional.empty()
-                : new MetadataLogCheck(directory)
-                        .findDamage(false)
-                        .map(damage -> refusal(finding(directory, damage), false));
+                : findDamage(directory).map(damage -> refusal(finding(directory, damage), false));
+    }
+
+    /** What the check of a start finds in the log's directory, whatever the node's settings. Changes nothing. */
+    public static Optional<String> findDamage(Path directory) throws IOException {
+        return new MetadataLogCheck(directory).findDamage(false);
     }
 
     /** @throws ControlPlaneException with the damage and the next step; then the log is unchanged */
@@ -127,7 +130,11 @@ public final class MetadataLogRepair {
     private void moveAside() throws IOException {
         Path aside = directory.resolve(ASIDE);
         Set<Path> staying = isController
-                ? Set.of(aside, directory.resolve(FlushedEnd.FILE), new QuorumStateFile(directory).path())
+                ? Set.of(
+                        aside,
+                        directory.resolve(LogBeforeTruncation.FOLDER),
+                        directory.resolve(FlushedEnd.FILE),
+                        new QuorumStateFile(directory).path())
                 : Set.of(aside);
         Files.createDirectories(aside);
         List<Path> files;

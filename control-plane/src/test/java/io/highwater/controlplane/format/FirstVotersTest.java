@@ -7,6 +7,8 @@ import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.Role;
 import io.highwater.controlplane.quorum.StaticConfig;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -132,6 +134,50 @@ class FirstVotersTest {
     }
 
     @Test
+    void aControllerThatHasLostItsMetadataLogNeedsALeaderOrAFlag() throws IOException {
+        int count = 0;
+        for (Quorum quorum : Quorum.values()) {
+            for (Way way : List.of(Way.FORMAT, Way.START_WITH_FORMAT)) {
+                for (Flag flag : Flag.values()) {
+                    for (Others others : Others.values()) {
+                        for (String host : List.of("localhost", "host-1")) {
+                            Case one = new Case(Set.of(Role.values()), quorum, false, host, way, flag, others);
+                            if (one.isPossible()) {
+                                checkBesideOldDirectory(one, root.resolve("case-" + count++));
+                            }
+                        }
+                    }
+                }
+            }
+        }
+        assertThat(count).isGreaterThan(200);
+    }
+
+    private static void checkBesideOldDirectory(Case one, Path directory) throws IOException {
+        Path data = Files.createDirectories(directory.resolve("data"));
+        Files.writeString(
+                data.resolve("meta.properties"),
+                "version=1\nnode.id=1\ncluster.id=" + CLUSTER + "\ndirectory.id=" + Uuid.randomUuid());
+        Path metadata = directory.resolve("metadata");
+        assertThatThrownBy(() -> NodeFormat.check(settings(one, data), CLUSTER))
+                .hasMessageContaining("\"Replace a disk\" in docs/operations.md");
+        boolean isFirstVoter =
+                one.flag == Flag.LISTED || (one.quorum == Quorum.THREE_VOTERS && one.flag != Flag.JOINING);
+        boolean mayHaveGrown = one.flag == Flag.NONE && !one.isStatic() && one.isLone() && one.host.equals("host-1");
+        boolean isAccepted = isAccepted(one)
+                && !mayHaveGrown
+                && (!isFirstVoter || one.quorum == Quorum.ONE_VOTER || one.others == Others.WITH_LEADER);
+
+        String refusal = attempt(one, settings(one, metadata, data));
+
+        assertThat(refusal == null).as("%s: %s", one, refusal).isEqualTo(isAccepted);
+        if (refusal != null) {
+            assertThat(refusal).hasLineCount(1).contains("--no-initial-controllers");
+            assertThat(metadata).as("%s", one).doesNotExist();
+        }
+    }
+
+    @Test
     void theImageNamesItsVariable() {
         NodeSettings settings = settings(
                 new Case(
@@ -146,7 +192,7 @@ class FirstVotersTest {
         FirstVoters image =
                 new FirstVoters(settings, new StaticConfig(settings.properties()), FirstVoters.Wording.IMAGE);
 
-        assertThatThrownBy(() -> image.choose(null, Others.SILENT))
+        assertThatThrownBy(() -> image.choose(null, Others.SILENT, false))
                 .hasMessageContainingAll(
                         "HIGHWATER_FIRST_VOTER=1", "HIGHWATER_FIRST_VOTER=none", "controller.quorum.voters")
                 .hasMessageNotContaining("--");
@@ -218,6 +264,10 @@ class FirstVotersTest {
     }
 
     private static NodeSettings settings(Case one, Path directory) {
+        return settings(one, directory, directory);
+    }
+
+    private static NodeSettings settings(Case one, Path metadata, Path directory) {
         String servers = "controller.quorum.bootstrap.servers";
         String own = one.host + ":9093";
         Map<String, String> properties = new HashMap<>(
@@ -234,6 +284,7 @@ class FirstVotersTest {
         properties.put("controller.quorum.auto.join.enable", Boolean.toString(one.autoJoin));
         NodeSettings.Builder node = NodeSettings.node(1, one.roles.toArray(Role[]::new))
                 .logDirectories(directory)
+                .metadataLogDirectory(metadata)
                 .properties(properties);
         if (one.roles.contains(Role.BROKER)) {
             node.brokerEndpoint(new Endpoint("PLAINTEXT", SecurityProtocol.PLAINTEXT, one.host, 9092));

@@ -149,6 +149,38 @@ class MetadataLogRepairTest {
     }
 
     @Test
+    void theLogIsCopiedBeforeItDropsRecordsThatMayBeCommitted() throws IOException {
+        withLog(NO_LEADER, opened -> {
+            opened.log().truncateTo(10);
+            opened.log().truncateTo(8);
+        });
+
+        Path copy = directory.resolve("truncated/0000000003-00000000000000000012");
+        assertThat(directory.resolve("truncated").toFile().list()).hasSize(1);
+        assertThat(FlushedEnd.read(copy)).contains(END);
+        assertThat(new MetadataLogCheck(copy).findDamage(true)).isEmpty();
+    }
+
+    @Test
+    void onlyTheNewestCopiesStayAndNoneIsMadeOnceTheHighWatermarkIsKnown() throws IOException {
+        for (int epoch = 4; epoch <= 7; epoch++) {
+            int next = epoch;
+            new QuorumStateFile(directory)
+                    .writeElectionState(ElectionState.withUnknownLeader(next, Set.of()), KRaftVersion.KRAFT_VERSION_1);
+            withLog(NO_LEADER, opened -> {
+                appendEpoch(opened.log(), next);
+                if (next == 7) {
+                    opened.log().updateHighWatermark(new LogOffsetMetadata(END.offset()));
+                }
+                opened.log().truncateTo(END.offset());
+            });
+        }
+
+        assertThat(directory.resolve("truncated").toFile().list())
+                .containsExactlyInAnyOrder("0000000005-00000000000000000016", "0000000006-00000000000000000016");
+    }
+
+    @Test
     void aTruncationIsNoDamage() throws IOException {
         withLog(NO_LEADER, opened -> opened.log().truncateTo(8));
 
