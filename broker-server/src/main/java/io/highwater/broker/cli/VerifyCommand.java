@@ -5,10 +5,12 @@ import io.highwater.broker.cli.verify.ClusterVerifier;
 import io.highwater.broker.cli.verify.DirectoryVerifier;
 import io.highwater.broker.cli.verify.VerifyFinding;
 import io.highwater.broker.cli.verify.VerifyProgress;
+import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.observe.http.Json;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** {@code highwater verify}: checks stopped log directories, or compares the replicas of a running cluster. */
 record VerifyCommand(PrintStream out, PrintStream err) implements Command {
@@ -56,9 +58,15 @@ record VerifyCommand(PrintStream out, PrintStream err) implements Command {
             return new ClusterVerifier(arguments.clientSettings(), progress).run();
         }
         List<Path> directories =
-                arguments.directories().isEmpty() ? arguments.config().logDirs() : arguments.directories();
+                arguments.directories().isEmpty() ? directoriesOf(arguments.config()) : arguments.directories();
         return directories.stream()
                 .flatMap(path -> new DirectoryVerifier(path, progress).run().stream())
+                .toList();
+    }
+
+    private static List<Path> directoriesOf(BrokerConfig config) {
+        return Stream.concat(config.logDirs().stream(), Stream.of(config.metadataLogDir()))
+                .distinct()
                 .toList();
     }
 }

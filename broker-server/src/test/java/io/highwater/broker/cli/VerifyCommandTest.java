@@ -55,6 +55,22 @@ class VerifyCommandTest {
     }
 
     @Test
+    void theMetadataLogIsCheckedWhereverItIs() throws IOException {
+        Path logs = Files.createDirectory(data.resolve("logs"));
+        Path metadata = Files.createDirectories(data.resolve("metadata/__cluster_metadata-0"));
+        Files.createFile(logs.resolve("meta.properties"));
+        Files.createFile(metadata.resolveSibling("meta.properties"));
+        String[] bySettings = {"verify", "--set", "log.dirs=" + logs, "--set", "metadata.log.dir=" + data + "/metadata"
+        };
+        assertThat(run(bySettings)).as(out::toString).isZero();
+        Files.writeString(metadata.resolve("0".repeat(20) + "-" + "0".repeat(10) + ".checkpoint"), "no snapshot");
+
+        assertThat(run(bySettings)).isEqualTo(1);
+        assertThat(run("verify", data + "/metadata")).isEqualTo(1);
+        assertThat(out.toString(StandardCharsets.UTF_8)).contains("DAMAGED " + metadata, "is bad from byte 0");
+    }
+
+    @Test
     void anotherDirectoryIsNotCalledWhole() {
         assertThat(run("verify", data.toString())).isEqualTo(3);
         assertThat(out.toString(StandardCharsets.UTF_8)).contains("not a log directory");

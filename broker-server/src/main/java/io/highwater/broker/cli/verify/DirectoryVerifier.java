@@ -1,5 +1,6 @@
 package io.highwater.broker.cli.verify;
 
+import io.highwater.controlplane.format.NodeFormat;
 import io.highwater.storage.codec.CodecUnavailableException;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.SegmentReader;
@@ -11,6 +12,7 @@ import io.highwater.storage.dir.PartitionDirectory;
 import io.highwater.storage.dir.PartitionMetadata;
 import io.highwater.storage.dir.StoppedDirectory;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,7 +21,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 
-/** Checks the replicas in a log directory that no broker uses. Changes nothing. */
+/** Checks the replicas and the metadata log in a log directory that no broker uses. Changes nothing. */
 public record DirectoryVerifier(Path path, VerifyProgress progress) {
     /** The findings, by the names of the partitions. */
     public List<VerifyFinding> run() {
@@ -32,11 +34,25 @@ public record DirectoryVerifier(Path path, VerifyProgress progress) {
             progress.expect(path, logs.size());
             List<VerifyFinding> findings = new ArrayList<>();
             logs.forEach(log -> check(stopped, log, findings));
+            checkMetadataLog(findings);
             return StoppedDirectory.read(path).equals(stopped)
                     ? findings
                     : List.of(VerifyFinding.unchecked(path, "a broker has used it during the check"));
         } catch (IOException | DirectoryRefusedException e) {
             return List.of(VerifyFinding.unchecked(path, e));
+        }
+    }
+
+    private void checkMetadataLog(List<VerifyFinding> findings) {
+        Path log = path.resolve(Topic.CLUSTER_METADATA_TOPIC_PARTITION.toString());
+        try {
+            if (Files.isDirectory(log)) {
+                NodeFormat.checkMetadataLog(log)
+                        .ifPresent(damage -> findings.add(
+                                new VerifyFinding(VerifyFinding.Kind.DAMAGED, log.toString(), -1, -1, damage)));
+            }
+        } catch (IOException | KafkaException e) {
+            findings.add(VerifyFinding.unchecked(log, e));
         }
     }
 
