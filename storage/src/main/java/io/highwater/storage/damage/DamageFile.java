@@ -14,20 +14,25 @@ import java.util.List;
  * @param found ascending by first offset
  * @param gapsBelow compaction may have removed offsets below it, whatever the topic's policy is now
  * @param txnIndexes of the segments with aborted transactions, ascending
+ * @param sizesChecksum of {@link SegmentSizes}. It is a further word of a line, which older releases skip
  */
-record DamageFile(List<Damage> found, long gapsBelow, List<TxnIndexChecksum> txnIndexes) {
-    static final DamageFile EMPTY = new DamageFile(List.of(), 0, List.of());
+record DamageFile(List<Damage> found, long gapsBelow, List<TxnIndexChecksum> txnIndexes, long sizesChecksum) {
+    static final DamageFile EMPTY = new DamageFile(List.of(), 0, List.of(), SegmentSizes.NONE);
 
     static DamageFile read(Path file) throws IOException {
         List<Damage> found = new ArrayList<>();
         List<TxnIndexChecksum> txnIndexes = new ArrayList<>();
         long gapsBelow = 0;
+        long sizesChecksum = SegmentSizes.NONE;
         for (String line : CheckpointFormat.readLines(file)) {
             String[] words = line.split(" ", 6);
             try {
                 switch (words[0]) {
                     case "found" -> found.add(parse(words));
-                    case "gaps-below" -> gapsBelow = Long.parseLong(words[1]);
+                    case "gaps-below" -> {
+                        gapsBelow = Long.parseLong(words[1]);
+                        sizesChecksum = words.length > 2 ? Long.parseLong(words[2]) : SegmentSizes.NONE;
+                    }
                     case "txnindex" -> txnIndexes.add(TxnIndexChecksum.parse(words));
                     default -> throw CheckpointFormat.badLine(file, line);
                 }
@@ -35,13 +40,15 @@ record DamageFile(List<Damage> found, long gapsBelow, List<TxnIndexChecksum> txn
                 throw CheckpointFormat.badLine(file, line);
             }
         }
-        return new DamageFile(List.copyOf(found), gapsBelow, List.copyOf(txnIndexes));
+        return new DamageFile(List.copyOf(found), gapsBelow, List.copyOf(txnIndexes), sizesChecksum);
     }
 
     void write(Path file) throws IOException {
         List<String> lines = new ArrayList<>();
         found.forEach(damage -> lines.add("found " + format(damage)));
-        if (gapsBelow > 0) {
+        if (sizesChecksum != SegmentSizes.NONE) {
+            lines.add("gaps-below " + gapsBelow + " " + sizesChecksum);
+        } else if (gapsBelow > 0) {
             lines.add("gaps-below " + gapsBelow);
         }
         txnIndexes.forEach(index -> lines.add("txnindex " + index.format()));

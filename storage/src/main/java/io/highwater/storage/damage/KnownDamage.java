@@ -6,6 +6,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,20 +33,25 @@ public final class KnownDamage {
     /** Null if the file is unreadable. Guarded by {@link #fileMonitor}, for writing. */
     private volatile @Nullable DamageFile stored;
 
-    private KnownDamage(Path directory, @Nullable DamageFile stored) {
+    /** Guarded by itself. */
+    private final SegmentSizes sizes;
+
+    private KnownDamage(Path directory, Collection<String> names, @Nullable DamageFile stored) {
         this.directory = directory;
         this.stored = stored;
         this.now = stored == null ? DamageFile.EMPTY : stored;
+        this.sizes = new SegmentSizes(directory, names, now.sizesChecksum());
     }
 
     /** Reads what a partition's directory with these files has stored. An unreadable file counts as empty: checks find the damage again. */
     public static KnownDamage open(Path directory, Collection<String> names) {
         Path file = directory.resolve(FILE_NAME);
         try {
-            return new KnownDamage(directory, names.contains(FILE_NAME) ? DamageFile.read(file) : DamageFile.EMPTY);
+            return new KnownDamage(
+                    directory, names, names.contains(FILE_NAME) ? DamageFile.read(file) : DamageFile.EMPTY);
         } catch (IOException e) {
             log.warn("Cannot read {}; damage has to be found again: {}", file, e.toString());
-            return new KnownDamage(directory, null);
+            return new KnownDamage(directory, names, null);
         }
     }
 
@@ -129,7 +137,7 @@ public final class KnownDamage {
 
     /** Raises {@link #gapsBelow}. */
     public synchronized void allowGapsBelow(long offset) {
-        now = new DamageFile(now.found(), Math.max(offset, now.gapsBelow()), now.txnIndexes());
+        now = new DamageFile(now.found(), Math.max(offset, now.gapsBelow()), now.txnIndexes(), now.sizesChecksum());
     }
 
     /** The transaction indexes as they were last noted. Nothing else shows quickly that one is lost or changed. */
@@ -139,7 +147,45 @@ public final class KnownDamage {
 
     /** Sets {@link #txnIndexes}. */
     public synchronized void expectTxnIndexes(List<TxnIndexChecksum> checksums) {
-        now = new DamageFile(now.found(), now.gapsBelow(), checksums);
+        now = new DamageFile(now.found(), now.gapsBelow(), checksums, now.sizesChecksum());
+    }
+
+    /** The {@link SegmentSizes} as they were last noted. */
+    NavigableMap<Long, Integer> sizes() {
+        synchronized (sizes) {
+            return sizes.all();
+        }
+    }
+
+    /** Whether sizes have been noted, although they may not count any more. */
+    public boolean expectsSizes() {
+        return now.sizesChecksum() != SegmentSizes.NONE;
+    }
+
+    /**
+     * Writes the {@link SegmentSizes}, which count after the next {@link #store}. Waits for the disk.
+     *
+     * @param change makes them from the former ones, while no segment can be forgotten; null leaves all as it is
+     */
+    public void noteSizes(Function<Map<Long, Integer>, @Nullable NavigableMap<Long, Integer>> change)
+            throws IOException {
+        synchronized (sizes) {
+            NavigableMap<Long, Integer> wanted = change.apply(sizes.all());
+            if (wanted != null) {
+                expectSizes(sizes.write(wanted));
+            }
+        }
+    }
+
+    /** Call before the files of the segments from one base offset to another (inclusive) shrink or go. Waits for the disk. */
+    public void forgetSizes(long first, long last) throws IOException {
+        synchronized (sizes) {
+            sizes.forget(first, last);
+        }
+    }
+
+    private synchronized void expectSizes(long checksum) {
+        now = new DamageFile(now.found(), now.gapsBelow(), now.txnIndexes(), checksum);
     }
 
     /** Whether the file is up to date. */
@@ -160,7 +206,7 @@ public final class KnownDamage {
 
     private void set(List<Damage> found) {
         if (!found.equals(now.found())) {
-            now = new DamageFile(found, now.gapsBelow(), now.txnIndexes());
+            now = new DamageFile(found, now.gapsBelow(), now.txnIndexes(), now.sizesChecksum());
         }
     }
 

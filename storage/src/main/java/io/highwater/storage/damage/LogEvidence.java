@@ -28,6 +28,9 @@ public final class LogEvidence {
     private final int leaderEpoch;
     private final NavigableSet<Long> present;
 
+    /** The segments whose files are shorter than their {@link SegmentSizes}, or gone. */
+    private final NavigableSet<Long> shortened = new TreeSet<>();
+
     /** A clean close takes one at the log end. -1 if there is none. */
     private final long newestSnapshot;
 
@@ -59,6 +62,16 @@ public final class LogEvidence {
         this.present = AdjacentSegments.baseOffsetsAmong(names);
         this.newestSnapshot = newest(SNAPSHOT);
         this.logStartOffset = confirmedStart();
+        known.sizes().forEach((base, sizeBytes) -> {
+            if (sizeOf(base) < sizeBytes) {
+                shortened.add(base);
+            }
+        });
+    }
+
+    /** The base offsets of the segments that have lost bytes since their sizes were noted. */
+    public List<Long> shortenedSegments() {
+        return shortened.stream().filter(present::contains).toList();
     }
 
     /** The stored log start if a second file confirms it; otherwise the lower offset that this file has. */
@@ -87,6 +100,7 @@ public final class LogEvidence {
         NavigableSet<Long> missing = new TreeSet<>(MissingSegments.among(
                 directory,
                 names,
+                shortened,
                 start,
                 stored.recoveryPoint(),
                 isHistoryCurrent && !history.isEmpty() && !stored.mayBeTiered()));
@@ -134,9 +148,7 @@ public final class LogEvidence {
     public SegmentCheck.Result check(long baseOffset, long endOffset, boolean judgesIndexes, SegmentReader reader)
             throws IOException {
         boolean isLast = endOffset == SegmentWalk.UNKNOWN_END;
-        long sizeBytes = SegmentFiles.file(directory, baseOffset, SegmentFiles.LOG)
-                .toFile()
-                .length();
+        long sizeBytes = sizeOf(baseOffset);
         // No compaction has written a segment that was not even flushed.
         boolean mayBeCompacted =
                 (stored.compacted() || showsCompaction) && (isLast || !isFreshlyRolled(baseOffset, endOffset));
@@ -153,7 +165,7 @@ public final class LogEvidence {
         SegmentCheck.Result result =
                 judgesIndexes ? SegmentCheck.run(facts, reader) : SegmentCheck.ofBatches(facts, reader);
         showsCompaction |= result.showsCompaction();
-        return result;
+        return !isLast && shortened.contains(baseOffset) ? result.cutShort(facts) : result;
     }
 
     /** The flushed records that the last segment has lost; null if none. The log goes on behind them. */
@@ -203,6 +215,13 @@ public final class LogEvidence {
             return damage;
         }
         return damage.firstOffset() < stored.highWatermark() ? damage.leftByCrash() : null;
+    }
+
+    /** 0 if the file is missing. */
+    private long sizeOf(long baseOffset) {
+        return SegmentFiles.file(directory, baseOffset, SegmentFiles.LOG)
+                .toFile()
+                .length();
     }
 
     private Witnesses witnesses() {

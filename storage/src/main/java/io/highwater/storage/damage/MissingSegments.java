@@ -20,15 +20,21 @@ final class MissingSegments {
      * The base offsets of the missing segments.
      *
      * @param names of all files in the directory, before leftovers are removed
+     * @param noted segments that the log should have, although they may have left nothing behind
      * @param logStartOffset the later one of the checkpoint and the start of the history of epochs
      * @param flushedOffset a crash may have taken segments from here on
      * @param isStartExact whether that history is up to date; otherwise the log may begin later
      */
     static NavigableSet<Long> among(
-            Path directory, Set<String> names, long logStartOffset, long flushedOffset, boolean isStartExact)
+            Path directory,
+            Set<String> names,
+            Set<Long> noted,
+            long logStartOffset,
+            long flushedOffset,
+            boolean isStartExact)
             throws IOException {
         NavigableSet<Long> present = new TreeSet<>();
-        NavigableSet<Long> missing = new TreeSet<>();
+        NavigableSet<Long> missing = new TreeSet<>(noted);
         NavigableSet<Long> deleted = new TreeSet<>();
         NavigableSet<Long> swapping = new TreeSet<>();
         Set<Long> replaced = new HashSet<>();
@@ -50,6 +56,7 @@ final class MissingSegments {
                 }
             }
         }
+        replaced.addAll(noted);
         deleted.removeAll(replaced); // those are the files of an older segment with this name
         if (!swapping.isEmpty()) {
             missing.tailSet(swapping.first()).clear(); // these may have been on their way out

@@ -51,6 +51,17 @@ public final class SegmentCheck {
         public Result with(Damage index) {
             return new Result(badBytes, index, showsCompaction, endOffset, endPosition, epochs);
         }
+
+        /** The same, for a segment whose file is known to have been longer. */
+        Result cutShort(SegmentFacts segment) {
+            if (endOffset >= segment.endOffset()
+                    || badBytes.stream().anyMatch(bad -> bad.damage().endOffset() == segment.endOffset())) {
+                return this;
+            }
+            List<BadBytes> all = new ArrayList<>(badBytes);
+            all.add(missingFrom(segment, endOffset, endPosition, "its file is shorter than it was"));
+            return new Result(List.copyOf(all), null, showsCompaction, endOffset, endPosition, epochs);
+        }
     }
 
     private SegmentCheck(SegmentFacts segment, SegmentReader reader) {
@@ -88,7 +99,7 @@ public final class SegmentCheck {
                 throw e; // the whole replica is lost, or its disk
             }
             return new Result(
-                    List.of(missingFrom(segment.baseOffset(), 0, "its file is missing")),
+                    List.of(missingFrom(segment, segment.baseOffset(), 0, "its file is missing")),
                     null,
                     false,
                     segment.baseOffset(),
@@ -111,7 +122,7 @@ public final class SegmentCheck {
                         .showCompactionBehind(segment.baseOffset(), MAX_SEGMENTS_AHEAD);
             }
             if (isIndexed || !(mayEnd || showsCompaction || batches.hasGap)) {
-                batches.bad.add(missingFrom(batches.offset, batches.endPosition, ENDS_EARLY));
+                batches.bad.add(missingFrom(segment, batches.offset, batches.endPosition, ENDS_EARLY));
             }
         }
         Damage badIndex = isWhole && batches.bad.isEmpty()
@@ -129,7 +140,7 @@ public final class SegmentCheck {
                 batches.epochs);
     }
 
-    private BadBytes missingFrom(long offset, int position, String cause) {
+    private static BadBytes missingFrom(SegmentFacts segment, long offset, int position, String cause) {
         Damage damage = new Damage(Damage.Kind.RECORDS, segment.baseOffset(), offset, segment.endOffset(), cause);
         return new BadBytes(damage, position, Math.max(position, segment.sizeBytes()), true, BadBytes.Behind.NOTHING);
     }

@@ -143,12 +143,27 @@ final class DamageAtStart {
     /** Compares the stored damage with the segments, and marks those that are damaged. */
     void onOpened(SegmentList segments) throws IOException {
         confirmKnown(segments);
+        for (long base : stored.shortenedSegments()) {
+            Segment next = segments.higher(base);
+            Segment segment = segments.floor(base);
+            if (next != null && segment != null) {
+                findsBadBatches(segment, next.baseOffset());
+            }
+        }
         for (long base : missing.headSet(options.cleanShutdown() ? Long.MAX_VALUE : options.recoveryPoint())) {
             Segment next = segments.higher(base);
             if (next != null) {
                 findsBadBatches(Objects.requireNonNull(segments.floor(base)), next.baseOffset());
             }
         }
+    }
+
+    /** The start is about to cut or remove files of these segments. What their sizes have shown is stored first. */
+    void beforeShrinking(long firstBase, long lastBase) throws IOException {
+        if (!known.isEmpty()) {
+            LogChecks.store(options.topicPartition(), known);
+        }
+        known.forgetSizes(firstBase, lastBase);
     }
 
     /** Whether its transaction index is not the one that was noted, and the batches do not confirm it either. */

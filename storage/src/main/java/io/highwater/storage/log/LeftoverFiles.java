@@ -1,5 +1,6 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.damage.SegmentSizes;
 import io.highwater.storage.segment.BatchHeader;
 import io.highwater.storage.segment.SegmentFiles;
 import io.highwater.storage.system.FileRules;
@@ -47,9 +48,13 @@ final class LeftoverFiles {
     }
 
     private static boolean isLeftover(String name) {
+        return isDeleted(name) || name.endsWith(SegmentFiles.CLEANED) || name.endsWith(SegmentFiles.SWAP);
+    }
+
+    private static boolean isDeleted(String name) {
         return name.endsWith(SegmentFiles.DELETED)
-                || name.endsWith(SegmentFiles.CLEANED)
-                || name.endsWith(SegmentFiles.SWAP);
+                && !name.endsWith(CHECKPOINT_DELETED)
+                && !name.equals(SegmentSizes.FILE_NAME);
     }
 
     private static void finish(Path directory, Set<String> names) throws IOException {
@@ -63,8 +68,7 @@ final class LeftoverFiles {
         long swapTo = Long.MIN_VALUE;
         for (String name : names) {
             boolean unfinishedSwap = name.endsWith(SegmentFiles.SWAP) && SegmentFiles.baseOffset(name) >= lowestCleaned;
-            boolean deleted = name.endsWith(SegmentFiles.DELETED) && !name.endsWith(CHECKPOINT_DELETED);
-            if (deleted || unfinishedSwap) {
+            if (isDeleted(name) || unfinishedSwap) {
                 delete(directory, name);
             } else if (name.endsWith(SegmentFiles.LOG + SegmentFiles.SWAP)) {
                 swapFrom = Math.min(swapFrom, SegmentFiles.baseOffset(name));

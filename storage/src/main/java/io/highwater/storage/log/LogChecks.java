@@ -8,6 +8,7 @@ import io.highwater.storage.damage.SegmentBytes;
 import io.highwater.storage.damage.SegmentCheck;
 import io.highwater.storage.damage.SegmentFacts;
 import io.highwater.storage.damage.SegmentReader;
+import io.highwater.storage.damage.SegmentSizes;
 import io.highwater.storage.damage.SegmentWalk;
 import io.highwater.storage.damage.TxnIndexChecksum;
 import io.highwater.storage.damage.Witnesses;
@@ -20,6 +21,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -273,10 +277,13 @@ public final class LogChecks {
     /** Owner; also after a recovery. Stores at once, or after a crash the damage would be that of new records. */
     void onTruncated() {
         state.damage.keepWithin(state.localStartOffset, state.logEndOffset);
-        noteTxnIndexes();
         synchronized (this) {
             truncating = false;
         }
+        if (state.damage.expectsSizes()) { // a start does not write the first ones: there may be thousands of logs
+            writeSizes();
+        }
+        noteTxnIndexes();
     }
 
     /** Owner. */
@@ -292,6 +299,40 @@ public final class LogChecks {
                 .map(TxnIndexChecksum::of)
                 .toList());
         store();
+    }
+
+    /** Notes the sizes of the segments that may have gaps for the next start. Waits for the disk if they have changed. */
+    void noteSizes() {
+        if (writeSizes()) {
+            store();
+        }
+    }
+
+    /** Returns whether the log has sizes. A full disk must not fail it. */
+    private boolean writeSizes() {
+        try {
+            state.damage.noteSizes(former -> truncating || state.whyUnusable() != null ? null : sizes(former));
+        } catch (IOException e) {
+            log.warn("{}: cannot write {}: {}", state.topicPartition, SegmentSizes.FILE_NAME, e.toString());
+        }
+        return state.damage.expectsSizes();
+    }
+
+    /** Only of files that no crash can shorten. A damaged segment keeps the size that it should have. */
+    private NavigableMap<Long, Integer> sizes(Map<Long, Integer> former) {
+        NavigableMap<Long, Integer> sizes = new TreeMap<>();
+        List<Segment> all = state.segments.all();
+        long gapsBelow = gapsBelow();
+        for (int i = 0; i + 1 < all.size() && all.get(i).baseOffset() < gapsBelow; i++) {
+            Segment segment = all.get(i);
+            long base = segment.baseOffset();
+            boolean isFlushed = former.containsKey(base) || all.get(i + 1).baseOffset() <= state.recoveryPoint();
+            int sizeBytes = segment.condition().isDamaged() ? former.getOrDefault(base, 0) : segment.sizeBytes();
+            if (isFlushed && sizeBytes > 0 && segment.condition().hasFinalNames()) {
+                sizes.put(base, sizeBytes);
+            }
+        }
+        return sizes;
     }
 
     void storeSoon() {

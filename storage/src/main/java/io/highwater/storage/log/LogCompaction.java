@@ -154,6 +154,7 @@ public final class LogCompaction implements AutoCloseable {
         leases.stream().takeWhile(this::isDeleted).forEach(SegmentLease::close);
         segmentsToDelete.deleteFiles();
         DurableFiles.syncDirectory(state.files.directory());
+        state.checks.noteSizes();
         state.checks.noteTxnIndexes();
     }
 

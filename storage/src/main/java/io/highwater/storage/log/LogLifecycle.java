@@ -61,6 +61,7 @@ final class LogLifecycle {
             state.epochs.truncateFromEnd(state.logEndOffset); // or the next start would have to
 
             flush.upTo(state.logEndOffset);
+            state.checks.noteSizes();
             state.epochs.flush();
             if (state.segments.all().stream().anyMatch(Segment::hasZeros)) {
                 throw new IOException("a reader still uses truncated records of " + state.topicPartition

@@ -88,6 +88,7 @@ final class LogLoader {
             throw overflow;
         }
         log.warn("{}: {}; the segment is split", options.topicPartition(), overflow.getMessage());
+        damage.beforeShrinking(segment.baseOffset(), segment.baseOffset());
         abandon();
         segments.removeAll(segments.all());
         new SegmentSplit(options.directory()).split(segment.baseOffset());
@@ -252,6 +253,9 @@ final class LogLoader {
             throw new OverflowedSegmentException(segment, lastOffset);
         }
         Damage cut = verdict.cut();
+        if (verdict.sizeBytes() < segment.sizeBytes()) {
+            damage.beforeShrinking(segment.baseOffset(), segment.baseOffset());
+        }
         if (cut != null) {
             cutAt(segment, cut, verdict);
         }
@@ -423,6 +427,7 @@ final class LogLoader {
     private void drop(List<Segment> removed) throws IOException {
         segments.removeAll(removed);
         for (Segment segment : removed) {
+            damage.beforeShrinking(segment.baseOffset(), segment.baseOffset());
             Path snapshot = producers.detachSnapshot(segment.baseOffset());
             if (snapshot != null) {
                 Files.deleteIfExists(snapshot);

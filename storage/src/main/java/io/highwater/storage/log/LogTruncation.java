@@ -54,6 +54,9 @@ final class LogTruncation {
             long offset = point.offset();
             state.checks.beforeTruncation();
             log.info("{}: truncating from offset {} to {}", state.topicPartition, state.logEndOffset, offset);
+            if (last != state.segments.active()) {
+                state.damage.forgetSizes(last.baseOffset(), Long.MAX_VALUE);
+            }
             state.truncated(offset); // readers stop here from now on
             segmentsToDelete.deleteFiles();
             List<Segment> above = state.segments.all().stream()
@@ -184,6 +187,7 @@ final class LogTruncation {
     }
 
     private void replaceSegments(long offset, long nowMs) throws IOException {
+        state.damage.forgetSizes(0, Long.MAX_VALUE);
         segmentsToDelete.deleteFiles();
         List<Segment> sealed = state.segments.all().subList(0, state.segments.size() - 1);
         state.segments.removeAll(sealed);

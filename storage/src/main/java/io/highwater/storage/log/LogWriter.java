@@ -127,6 +127,7 @@ final class LogWriter {
             }
             flush.upTo(baseOffset);
             LogFlush.trimIndexes(old); // last: it tells a recovery that the segment is whole
+            state.checks.noteSizes();
         });
         return newSegment;
     }

@@ -94,11 +94,12 @@ final class SegmentsToDelete {
         while (keptOpen.size() < MAX_KEPT_OPEN) {
             Removal next = removals.poll();
             if (next == null) {
-                return;
+                break;
             }
             delete(next);
             next.segments.stream().filter(Segment::hasReaders).forEach(keptOpen::add);
         }
+        state.checks.noteSizes();
     }
 
     private void delete(Removal removal) throws IOException {
@@ -110,6 +111,7 @@ final class SegmentsToDelete {
                 if (toKeep.remove(removal.segments.get(0))) {
                     keepAside(removal.segments.get(0));
                 }
+                forgetSizes(removal.segments);
                 deleteFiles(removal.segments.get(0), true);
             } catch (IOException e) {
                 removals.addFirst(removal); // or the next start would find it, with a gap behind it
@@ -130,11 +132,17 @@ final class SegmentsToDelete {
      * segments if a file with the suffix {@code .cleaned} is left, else the new one.
      */
     private void swap(List<Segment> old, Segment replacement) throws IOException {
+        forgetSizes(old);
         replacement.renameSuffix(SegmentFiles.CLEANED, SegmentFiles.SWAP);
         for (Segment segment : old) {
             deleteFiles(segment, segment.baseOffset() != replacement.baseOffset());
         }
         replacement.renameSuffix(SegmentFiles.SWAP, "");
+    }
+
+    private void forgetSizes(List<Segment> old) throws IOException {
+        state.damage.forgetSizes(
+                old.get(0).baseOffset(), old.get(old.size() - 1).baseOffset());
     }
 
     /** Deletes a segment's files and, if asked to, its snapshot of producers. */

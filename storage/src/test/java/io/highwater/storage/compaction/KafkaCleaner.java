@@ -117,7 +117,8 @@ final class KafkaCleaner implements AutoCloseable {
 
     private static List<Path> list(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> !file.toString().endsWith(".deleted")).toList();
+            return files.filter(file -> !file.getFileName().toString().matches("\\d.*\\.deleted"))
+                    .toList();
         }
     }
 

@@ -63,6 +63,9 @@ final class TestLog implements CleanableLog, BackgroundTasks {
 
     long firstDirtyOffset;
 
+    /** Runs whenever files have been renamed for their deletion. */
+    Task onDeletion = () -> {};
+
     /** Opens it, with some settings of the topic by name and value. */
     TestLog(Path directory, String... settings) throws IOException {
         this.directory = directory;
@@ -289,6 +292,7 @@ final class TestLog implements CleanableLog, BackgroundTasks {
     /** Files that wait for their deletion stay, unless there is no delay. */
     @Override
     public void later(String what, long delayMs, Task task) {
+        soon(what, onDeletion);
         if (delayMs == 0) {
             soon(what, task);
         }

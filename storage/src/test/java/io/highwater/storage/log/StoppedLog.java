@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.SegmentReader;
+import io.highwater.storage.damage.SegmentSizes;
 import io.highwater.storage.damage.StoppedLogCheck;
 import io.highwater.storage.damage.StoredOffsets;
 import io.highwater.storage.dir.AsideFiles;
@@ -177,6 +178,7 @@ final class StoppedLog {
     }
 
     private void compact() throws IOException {
+        Files.delete(directory.resolve(SegmentSizes.FILE_NAME)); // as Kafka does
         for (long base : List.of(0L, 20L)) {
             try (FileChannel out = FileChannel.open(
                     file(base, SegmentFiles.LOG), StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
