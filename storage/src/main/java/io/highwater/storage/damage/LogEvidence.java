@@ -165,7 +165,8 @@ public final class LogEvidence {
         SegmentCheck.Result result =
                 judgesIndexes ? SegmentCheck.run(facts, reader) : SegmentCheck.ofBatches(facts, reader);
         showsCompaction |= result.showsCompaction();
-        return !isLast && shortened.contains(baseOffset) ? result.cutShort(facts) : result;
+        boolean isShortened = shortened.contains(baseOffset) && present.contains(baseOffset);
+        return isShortened && !isLast ? result.cutShort(facts) : result;
     }
 
     /** The flushed records that the last segment has lost; null if none. The log goes on behind them. */
