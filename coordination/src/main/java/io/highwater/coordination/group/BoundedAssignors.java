@@ -28,7 +28,7 @@ import org.apache.kafka.coordinator.group.api.streams.assignor.TopologyDescriber
 final class BoundedAssignors {
     /** By then the records of an assignment are written, and so counted. No assignor learns of that. */
     private static final Executor AFTER_THE_WRITE =
-            CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS, Runnable::run);
+            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
 
     private final StateRoom room;
 

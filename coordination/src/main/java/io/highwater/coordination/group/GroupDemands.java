@@ -50,7 +50,7 @@ final class GroupDemands {
     private final ToIntFunction<String> partitionsOf;
 
     /**
-     * Has nothing to do with a request yet.
+     * Estimates for one client.
      *
      * @param accounts by group id; null for a group that is not coordinated here
      * @param partitionsOf of a topic; 0 if it does not exist

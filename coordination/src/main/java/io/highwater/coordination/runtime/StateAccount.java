@@ -27,6 +27,7 @@ public final class StateAccount {
 
     StateAccount() {}
 
+    /** Of all its records, with what they share. */
     public synchronized long bytes() {
         return bytes;
     }

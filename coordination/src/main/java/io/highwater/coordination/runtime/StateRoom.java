@@ -29,6 +29,10 @@ public interface StateRoom {
         void release();
     }
 
-    /** @throws PolicyViolationException with the cause, if there is no room */
+    /**
+     * Takes room at once.
+     *
+     * @throws PolicyViolationException with the cause, if there is none
+     */
     Reservation reserve(long bytes, Need need);
 }

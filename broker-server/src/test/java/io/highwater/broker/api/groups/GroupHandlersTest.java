@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.Requests;
+import io.highwater.broker.limits.StateCounts;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.Uuid;
@@ -101,6 +103,7 @@ class GroupHandlersTest {
             },
             1000);
 
+    private final StateLimit limit = new StateLimit(1, () -> 0);
     private Authorizer authorizer = Authorizer.ALLOWS_EVERYTHING;
 
     private ClusterImage image = cluster()
@@ -371,13 +374,28 @@ class GroupHandlersTest {
                         .setKeyType((byte) keyType));
     }
 
+    @Test
+    void aCommitAsksForRoomOnlyForWhatItsClientMayRead() {
+        limit.update(StateCounts.NONE, 1, true);
+        Supplier<Errors> error = () -> Errors.forCode(commit(9, commitTopic("orders", Uuid.ZERO_UUID, 0))
+                .topics()
+                .get(0)
+                .partitions()
+                .get(0)
+                .errorCode());
+        assertThat(error.get()).isEqualTo(Errors.POLICY_VIOLATION);
+
+        authorizer = Requests.allowing(access -> false);
+
+        assertThat(error.get()).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
+    }
+
     private OffsetCommitResponseData commit(int version, OffsetCommitRequestTopic... topics) {
         return ask(
                 OffsetCommitResponseData.class,
                 ApiKeys.OFFSET_COMMIT,
                 version,
-                new OffsetCommitHandler(
-                        groups, () -> image, new GroupAdmission(new StateLimit(1, () -> 0), groups, () -> image)),
+                new OffsetCommitHandler(groups, () -> image, new GroupAdmission(limit, groups, () -> image)),
                 new OffsetCommitRequestData().setGroupId(GROUP).setTopics(List.of(topics)));
     }
 
