@@ -264,7 +264,11 @@ public final class ClusterView {
             answers.values()
                     .forEach(
                             answer -> answer.acks().forEach(seen -> acks.merge(seen.topic(), seen, TopicAcks::latest)));
-            return new DurabilityLint(image.get(), settings, acks, wallClockMs.getAsLong()).findings();
+            List<LintFinding> findings = new ArrayList<>();
+            answers.forEach((broker, answer) ->
+                    answer.notLoaded().forEach(sentence -> findings.add(LintFinding.notLoaded(broker, sentence))));
+            findings.addAll(new DurabilityLint(image.get(), settings, acks, wallClockMs.getAsLong()).findings());
+            return findings;
         });
     }
 

@@ -42,14 +42,7 @@ class ClusterViewTest {
             .broker(TestImages.brokerWithHttp(3))
             .topic(TestImages.topic("orders", 2, 2, 3))
             .build();
-    private final ClusterView view = new ClusterView(
-            new BrokerStatus(1, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5)),
-            this::ask,
-            () -> image,
-            () -> 1,
-            new TopicSettings(name -> null),
-            () -> 5,
-            Runnable::run);
+    private final ClusterView view = viewOf(image);
 
     @Test
     void eachPartitionHasWhatItsBrokersAnswer() {
@@ -95,6 +88,30 @@ class ClusterViewTest {
         assertThat(asked).containsExactly(FIRST, FIRST, FIRST, FIRST);
     }
 
+    @Test
+    void theLintHasWhatOtherBrokersCannotLoad() {
+        ClusterImage brokers = ClusterImage.builder()
+                .broker(TestImages.brokerWithHttp(2))
+                .broker(TestImages.brokerWithHttp(3))
+                .build();
+
+        assertThat(viewOf(brokers).lint().toCompletableFuture().join())
+                .filteredOn(finding -> finding.rule().equals("not-loaded"))
+                .extracting(finding -> finding.text())
+                .containsExactly("node 3: no zstd");
+    }
+
+    private ClusterView viewOf(ClusterImage cluster) {
+        return new ClusterView(
+                new BrokerStatus(1, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5)),
+                this::ask,
+                () -> cluster,
+                () -> 1,
+                new TopicSettings(name -> null),
+                () -> 5,
+                Runnable::run);
+    }
+
     private List<PartitionReport> shown(long maxAgeMs, PartitionName... names) {
         return view.partitions(List.of(names), maxAgeMs).toCompletableFuture().join();
     }
@@ -128,8 +145,16 @@ class ClusterViewTest {
                                 : replica(name, 9, null),
                         null))
                 .toList();
-        return CompletableFuture.completedFuture(
-                new InspectionResponse(replicas, List.of(), null, List.of(), List.of(), List.of(), List.of()));
+        return CompletableFuture.completedFuture(new InspectionResponse(
+                replicas,
+                List.of(),
+                null,
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                null,
+                broker.id() == 3 ? List.of("no zstd") : List.of()));
     }
 
     private static ReplicaState replica(PartitionName name, long logEnd, @Nullable LeaderState asLeader) {
