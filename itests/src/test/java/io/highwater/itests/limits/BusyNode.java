@@ -3,13 +3,10 @@ package io.highwater.itests.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.sun.tools.attach.VirtualMachine;
 import io.highwater.itests.Clients;
 import io.highwater.itests.NodeProcess;
 import io.highwater.itests.Ports;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryMXBean;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -22,9 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import javax.management.remote.JMXConnector;
-import javax.management.remote.JMXConnectorFactory;
-import javax.management.remote.JMXServiceURL;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -195,14 +189,8 @@ final class BusyNode implements AutoCloseable {
 
     /** After a full collection. */
     long heapBytes() throws Exception {
-        VirtualMachine jvm = VirtualMachine.attach(Long.toString(process.pid()));
-        try (JMXConnector jmx = JMXConnectorFactory.connect(new JMXServiceURL(jvm.startLocalManagementAgent()))) {
-            MemoryMXBean memory =
-                    ManagementFactory.getPlatformMXBean(jmx.getMBeanServerConnection(), MemoryMXBean.class);
-            memory.gc();
-            return memory.getHeapMemoryUsage().getUsed();
-        } finally {
-            jvm.detach();
+        try (JvmMemory memory = new JvmMemory(process.pid())) {
+            return memory.heapBytes();
         }
     }
 
