@@ -5,6 +5,7 @@ import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.log.PartitionLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,7 +90,7 @@ public final class LogMaintenance {
             log.preparation().run(() -> tryToRoll(baseOffset));
         } catch (IOException | UncheckedIOException e) {
             if (log.isBroken()) {
-                tasks.directory().failed(log, e instanceof UncheckedIOException unchecked ? unchecked.getCause() : e);
+                tasks.directory().failed(log, e instanceof IOException ? e : Objects.requireNonNull(e.getCause()));
             }
             return false;
         }

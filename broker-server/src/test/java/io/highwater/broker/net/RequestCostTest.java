@@ -44,7 +44,7 @@ class RequestCostTest {
 
     @Test
     void itsOrdinaryRequestsStillPass() throws Exception {
-        var self = new CostAccount.Owner("ANONYMOUS", InetAddress.getByName("127.0.0.1"));
+        var self = new CostAccount.Owner("ANONYMOUS", InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
         long half = NetworkFixture.COST_LIMIT_BYTES / 2;
         network.costs.take(self, half, half);
 

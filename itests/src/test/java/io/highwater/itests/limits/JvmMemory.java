@@ -17,6 +17,7 @@ final class JvmMemory implements AutoCloseable {
     private final MemoryMXBean heap;
     private final BufferPoolMXBean direct;
 
+    @SuppressWarnings("BanJNDI") // the address is that of the test's own process
     JvmMemory(long pid) throws IOException, AttachNotSupportedException {
         VirtualMachine machine = VirtualMachine.attach(Long.toString(pid));
         try {

@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
@@ -33,7 +34,7 @@ final class RawConnection implements Closeable {
     RawConnection(int port, String user) throws IOException {
         socket.setReceiveBufferSize(4 << 10);
         socket.setTcpNoDelay(true);
-        socket.connect(new InetSocketAddress("127.0.0.1", port), TIMEOUT_MS);
+        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MS);
         in = new DataInputStream(socket.getInputStream());
         call(new SaslHandshakeRequestData().setMechanism("PLAIN"), 1);
         call(
@@ -56,7 +57,7 @@ final class RawConnection implements Closeable {
     /** If the node has closed the connection, the next read shows that. */
     void send(ByteBuffer frame) throws IOException {
         try {
-            socket.getOutputStream().write(frame.array(), 0, frame.limit());
+            socket.getOutputStream().write(frame.array(), frame.arrayOffset(), frame.limit());
         } catch (SocketException closed) {
             socket.close();
         }

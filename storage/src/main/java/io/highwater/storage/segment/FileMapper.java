@@ -21,9 +21,6 @@ import org.slf4j.LoggerFactory;
 abstract class FileMapper {
     private static final Logger log = LoggerFactory.getLogger(FileMapper.class);
 
-    /** The implementation for this JVM. */
-    static final FileMapper INSTANCE = FileRules.OF_WINDOWS ? new CopyingMapper(choose()) : choose();
-
     /**
      * A mapped file.
      *
@@ -37,6 +34,11 @@ abstract class FileMapper {
 
     /** Unmaps; the bytes must not be accessed any more. */
     abstract void unmap(Mapping mapping);
+
+    /** The implementation for this JVM and system. */
+    static FileMapper ofThisSystem() {
+        return FileRules.OF_WINDOWS ? new CopyingMapper(choose()) : choose();
+    }
 
     private static FileMapper choose() {
         try {

@@ -18,6 +18,8 @@ import java.nio.channels.FileChannel.MapMode;
  * <p>On Windows it is a {@link #IS_COPY copy} of the file.
  */
 final class MappedRegion implements AutoCloseable {
+    private static final FileMapper MAPPER = FileMapper.ofThisSystem();
+
     /**
      * Whether regions are copies. Then a writer of the file calls {@link #onWritten}, and a writer of the region calls
      * {@link #writeTo}.
@@ -37,7 +39,7 @@ final class MappedRegion implements AutoCloseable {
      * caller cuts it back if necessary.
      */
     static MappedRegion map(FileChannel channel, MapMode mode, int sizeBytes) throws IOException {
-        return new MappedRegion(FileMapper.INSTANCE.map(channel, mode, sizeBytes));
+        return new MappedRegion(MAPPER.map(channel, mode, sizeBytes));
     }
 
     int sizeBytes() {
@@ -93,6 +95,6 @@ final class MappedRegion implements AutoCloseable {
     /** Unmaps the region. No view may be accessed afterwards, and a second call may crash the JVM. */
     @Override
     public void close() {
-        FileMapper.INSTANCE.unmap(mapping);
+        MAPPER.unmap(mapping);
     }
 }

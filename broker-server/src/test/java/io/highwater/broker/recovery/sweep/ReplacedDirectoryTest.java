@@ -70,7 +70,7 @@ class ReplacedDirectoryTest {
                 int second = harm == Mishap.DELETED && end == End.KILL_OF_THE_LAST ? 3 : 2;
                 for (List<Integer> harmed : List.of(List.of(1), List.of(1, second))) {
                     for (List<Integer> starts : List.of(List.of(1, 2, 3), List.of(2, 3, 1), List.of(3, 1, 2))) {
-                        LogKind kind = LogKind.values()[cases.size() % LogKind.values().length];
+                        LogKind kind = List.of(LogKind.values()).get(cases.size() % LogKind.values().length);
                         cases.add(Arguments.of(harm, end, harmed, starts, kind, cases.size() / 3 % 2 == 0));
                     }
                 }
