@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
  * Decides whether clients may create more state ({@code highwater.state.max.bytes}). What exists is never refused: not
  * at a start, not in replication, and not when a coordinator moves here. Any thread. Hot: {@link #isFull}.
  */
+@SuppressWarnings("EnumOrdinal") // only an index
 public final class StateLimit implements SeriesSource {
     /** Clients report it at once, and do not retry without end. */
     public static final Errors ERROR = Errors.POLICY_VIOLATION;

@@ -4,6 +4,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /** How much of each {@link SessionRoom} one session uses, or all of them. Any thread. */
+@SuppressWarnings("EnumOrdinal") // only an index
 final class SessionUse {
     private final AtomicLongArray amounts = new AtomicLongArray(SessionRoom.values().length);
     private final @Nullable SessionUse total;
