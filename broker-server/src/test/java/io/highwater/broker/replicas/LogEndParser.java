@@ -2,6 +2,7 @@ package io.highwater.broker.replicas;
 
 import io.highwater.broker.fuzz.Parser;
 import io.highwater.broker.fuzz.SampleBatches;
+import io.highwater.storage.damage.LogReach;
 import io.highwater.storage.segment.SegmentFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,9 +12,9 @@ public final class LogEndParser {
     private LogEndParser() {}
 
     public static Parser of(Path directory) {
-        return Parser.of("LogEnd", SampleBatches.segments(), input -> {
+        return Parser.of("LogReach", SampleBatches.segments(), input -> {
             Files.write(SegmentFiles.file(directory, 0, SegmentFiles.LOG), input.bytes());
-            return LogEnd.read(directory).offset() > 0;
+            return LogReach.read(directory, Integer.MAX_VALUE).endOffset() > 0;
         });
     }
 }
