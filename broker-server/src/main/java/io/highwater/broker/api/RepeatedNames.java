@@ -1,6 +1,6 @@
 package io.highwater.broker.api;
 
-import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +16,7 @@ import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Removes repetitions from requests that ask for the state behind a name. Each answer may be far larger than its name, so
@@ -33,15 +34,18 @@ final class RepeatedNames {
             case STREAMS_GROUP_DESCRIBE -> once(((StreamsGroupDescribeRequestData) body).groupIds());
             case DESCRIBE_TRANSACTIONS -> once(((DescribeTransactionsRequestData) body).transactionalIds());
             case OFFSET_FETCH ->
-                once(((OffsetFetchRequestData) body).groups(), group -> Arrays.asList(group.groupId(), group.topics()));
+                once(
+                        ((OffsetFetchRequestData) body).groups(),
+                        group -> group.topics() == null ? group.groupId() : null);
             case DESCRIBE_SHARE_GROUP_OFFSETS ->
                 once(
                         ((DescribeShareGroupOffsetsRequestData) body).groups(),
-                        group -> Arrays.asList(group.groupId(), group.topics()));
+                        group -> group.topics() == null ? group.groupId() : null);
             case DESCRIBE_PRODUCERS -> {
-                Set<Object> seen = new HashSet<>();
+                Map<String, Set<Integer>> seen = new HashMap<>();
                 for (var topic : ((DescribeProducersRequestData) body).topics()) {
-                    topic.partitionIndexes().removeIf(index -> !seen.add(Map.entry(topic.name(), index)));
+                    Set<Integer> indexes = seen.computeIfAbsent(topic.name(), name -> new HashSet<>());
+                    topic.partitionIndexes().removeIf(index -> !indexes.add(index));
                 }
             }
             default -> {}
@@ -52,10 +56,15 @@ final class RepeatedNames {
         once(names, name -> name);
     }
 
-    private static <T> void once(List<T> parts, Function<T, Object> key) {
+    /** @param name null for a part that stays: its answer is as long as the list of partitions in it */
+    private static <T> void once(List<T> parts, Function<T, @Nullable String> name) {
         if (parts.size() > 1) {
-            Set<Object> seen = new HashSet<>();
-            parts.removeIf(part -> !seen.add(key.apply(part)));
+            // Strings are comparable, so equal hash codes do not slow the set down.
+            Set<String> seen = new HashSet<>();
+            parts.removeIf(part -> {
+                String key = name.apply(part);
+                return key != null && !seen.add(key);
+            });
         }
     }
 }

@@ -47,6 +47,7 @@ final class NetworkSettings {
                         config.getLong("connections.max.idle.ms")),
                 new MemoryBudget(memoryBytes > 0 ? memoryBytes : MemoryBudget.defaultLimitBytes()),
                 CostAccount.ofHeap(),
+                CostAccount.ofHeap(),
                 new ConnectionLimits(limits(config), connectionCapacity(config)),
                 new ClientRates(quotaWindows(config)),
                 metrics.network(),

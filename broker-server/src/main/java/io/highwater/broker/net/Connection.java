@@ -12,6 +12,7 @@ import io.highwater.broker.security.LogText;
 import io.highwater.broker.security.RefusedClientLog;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.Hosts;
+import io.highwater.controlplane.access.Access;
 import io.highwater.wire.frame.FrameDecoder;
 import io.highwater.wire.frame.FrameException;
 import io.highwater.wire.frame.FrameGate;
@@ -30,6 +31,7 @@ import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLException;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +59,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final Clock clock;
     private final FrameMemory memory;
     private final CostAccount costs;
+    private final CostAccount nodeCosts;
+
+    /** Whether the last request had more than the free cost. */
+    private boolean isCostly;
+
     private final Executor workers;
     final TimeoutChecks timeouts;
 
@@ -100,6 +107,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.software = new ClientSoftware(metrics, client.listener());
         this.memory = new FrameMemory(network.memory(), metrics, this::retryAdmission);
         this.workers = workers;
+        this.nodeCosts = network.nodeCosts();
         this.costs = network.costs();
         this.writer = new ResponseWriter(metrics, network.memory().unreadResponses(), this::closeUnread, clock);
         this.quota = new ConnectionQuota(network.clientRates(), clock);
@@ -159,7 +167,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (closed
                 || isHeld
                 || !responses.mayBegin(apiKey)
-                || (responses.size() > 0 && costs.isTight())
+                || (responses.size() > 0 && isCostly && costs.isTight())
                 || !context().channel().isWritable()
                 || decoding.isBusy()
                 || recordsInUse.mustWait()
@@ -188,7 +196,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (closed) {
             drop(frame);
         } else {
-            decoding.decode(frame, new RequestCost(costs, client, responses.size()), nowNanos);
+            // Only the decoded request shows whether a node has sent it.
+            decoding.decode(frame, new RequestCost(mayBeNode ? nodeCosts : costs, client, responses.size()), nowNanos);
         }
     }
 
@@ -221,14 +230,32 @@ final class Connection extends ChannelInboundHandlerAdapter {
                     self.clientSoftwareVersion(),
                     context().channel());
         }
-        if (request.refersToFrame()) {
-            InFlightRequest inFlight = new InFlightRequest(this, request, cost, nowNanos, frame);
-            route(inFlight, cost.isLarge());
-            recordsInUse.add(inFlight);
-        } else {
+        InFlightRequest inFlight =
+                new InFlightRequest(this, request, cost, nowNanos, request.refersToFrame() ? frame : null);
+        if (!request.refersToFrame()) {
             drop(frame);
-            route(new InFlightRequest(this, request, cost, nowNanos, null), cost.isLarge());
         }
+        isCostly = cost.isCounted();
+        try {
+            if (isCostly && mayBeNode && !isOfNode(inFlight.toApiRequest())) {
+                cost.moveTo(costs);
+            }
+        } catch (LimitException e) {
+            inFlight.end();
+            close(context(), request.describe() + " is refused: " + e.getMessage());
+            return;
+        }
+        route(inFlight, cost.isLarge());
+        if (request.refersToFrame()) {
+            recordsInUse.add(inFlight);
+        }
+    }
+
+    /** An authorizer that may wait is not asked here; the request's handler asks it. */
+    private static boolean isOfNode(ApiRequest request) {
+        return request.isBetweenNodes()
+                && (request.authorizer().mayWait()
+                        || request.wouldAllow(Access.toCluster(AclOperation.CLUSTER_ACTION)));
     }
 
     private void route(InFlightRequest inFlight, boolean isLarge) {

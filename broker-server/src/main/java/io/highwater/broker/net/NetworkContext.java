@@ -12,6 +12,7 @@ import io.highwater.controlplane.quota.ClientQuotas;
  * @param sockets the settings of connections
  * @param memory limits the memory of requests
  * @param costs limits the heap that they become
+ * @param nodeCosts the same for the requests of other nodes, so that clients cannot stop replication
  * @param connections limits the number of connections
  * @param clientRates what clients with a quota use
  * @param metrics the network metrics
@@ -22,6 +23,7 @@ public record NetworkContext(
         SocketSettings sockets,
         MemoryBudget memory,
         CostAccount costs,
+        CostAccount nodeCosts,
         ConnectionLimits connections,
         ClientRates clientRates,
         NetworkMetrics metrics,
@@ -31,7 +33,8 @@ public record NetworkContext(
     /** Adds the memory budget to the metrics. */
     public NetworkContext {
         metrics.watchMemory(memory::usedBytes, memory::limitBytes);
-        metrics.watchCosts(costs::usedBytes, costs::limitBytes);
+        metrics.watchCosts(
+                () -> costs.usedBytes() + nodeCosts.usedBytes(), () -> costs.limitBytes() + nodeCosts.limitBytes());
     }
 
     /** Uses these quotas from now on. */

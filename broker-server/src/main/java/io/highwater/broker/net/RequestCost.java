@@ -23,9 +23,9 @@ final class RequestCost implements RequestRoom {
     /** A large request grows in steps of this part of its cost. */
     private static final int STEP_PART = 16;
 
-    private final CostAccount account;
     private final Client client;
     private final int freeBytes;
+    private CostAccount account;
     private long takenBytes;
     private boolean isLarge;
     private boolean isOnLoop = true;
@@ -49,6 +49,18 @@ final class RequestCost implements RequestRoom {
             takenBytes += moreBytes;
         }
         return freeBytes + takenBytes;
+    }
+
+    /** Whether it is more than is free. */
+    boolean isCounted() {
+        return takenBytes > 0;
+    }
+
+    /** @throws LimitException if that account refuses it; then nothing has changed */
+    void moveTo(CostAccount other) {
+        other.take(owner(), takenBytes, freeBytes + takenBytes);
+        account.release(owner(), takenBytes);
+        account = other;
     }
 
     boolean isLarge() {

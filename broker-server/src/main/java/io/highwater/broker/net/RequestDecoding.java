@@ -58,6 +58,11 @@ final class RequestDecoding {
     }
 
     private void decodeOnWorker(ByteBuf frame, RequestCost cost, long arrivalNanos) {
+        if (connection.client().closed().isComplete()) {
+            cost.release();
+            connection.drop(frame);
+            return;
+        }
         Runnable next;
         try {
             Request request = reader.read(frame, cost);

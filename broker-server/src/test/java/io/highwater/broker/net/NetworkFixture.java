@@ -56,6 +56,7 @@ final class NetworkFixture implements AutoCloseable {
     final Metrics metrics = new Metrics(1, Dialects.usual());
     final MemoryBudget memory = new MemoryBudget(LIMIT_BYTES);
     final CostAccount costs = new CostAccount(COST_LIMIT_BYTES);
+    final CostAccount nodeCosts = new CostAccount(COST_LIMIT_BYTES);
     final ConnectionLimits connections = new ConnectionLimits(ConnectionLimits.Limits.none(), Integer.MAX_VALUE);
     final ClientRates clientRates = new ClientRates(new QuotaWindows(2, 1));
     final LogLines log = new LogLines(Connection.class.getName());
@@ -116,6 +117,7 @@ final class NetworkFixture implements AutoCloseable {
                         sockets,
                         memory,
                         costs,
+                        nodeCosts,
                         connections,
                         clientRates,
                         metrics.network(),
@@ -187,7 +189,7 @@ final class NetworkFixture implements AutoCloseable {
         await("memory released, connections closed").until(() -> {
             // Requests that a client sent before it disconnected are still handled.
             promises.forEach(promise -> promise.tryComplete(null));
-            return memory.usedBytes() == 0 && costs.usedBytes() == 0 && connections.open() == 0;
+            return memory.usedBytes() == 0 && costs.usedBytes() + nodeCosts.usedBytes() == 0 && connections.open() == 0;
         });
         wait(listener.close());
         security.close();

@@ -8,8 +8,10 @@ import io.highwater.broker.net.NetworkFixture.Call;
 import io.highwater.wire.frame.LimitException;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.Collections;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
@@ -54,6 +56,26 @@ class RequestCostTest {
         large.send(1, withTopics(2_000), Messages.METADATA);
         assertThat(large.isClosedByServer()).isTrue();
         network.costs.release(self, half);
+    }
+
+    @Test
+    void aFollowerIsServedWhileClientsOfItsAddressHaveAllTheirRoom() throws Exception {
+        var self = new CostAccount.Owner("ANONYMOUS", InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
+        long most = NetworkFixture.COST_LIMIT_BYTES / 4 * 3;
+        network.costs.take(self, most, 1);
+        var fetch = new FetchRequestData();
+        fetch.topics()
+                .add(new FetchRequestData.FetchTopic()
+                        .setPartitions(Collections.nCopies(1_000, new FetchRequestData.FetchPartition())));
+        WireClient consumer = network.connect();
+
+        consumer.send(1, fetch, Messages.FETCH);
+        assertThat(consumer.isClosedByServer()).isTrue();
+        network.connect()
+                .send(1, fetch.setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(2)), Messages.FETCH);
+
+        assertThat(network.nextCall().request().isBetweenNodes()).isTrue();
+        network.costs.release(self, most);
     }
 
     @Test

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the leaders' proposals of new in-sync replicas to the controller: one request at a time, with all waiting
+ * Sends the leaders' proposals of new in-sync replicas to the controller: one request at a time, with the waiting
  * proposals, repeated until there is a response. Owned by the thread of {@link ControlExecutor}.
  */
 public final class IsrProposals {
@@ -32,6 +32,9 @@ public final class IsrProposals {
      * The delay after a refusal. The leader may propose the same again at once, and it may be refused again.
      */
     public static final long RESEND_MS = 50;
+
+    /** So that a controller with a small heap accepts the request. */
+    private static final int MAX_PER_REQUEST = 2_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(IsrProposals.class);
 
@@ -83,7 +86,8 @@ public final class IsrProposals {
             return;
         }
         inFlight = true;
-        Map<Key, Pending> sent = new LinkedHashMap<>(waiting);
+        Map<Key, Pending> sent = new LinkedHashMap<>();
+        waiting.entrySet().stream().limit(MAX_PER_REQUEST).forEach(one -> sent.put(one.getKey(), one.getValue()));
         channel.ask(request(sent.values()), ControllerChannel.NO_DEADLINE_MS)
                 .whenComplete((response, failure) -> executor.run(() -> onAnswer(sent, response, failure)));
     }

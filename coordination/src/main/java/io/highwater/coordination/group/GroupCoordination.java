@@ -100,6 +100,10 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     private final ShareGroupServices shareGroups;
     private final MetricsRegistry groupCounts = new MetricsRegistry();
     private final GroupWeights weights = new GroupWeights();
+    private final LatestRequests<JoinGroupResponseData> joins =
+            new LatestRequests<>(() -> new JoinGroupResponseData().setErrorCode(Errors.REBALANCE_IN_PROGRESS.code()));
+    private final LatestRequests<SyncGroupResponseData> syncs =
+            new LatestRequests<>(() -> new SyncGroupResponseData().setErrorCode(Errors.REBALANCE_IN_PROGRESS.code()));
     private final UnrecordedState unrecorded = new UnrecordedState(Time.SYSTEM::hiResClockMs);
 
     /** Of {@code __consumer_offsets}. */
@@ -299,13 +303,16 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
         return unrecorded.join(
                 request,
                 caller.clientId(),
-                () -> ask(service -> history.join(
-                        request,
-                        caller.apiVersion(),
-                        caller.clientId(),
-                        caller.clientAddress(),
-                        caller.correlationId(),
-                        () -> service.joinGroup(caller.asContext(), request, BufferSupplier.NO_CACHING))));
+                () -> joins.send(
+                        request.groupId(),
+                        request.memberId(),
+                        () -> ask(service -> history.join(
+                                request,
+                                caller.apiVersion(),
+                                caller.clientId(),
+                                caller.clientAddress(),
+                                caller.correlationId(),
+                                () -> service.joinGroup(caller.asContext(), request, BufferSupplier.NO_CACHING)))));
     }
 
     /** Completes when the group's leader has brought the assignment. */
@@ -314,8 +321,12 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
         return unrecorded.waitFor(
                 request.groupId(),
                 request.memberId(),
-                () -> ask(service -> history.sync(
-                        request, () -> service.syncGroup(caller.asContext(), request, BufferSupplier.NO_CACHING))));
+                () -> syncs.send(
+                        request.groupId(),
+                        request.memberId(),
+                        () -> ask(service -> history.sync(
+                                request,
+                                () -> service.syncGroup(caller.asContext(), request, BufferSupplier.NO_CACHING)))));
     }
 
     /** Heartbeat of the classic protocol. */

@@ -18,6 +18,7 @@ import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.MessageUtil;
@@ -87,6 +88,9 @@ final class GroupDemands {
         if (request instanceof JoinGroupRequestData join) {
             return demand(join.groupId(), join.memberId().isEmpty(), group -> join(group, join));
         }
+        if (request instanceof SyncGroupRequestData sync && !sync.assignments().isEmpty()) {
+            return demand(sync.groupId(), false, group -> sync(group, sync));
+        }
         if (request instanceof AlterShareGroupOffsetsRequestData alter) {
             return demand(
                     alter.groupId(),
@@ -126,6 +130,14 @@ final class GroupDemands {
 
     private void join(Growth group, JoinGroupRequestData request) {
         group.addUnrecorded(request.memberId(), UnrecordedState.bytesOf(request, clientId));
+    }
+
+    /** The assignments replace those in the group's record. */
+    private static void sync(Growth group, SyncGroupRequestData request) {
+        long bytes = request.assignments().stream()
+                .mapToLong(one -> one.assignment().length)
+                .sum();
+        group.bytes += Math.max(0, bytes - group.account.bytes());
     }
 
     /** {@link BoundedAssignors} admit the assignments of a group that exists. */

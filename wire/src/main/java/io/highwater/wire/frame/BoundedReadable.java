@@ -14,8 +14,11 @@ final class BoundedReadable implements Readable {
     private static final int SCALAR_COST_BYTES = 64;
     private static final int OBJECT_COST_BYTES = 256;
 
-    /** Text is decoded, copied into keys or errors, and encoded again. */
-    private static final int COST_PER_BYTE = 4;
+    /** Bytes are read, and written again. */
+    private static final int COST_PER_BYTE = 2;
+
+    /** Text is also decoded, and copied into keys or errors. */
+    private static final int MORE_PER_TEXT_BYTE = 2;
 
     /** A byte that is not UTF-8 is written as a replacement character of this size. */
     private static final int REPLACEMENT_BYTES = 3;
@@ -101,6 +104,8 @@ final class BoundedReadable implements Readable {
     /** Refuses text that could not be written again: it would spoil each response and record that contains it. */
     @Override
     public String readString(int sizeBytes) {
+        requireRemaining(sizeBytes);
+        spend((long) MORE_PER_TEXT_BYTE * sizeBytes);
         String text = new String(readArray(sizeBytes), StandardCharsets.UTF_8);
         if (sizeBytes > Short.MAX_VALUE / REPLACEMENT_BYTES
                 && text.getBytes(StandardCharsets.UTF_8).length > Short.MAX_VALUE) {

@@ -60,9 +60,9 @@ final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsRequestD
     private DescribeConfigsResponseData answer(DescribeConfigsRequestData body) {
         DescribeConfigsResponseData answer = new DescribeConfigsResponseData();
         Map<List<Object>, List<DescribeConfigsResourceResult>> ofTopics = new HashMap<>();
-        Set<List<Object>> answered = new HashSet<>();
+        Set<String> answered = new HashSet<>();
         for (DescribeConfigsResource resource : body.resources()) {
-            if (answered.add(List.of(resource.resourceType(), resource.resourceName()))) {
+            if (answered.add(resource.resourceType() + " " + resource.resourceName())) {
                 answer.results().add(describe(resource, body, ofTopics));
             }
         }

@@ -93,7 +93,7 @@ public final class GroupApi {
                         ApiKeys.SYNC_GROUP,
                         SyncGroupRequestData.class,
                         AccessRule.group(AclOperation.READ, SyncGroupRequestData::groupId),
-                        new SyncGroupHandler(groups))
+                        admission.before(new SyncGroupHandler(groups)))
                 .handle(
                         ApiKeys.HEARTBEAT,
                         HeartbeatRequestData.class,
