@@ -26,9 +26,9 @@ final class BatchSearch {
         SURE,
         /** It was not asked for each offset, because they are too many. */
         SAMPLED,
-        /** It is down, or does not know that the offsets are committed. */
+        /** It is down or offline, denies the read, or does not know that the offsets are committed. */
         ABSENT,
-        /** It has stopped answering. */
+        /** It has stopped answering, or does not answer although its broker runs. */
         INTERRUPTED
     }
 
@@ -49,12 +49,17 @@ final class BatchSearch {
     }
 
     /** Costs few requests, but may pass over batches between two damaged ranges: the steps double, and then halve. */
-    long estimate(long start, long end) throws RepairAbortedException {
+    Found estimate(long start, long end) throws RepairAbortedException {
         long bad = start;
         long good = end;
+        PeerLog.Read read = PeerLog.Read.refused(Errors.NONE);
         while (good - bad > 1) {
             long offset = bad + Math.min(bad - start + 1, (good - bad) / 2);
-            List<RecordBatch> found = peer.read(offset, 1).batches();
+            read = peer.read(offset, 1);
+            if (read.shortfall() == Shortfall.SILENT) {
+                return new Found(good, Certainty.INTERRUPTED, read);
+            }
+            List<RecordBatch> found = read.batches();
             if (!found.isEmpty()
                     && found.get(0).baseOffset() > bad
                     && found.get(0).baseOffset() <= offset) {
@@ -63,11 +68,15 @@ final class BatchSearch {
                 bad = offset;
             }
         }
-        return good;
+        return new Found(good, Certainty.SAMPLED, read);
     }
 
-    /** The first batch that begins behind {@code start} and before {@code end}. */
-    Found first(long start, long end) throws RepairAbortedException {
+    /**
+     * The first batch that begins behind {@code start} and before {@code end}.
+     *
+     * @param hasRefused whether the replica has just given no batch for {@code start}
+     */
+    Found first(long start, long end, boolean hasRefused) throws RepairAbortedException {
         long offset = searchedFrom <= start && start < searchedTo ? searchedTo : start;
         searchedFrom = start;
         searchedTo = offset;
@@ -75,14 +84,16 @@ final class BatchSearch {
         while (offset < end) {
             read = explain(peer, peer.read(offset, 1), offset);
             if (read.shortfall() == Shortfall.SILENT) {
-                boolean isGone = hasAnswered && read.error() != Errors.OFFSET_NOT_AVAILABLE;
-                return new Found(end, isGone ? Certainty.INTERRUPTED : Certainty.ABSENT, read);
+                return new Found(end, isInterruption(read.error()) ? Certainty.INTERRUPTED : Certainty.ABSENT, read);
             }
             hasAnswered = true;
             if (!read.batches().isEmpty()) {
                 RecordBatch batch = read.batches().get(0);
                 if (batch.baseOffset() > start) {
                     return new Found(Math.min(batch.baseOffset(), end), Certainty.SURE, read);
+                }
+                if (hasRefused && offset == start) { // the refusal has passed; the next attempt gets this batch
+                    return new Found(end, Certainty.INTERRUPTED, PeerLog.Read.refused(Errors.NETWORK_EXCEPTION));
                 }
                 offset = Math.max(offset + 1, batch.nextOffset());
             } else if (read.damageEndOffset() > offset) {
@@ -92,24 +103,38 @@ final class BatchSearch {
             } else if (blindProbes++ < MAX_BLIND_PROBES) {
                 offset++;
             } else {
-                return new Found(estimate(offset, end), Certainty.SAMPLED, read);
+                return estimate(offset, end);
             }
             searchedTo = offset;
         }
         return new Found(end, Certainty.SURE, read);
     }
 
+    private boolean isInterruption(Errors error) {
+        return switch (error) {
+            case OFFSET_NOT_AVAILABLE -> false;
+            case REPLICA_NOT_AVAILABLE, TOPIC_AUTHORIZATION_FAILED -> hasAnswered;
+            default -> hasAnswered || peer.wasActive();
+        };
+    }
+
     /** Tells a replica that lacks an offset from one that is offline, or whose high watermark is behind. */
     static PeerLog.Read explain(PeerLog peer, PeerLog.Read read, long offset) throws RepairAbortedException {
-        if (read.error() == Errors.NONE && read.highWatermark() <= offset && !isOutOfRange(peer, offset + 1)) {
-            return PeerLog.Read.refused(Errors.OFFSET_NOT_AVAILABLE);
+        if (read.error() == Errors.NONE && read.highWatermark() <= offset) {
+            return confirm(read, peer.read(offset + 1, 1), Errors.OFFSET_NOT_AVAILABLE);
         }
-        if (read.error() == Errors.KAFKA_STORAGE_ERROR
-                && read.damageEndOffset() < 0
-                && !isOutOfRange(peer, Long.MAX_VALUE)) {
-            return PeerLog.Read.refused(Errors.REPLICA_NOT_AVAILABLE);
+        if (read.error() == Errors.KAFKA_STORAGE_ERROR && read.damageEndOffset() < 0) {
+            return confirm(read, peer.read(Long.MAX_VALUE, 1), Errors.REPLICA_NOT_AVAILABLE);
         }
         return read;
+    }
+
+    /** The read stands if the probe is out of range. A probe without an answer shows nothing about the log. */
+    private static PeerLog.Read confirm(PeerLog.Read read, PeerLog.Read probe, Errors otherwise) {
+        if (probe.error() == Errors.OFFSET_OUT_OF_RANGE) {
+            return read;
+        }
+        return probe.shortfall() == Shortfall.SILENT ? probe : PeerLog.Read.refused(otherwise);
     }
 
     /** A refusal does not tell on which side the log is. Returns {@code end} unless the log has the last offset. */

@@ -34,6 +34,7 @@ final class FetchedPeerLog implements PeerLog {
     private static final int MAX_THROTTLED = 10;
 
     private final int brokerId;
+    private final boolean wasActive;
     private final Partition partition;
     private final PeerRequests requests;
 
@@ -42,6 +43,7 @@ final class FetchedPeerLog implements PeerLog {
 
     FetchedPeerLog(int brokerId, boolean isActive, Partition partition, PeerRequests requests) {
         this.brokerId = brokerId;
+        this.wasActive = isActive;
         this.isSilent = !isActive;
         this.partition = partition;
         this.requests = requests;
@@ -50,6 +52,11 @@ final class FetchedPeerLog implements PeerLog {
     @Override
     public int brokerId() {
         return brokerId;
+    }
+
+    @Override
+    public boolean wasActive() {
+        return wasActive;
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,9 @@ final class PeerCopies implements BatchSource {
     private final @Nullable AsideBatches aside;
     private final Predicate<Hole> isAccepted;
     private final Predicate<Hole> mayBeSkipped;
+
+    /** The replicas that gave no batch when the start of a hole was last asked for. */
+    private final Set<PeerLog> refusing = new HashSet<>();
 
     private final List<Hole> filled = new ArrayList<>();
     private final Set<Integer> sources = new TreeSet<>();
@@ -170,6 +174,7 @@ final class PeerCopies implements BatchSource {
     /** Copies the first batches of a hole from any source. Returns their end, or -1 if none has them. */
     private long copyStart(Hole hole, Target target) throws IOException {
         Map<PeerLog, PeerLog.Read> useless = new LinkedHashMap<>();
+        refusing.clear();
         for (PeerLog peer : peers) {
             PeerLog.Read read = peer.read(startOf(hole), PeerLog.READ_BYTES);
             long end = copyStart(read, hole, target);
@@ -178,6 +183,9 @@ final class PeerCopies implements BatchSource {
                 return end;
             }
             useless.put(peer, read);
+            if (read.batches().isEmpty()) {
+                refusing.add(peer);
+            }
         }
         long end = copyStart(readAside(startOf(hole)), hole, target);
         usedAside |= end >= 0;
@@ -236,7 +244,7 @@ final class PeerCopies implements BatchSource {
         long next = aside == null ? hole.endOffset() : aside.firstBehind(start, hole.endOffset());
         Set<Certainty> doubts = EnumSet.noneOf(Certainty.class);
         for (BatchSearch search : searches) {
-            BatchSearch.Found found = search.first(start, next);
+            BatchSearch.Found found = search.first(start, next, refusing.contains(search.peer()));
             next = found.offset();
             doubts.add(found.certainty());
             if (found.certainty() == Certainty.SAMPLED) {
@@ -256,7 +264,7 @@ final class PeerCopies implements BatchSource {
         long next = hole.endOffset();
         if (mayBeMixed(hole)) {
             for (BatchSearch search : searches) {
-                next = search.estimate(startOf(hole), next);
+                next = search.estimate(startOf(hole), next).offset();
             }
         }
         return new Hole(startOf(hole), next);

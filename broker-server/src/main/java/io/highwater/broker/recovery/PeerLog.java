@@ -19,6 +19,11 @@ public interface PeerLog {
 
     int brokerId();
 
+    /** Whether its broker is known to have been running when the attempt began. */
+    default boolean wasActive() {
+        return false;
+    }
+
     /** Reads from the batch with this offset on: that one, and more up to {@code maxBytes}. */
     Read read(long offset, int maxBytes) throws RepairAbortedException;
 

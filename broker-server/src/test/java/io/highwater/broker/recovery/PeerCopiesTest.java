@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a replica finds in the log of another one, which the test plays with one record in each batch. */
@@ -45,6 +46,10 @@ class PeerCopiesTest {
     private TestNode node;
     private AsideBatches aside;
     private int requests;
+    private boolean isActive;
+
+    /** From this request on, the other replica is silent. */
+    private int silentFrom = Integer.MAX_VALUE;
 
     @BeforeEach
     void start() throws Exception {
@@ -96,6 +101,54 @@ class PeerCopiesTest {
         PeerCopies copies = copies("delete", isAccepted, offset -> offset >= from ? silence : DAMAGED);
 
         assertThat(copies.missingOf(List.of(HOLE))).isEqualTo(givesUp ? List.of() : List.of(HOLE));
+        assertThat(RepairRules.outcome(copies.shortfalls())).isEqualTo(RepairRules.Outcome.WAITS);
+    }
+
+    @ParameterizedTest(name = "its batches begin at {0}")
+    @ValueSource(longs = {100, 103})
+    void aRunningBrokerIsWaitedForWhicheverRequestFails(long firstGood) throws IOException {
+        isActive = true;
+        for (silentFrom = 0; silentFrom < 20; silentFrom++) {
+            requests = 0;
+            PeerCopies copies = copies("delete", true, offset -> offset < firstGood ? DAMAGED : batch(offset));
+
+            assertThat(copies.missingOf(List.of(HOLE)))
+                    .as("silent from request %d", silentFrom)
+                    .isNotEmpty();
+            assertThat(lost(copies)).allMatch(part -> part.endOffset() <= firstGood);
+        }
+    }
+
+    @Test
+    void aReplicaThatFallsSilentWhileItIsSampledIsWaitedFor() throws IOException {
+        PeerLog.Read silence = PeerLog.Read.refused(Errors.NETWORK_EXCEPTION);
+        PeerCopies copies = copies("delete", true, offset -> offset < 50_000 ? DAMAGED : silence);
+
+        copies.missingOf(List.of(new Hole(100, 5_000_000)));
+
+        assertThat(lost(copies)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REPLICA_NOT_AVAILABLE", "OFFSET_NOT_AVAILABLE", "TOPIC_AUTHORIZATION_FAILED"})
+    void aRunningBrokerThatCannotServeDoesNotHoldUpAnOperator(Errors answer) throws IOException {
+        isActive = true;
+        PeerCopies copies = copies("delete", true, offset -> PeerLog.Read.refused(answer));
+
+        copies.missingOf(List.of(HOLE));
+
+        assertThat(lost(copies)).containsExactly(HOLE);
+    }
+
+    @ParameterizedTest(name = "accepted {0}, {1}")
+    @CsvSource({"true,NOT_LEADER_OR_FOLLOWER", "true,KAFKA_STORAGE_ERROR", "false,KAFKA_STORAGE_ERROR"})
+    void aBatchThatIsRefusedOnceIsNotGivenUp(boolean isAccepted, Errors error) throws IOException {
+        PeerCopies copies =
+                copies("delete", isAccepted, offset -> requests == 1 ? PeerLog.Read.refused(error) : batch(offset));
+
+        copies.missingOf(List.of(HOLE));
+
+        assertThat(lost(copies)).isEmpty();
         assertThat(RepairRules.outcome(copies.shortfalls())).isEqualTo(RepairRules.Outcome.WAITS);
     }
 
@@ -172,8 +225,15 @@ class PeerCopiesTest {
             }
 
             @Override
+            public boolean wasActive() {
+                return isActive;
+            }
+
+            @Override
             public Read read(long offset, int maxBytes) {
-                requests++;
+                if (requests++ >= silentFrom) {
+                    return Read.refused(Errors.NETWORK_EXCEPTION);
+                }
                 return offset > END ? OUT_OF_RANGE : answers.apply(offset);
             }
         };
