@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * reaches this one's high watermark will do. Without such a log the replica stays offline, and goes on looking.
  */
 final class LostLog {
+    /** A log that was too short may have been exchanged since, so its broker is asked again after this time. */
+    private static final long ASK_AGAIN_MS = 5_000;
+
     private final long highWatermark;
     private final boolean isAfterCrash;
 
@@ -18,6 +21,7 @@ final class LostLog {
 
     private int electionEpoch;
     private boolean awaitsProposal;
+    private long askedAllAtMs;
 
     LostLog(long highWatermark, boolean isAfterCrash) {
         this.highWatermark = highWatermark;
@@ -46,11 +50,13 @@ final class LostLog {
             election = new LogElection(metadata.localId(), nowMs + metadata.maxElectionWaitMs(), true);
             electionEpoch = metadata.leaderEpoch();
             awaitsProposal = false;
+            askedAllAtMs = nowMs;
         }
         if (metadata.inSync().size() == 1 && !awaitsProposal) {
             compare(election, metadata, brokers, nowMs, actions);
         }
-        return metadata.hasSource();
+        // One that has handed over counts too: it asks to be elected only when there is no leader.
+        return metadata.inSync().size() > 1;
     }
 
     private void compare(
@@ -62,11 +68,16 @@ final class LostLog {
             actions.add(new RecoveryAction(Kind.TAKE_INTO_ISR, List.of(chosen)));
             return;
         }
-        List<Integer> missing = logs.missing(metadata.others(), brokers).stream()
+        List<Integer> wanted = logs.missing(metadata.others(), brokers);
+        if (nowMs - askedAllAtMs >= ASK_AGAIN_MS) {
+            askedAllAtMs = nowMs;
+            wanted = metadata.others();
+        }
+        List<Integer> asked = wanted.stream()
                 .filter(id -> chosen == LogElection.UNDECIDED || brokers.isActive(id))
                 .toList();
-        if (!missing.isEmpty()) {
-            actions.add(new RecoveryAction(Kind.ASK_LOG_ENDS, missing));
+        if (!asked.isEmpty()) {
+            actions.add(new RecoveryAction(Kind.ASK_LOG_ENDS, asked));
         }
     }
 

@@ -385,6 +385,46 @@ class ReplicaRecoveryTest {
         assertThat(machine.state()).isEqualTo(State.OFFLINE);
     }
 
+    @Test
+    void aLostLogHandsOverToAReplicaThatHasHandedOverItself() {
+        loseFilesAsLeaderOfTwo();
+        inSync = List.of(1, 2);
+
+        assertThat(nextWithoutLog()).containsExactly(Kind.HAND_OVER);
+    }
+
+    @Test
+    void aLostLogAsksAgainWhileNoAnswerIsGoodEnough() {
+        loseFilesAsLeaderOfTwo();
+        assertThat(nextWithoutLog()).containsExactly(Kind.ASK_LOG_ENDS);
+        machine.onLogEnd(1, epoch, new LogExtent(0, 200, 1, 0, 200));
+        int questions = 0;
+        for (; nowMs <= 2 * WAIT_MS; nowMs += 100) {
+            List<Kind> actions = nextWithoutLog();
+            assertThat(actions).isSubsetOf(Kind.ASK_LOG_ENDS);
+            questions += actions.size();
+        }
+        assertThat(questions).isEqualTo(12);
+
+        machine.onLogEnd(1, epoch, OWN);
+
+        assertThat(nextWithoutLog()).containsExactly(Kind.TAKE_INTO_ISR);
+    }
+
+    private void loseFilesAsLeaderOfTwo() {
+        replicas = List.of(1, 2);
+        leaderId = 2;
+        inSync = List.of(2);
+        handedOver = List.of(1);
+        machine.onFilesLost(400, false);
+    }
+
+    private List<Kind> nextWithoutLog() {
+        return machine.next(metadata(), null, nowMs).stream()
+                .map(RecoveryAction::kind)
+                .toList();
+    }
+
     private List<Kind> attemptCopy(Map<Integer, Verdict> verdicts, boolean hasRoom) {
         damageEnd = 101;
         open(false);

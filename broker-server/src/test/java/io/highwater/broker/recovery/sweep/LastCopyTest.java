@@ -7,7 +7,9 @@ import io.highwater.broker.partition.FetchSpec;
 import io.highwater.broker.partition.Isolation;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.recovery.sweep.Vandal.Place;
+import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.ReplicaRecovery.State;
+import io.highwater.storage.dir.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,6 +86,28 @@ class LastCopyTest {
         assertThat(cluster.unwritableMs()).as(cluster.story()).isZero();
         cluster.start(2, false);
         cluster.await("all are whole", cluster::isWhole);
+    }
+
+    @Test
+    void aDamagedReplicaThatHasHandedOverLeadsIfTheLeadersDirectoryIsGone() throws Exception {
+        start(LogKind.PLAIN, 1_000);
+        for (int id : List.of(3, 2, 1)) {
+            cluster.stop(id);
+        }
+        List<Place> closed = batches(2, false);
+        zero(2, closed.get(1), closed.get(2));
+        cluster.controller.assignDirectory(2, PartitionView.LOST_DIRECTORY);
+        FileTree.delete(cluster.directoryOf(1).resolve("orders-0"));
+        cluster.start(2, false);
+        cluster.scrub();
+        cluster.start(1, false);
+
+        cluster.await("2 leads", () -> cluster.leader() != null);
+
+        assertThat(cluster.controller.view().leader()).isEqualTo(2);
+        cluster.start(3, false);
+        cluster.await("all are whole", cluster::isWhole);
+        new CommittedReader(cluster, workload, LogKind.PLAIN).assertAllIsRead();
     }
 
     @ParameterizedTest(name = "{0}, two replicas have batches {1} and the next")
