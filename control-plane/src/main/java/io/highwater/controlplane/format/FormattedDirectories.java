@@ -130,7 +130,7 @@ final class FormattedDirectories {
         rules.checkPlaceOfMetadataLog();
         requireCluster(wished);
         requireClusterIdUnlessAlone(wished, named);
-        var unused = voters(named, OtherControllers.NOT_ASKED);
+        var unused = voters(named, new AssumedLeader());
     }
 
     /** They matter only for a controller whose metadata log begins now. */
@@ -295,5 +295,23 @@ final class FormattedDirectories {
 
     private static List<String> texts(Collection<Path> paths) {
         return paths.stream().map(Path::toString).toList();
+    }
+
+    /** For a check that asks nobody and writes nothing: it cannot know that a leader is missing. */
+    private static final class AssumedLeader implements OtherControllers {
+        @Override
+        public Optional<String> findMember() {
+            return Optional.empty();
+        }
+
+        @Override
+        public boolean haveLeader() {
+            return true;
+        }
+
+        @Override
+        public Optional<String> findCaller() {
+            return Optional.empty();
+        }
     }
 }

@@ -154,10 +154,7 @@ class FirstVotersTest {
     }
 
     private static void checkBesideOldDirectory(Case one, Path directory) throws IOException {
-        Path data = Files.createDirectories(directory.resolve("data"));
-        Files.writeString(
-                data.resolve("meta.properties"),
-                "version=1\nnode.id=1\ncluster.id=" + CLUSTER + "\ndirectory.id=" + Uuid.randomUuid());
+        Path data = formatted(directory.resolve("data"));
         Path metadata = directory.resolve("metadata");
         assertThatThrownBy(() -> NodeFormat.check(settings(one, data), CLUSTER))
                 .hasMessageContaining("\"Replace a disk\" in docs/operations.md");
@@ -175,6 +172,31 @@ class FirstVotersTest {
             assertThat(refusal).hasLineCount(1).contains("--no-initial-controllers");
             assertThat(metadata).as("%s", one).doesNotExist();
         }
+    }
+
+    @Test
+    void theDoctorDoesNotMissALeaderThatItHasNotAskedFor() throws IOException {
+        Path data = formatted(root.resolve("data"));
+        Case one = new Case(
+                Set.of(Role.values()),
+                Quorum.THREE_VOTERS,
+                false,
+                "host-1",
+                Way.DOCTOR_WITH_FORMAT,
+                Flag.NONE,
+                Others.SILENT);
+        NodeSettings settings = settings(one, root.resolve("metadata"), data);
+
+        assertThat(attempt(one, settings)).isNull();
+        assertThatThrownBy(() -> NodeFormat.format(settings, CLUSTER, null, List.of(), OtherControllers.NOT_ASKED))
+                .hasMessageContaining("no leader");
+    }
+
+    private static Path formatted(Path directory) throws IOException {
+        Files.writeString(
+                Files.createDirectories(directory).resolve("meta.properties"),
+                "version=1\nnode.id=1\ncluster.id=" + CLUSTER + "\ndirectory.id=" + Uuid.randomUuid());
+        return directory;
     }
 
     @Test
