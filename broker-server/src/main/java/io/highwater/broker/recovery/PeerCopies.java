@@ -147,7 +147,8 @@ final class PeerCopies implements BatchSource {
     }
 
     private PeerLog.Read readAside(long offset) throws IOException {
-        ByteBuffer bytes = aside == null ? ByteBuffer.allocate(0) : aside.read(offset, PeerLog.READ_BYTES);
+        ByteBuffer bytes =
+                aside == null ? ByteBuffer.allocate(0) : aside.read(offset, PeerLog.READ_BYTES, this::hasOwnEpoch);
         return PeerLog.Read.of(-1, -1, MemoryRecords.readableRecords(bytes));
     }
 
@@ -273,6 +274,11 @@ final class PeerCopies implements BatchSource {
     /** In a compacted topic, an operator has to accept the whole hole: then batches that were compacted fit too. */
     private boolean mayBeMixed(Hole hole) {
         return fit(hole) == RepairRules.Fit.ANY || !isCompacted();
+    }
+
+    private boolean hasOwnEpoch(RecordBatch batch) {
+        OfferedBatch offered = offer(batch);
+        return offered.leaderEpoch() == offered.ownEpoch();
     }
 
     private OfferedBatch offer(RecordBatch batch) {

@@ -121,14 +121,14 @@ final class LogExchange {
         if (holder != null) {
             try {
                 Partition copy = shared.map().find(name);
+                boolean isKept = false;
                 if (holder.replaced().has(name)) {
-                    if (copy != null) {
-                        keepIfEndIsMissing(new TopicIdPartition(copy.topicId(), name), holder, copy.log());
-                    }
+                    isKept = copy != null
+                            && keepIfEndIsMissing(new TopicIdPartition(copy.topicId(), name), holder, copy.log());
                     delete(holder, holder.replaced().pathOf(name), name);
                 }
                 oldLogs.remove(name);
-                LOG.info("{} needs its old log no more; it is deleted", name);
+                LOG.info("{} needs its old log no more; it is {}", name, isKept ? "kept aside" : "deleted");
             } catch (IOException e) {
                 holder.failed(e);
             }
@@ -208,20 +208,26 @@ final class LogExchange {
         shared.partitions().events().onCopyingAnew(name, cause);
     }
 
-    /** A leader may have lost what the old log has behind the end of its copy. */
-    private static void keepIfEndIsMissing(TopicIdPartition replica, DataDirectory holder, PartitionLog copy)
+    /** A leader may have lost what the old log has behind the end of its copy. Returns whether it is kept. */
+    private static boolean keepIfEndIsMissing(TopicIdPartition replica, DataDirectory holder, PartitionLog copy)
             throws IOException {
         Path old = holder.replaced().pathOf(replica.topicPartition());
         ReplacedOffsets stored = ReplacedOffsets.read(old);
-        boolean isContained = stored != null
-                && stored.reach().endOffset() <= copy.logEndOffset()
-                && stored.reach().leaderEpoch() == copy.epochAt(stored.reach().endOffset() - 1);
-        if (!isContained && PartitionMetadata.match(old, replica.topicId()) != PartitionMetadata.Match.OTHER) {
-            Path kept = holder.aside().keep(replica, "an old log whose end its copy may lack", new AbandonedLog(old));
-            if (kept != null) {
-                LOG.warn("{} may lack the end of its old log, which is kept in {}", replica.topicPartition(), kept);
-            }
+        if ((stored != null && covers(copy, stored.reach()))
+                || PartitionMetadata.match(old, replica.topicId()) == PartitionMetadata.Match.OTHER) {
+            return false;
         }
+        Path kept = keepAside(replica, holder, old, "an old log whose end its copy may lack");
+        if (kept != null) {
+            LOG.warn("{} may lack the end of its old log, which is kept in {}", replica.topicPartition(), kept);
+        }
+        return kept != null;
+    }
+
+    /** Whether the copy has the last offset of the old log in the same leader epoch, or starts behind it. */
+    private static boolean covers(PartitionLog copy, LogReach old) {
+        return old.endOffset() <= copy.logStartOffset()
+                || (old.endOffset() <= copy.logEndOffset() && old.leaderEpoch() == copy.epochAt(old.endOffset() - 1));
     }
 
     /**
@@ -246,11 +252,11 @@ final class LogExchange {
                 if (!IncompleteCopy.isMarked(old)) {
                     IncompleteCopy.unmark(current);
                 }
-                keepAside(view, holder, old, "an old log that was given up for its copy");
+                keepAside(idOf(view), holder, old, "an old log that was given up for its copy");
                 delete(holder, old, name);
                 return;
             }
-            keepAside(view, holder, current, "a copy that was given up for the old log");
+            keepAside(idOf(view), holder, current, "a copy that was given up for the old log");
             delete(directory, current, name);
             directory.removeClosedLog(idOf(view));
         }
@@ -298,12 +304,13 @@ final class LogExchange {
         }
     }
 
-    /** A full disk must not keep the better log from being used. */
-    private static void keepAside(PartitionView view, DataDirectory holder, Path log, String what) {
+    /** A full disk must not keep the better log from being used, nor the other from being deleted. Null if nothing is kept. */
+    private static @Nullable Path keepAside(TopicIdPartition replica, DataDirectory holder, Path log, String what) {
         try {
-            holder.aside().keep(idOf(view), what, new AbandonedLog(log));
+            return holder.aside().keep(replica, what, new AbandonedLog(log));
         } catch (IOException e) {
-            LOG.warn("{} cannot keep aside {}: {}", view.topicPartition(), what, e.toString());
+            LOG.warn("{} cannot keep aside {}: {}", replica.topicPartition(), what, e.toString());
+            return null;
         }
     }
 

@@ -179,6 +179,28 @@ class ReplicaRepairTest implements PeerLog, PartitionEvents {
         assertWholeIn(first);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewerFolderOfAnotherEpochDoesNotHideTheRightOne(boolean isCompacted) throws IOException {
+        if (isCompacted) {
+            hosted().log().damage().allowGapsBelow(RECORDS);
+        }
+        AsideFiles aside =
+                new AsideFiles(first, () -> new AsideFiles.Limits(1 << 20, Long.MAX_VALUE), node.clock::wallMs);
+        TopicIdPartition id = new TopicIdPartition(topicId, ORDERS);
+        aside.keep(id, "the right one", first.resolve(SEGMENT));
+        node.clock.advance(1);
+        ByteBuffer other = ByteBuffer.wrap(whole.clone());
+        MemoryRecords.readableRecords(other).batches().forEach(batch -> batch.setPartitionLeaderEpoch(7));
+        aside.keep(id, "a dead end", Files.write(base.resolve("0".repeat(20) + ".log"), other.array()));
+        refused.add(2L);
+        damage(2);
+
+        repair().attempt(List.of(this), aside, false);
+
+        assertWholeIn(first);
+    }
+
     @Test
     void aTopicThatIsDeletedAndMadeAgainGetsNothingOfTheRepair() throws IOException {
         damage(2, 7);

@@ -289,12 +289,37 @@ class GoodCopyTest {
                 new LeaderAnswer(null, offset + 1, 0, null),
                 MemoryRecords.withRecords(offset, Compression.NONE, leaderEpoch, new SimpleRecord(new byte[1])));
 
-        decide(2, List.of(1, 2), LOST);
-        decide(2, List.of(1, 2), here);
-        node.retryWithRoom();
+        finishCopy();
 
         assertThat(old).doesNotExist();
         assertThat(valuesAside()).isEqualTo(isKept ? List.of("0", "1", "2") : List.of());
+    }
+
+    @Test
+    void anOldLogThatEndsBeforeTheStartOfItsCopyIsNotKept() throws IOException {
+        copyAnew();
+        decide(2, List.of(2), LOST);
+        FollowerSide follower = hosted().followerSide();
+        follower.onLeaderBounds(Objects.requireNonNull(follower.next()), 10, 20).await();
+        fetch(10, 11);
+
+        finishCopy();
+
+        assertThat(old).doesNotExist();
+        assertThat(valuesAside()).isEmpty();
+    }
+
+    @Test
+    void anOldLogThatCannotBeKeptIsDeleted() throws IOException {
+        copyAnew();
+        decide(2, List.of(2), LOST);
+        fetch(1, 2);
+        Files.createSymbolicLink(old.resolve("00000000000000000009.log"), data.resolve("unreadable"));
+
+        finishCopy();
+
+        assertThat(old).doesNotExist();
+        assertThat(node.failed).isEmpty();
     }
 
     @ParameterizedTest(name = "after a restart: {0}")
@@ -495,6 +520,12 @@ class GoodCopyTest {
     private void copyAnew() {
         node.clock.advance(300_000);
         fetch(7, 9);
+    }
+
+    private void finishCopy() throws IOException {
+        decide(2, List.of(1, 2), LOST);
+        decide(2, List.of(1, 2), here);
+        node.retryWithRoom();
     }
 
     private boolean isInDoubt() {

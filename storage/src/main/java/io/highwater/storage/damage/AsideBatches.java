@@ -13,7 +13,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the good batches among what was kept aside for one partition. Waits for the disk. For one thread. */
@@ -42,12 +45,14 @@ public final class AsideBatches {
      * it. They end before any damage. They may be of a history that the log has left: check their leader epochs.
      *
      * @param maxBytes the first batch may be larger
+     * @param fits tests a folder's first batch; if it fails, older folders are tried
      * @return empty if no folder has that batch
      */
-    public ByteBuffer read(long offset, int maxBytes) throws IOException {
+    public ByteBuffer read(long offset, int maxBytes, Predicate<RecordBatch> fits) throws IOException {
         for (Path file : files()) {
             ByteBuffer batches = baseOffsetOf(file) <= offset ? walk(file, new Run(offset, maxBytes)) : null;
-            if (batches != null) {
+            if (batches != null
+                    && fits.test(MemoryRecords.readableRecords(batches).firstBatch())) {
                 return batches;
             }
         }

@@ -158,12 +158,12 @@ final class DamageAtStart {
         }
     }
 
-    /** The start is about to cut or remove files of these segments. What their sizes have shown is stored first. */
-    void beforeShrinking(long firstBase, long lastBase) throws IOException {
+    /** The start is about to cut or remove files of this segment. What the sizes have shown is stored first. */
+    void beforeShrinking(long baseOffset) throws IOException {
         if (!known.isEmpty()) {
             LogChecks.store(options.topicPartition(), known);
         }
-        known.forgetSizes(firstBase, lastBase);
+        known.forgetSizes(baseOffset, baseOffset);
     }
 
     /** Whether its transaction index is not the one that was noted, and the batches do not confirm it either. */

@@ -88,7 +88,7 @@ final class LogLoader {
             throw overflow;
         }
         log.warn("{}: {}; the segment is split", options.topicPartition(), overflow.getMessage());
-        damage.beforeShrinking(segment.baseOffset(), segment.baseOffset());
+        damage.beforeShrinking(segment.baseOffset());
         abandon();
         segments.removeAll(segments.all());
         new SegmentSplit(options.directory()).split(segment.baseOffset());
@@ -254,7 +254,7 @@ final class LogLoader {
         }
         Damage cut = verdict.cut();
         if (verdict.sizeBytes() < segment.sizeBytes()) {
-            damage.beforeShrinking(segment.baseOffset(), segment.baseOffset());
+            damage.beforeShrinking(segment.baseOffset());
         }
         if (cut != null) {
             cutAt(segment, cut, verdict);
@@ -427,7 +427,7 @@ final class LogLoader {
     private void drop(List<Segment> removed) throws IOException {
         segments.removeAll(removed);
         for (Segment segment : removed) {
-            damage.beforeShrinking(segment.baseOffset(), segment.baseOffset());
+            damage.beforeShrinking(segment.baseOffset());
             Path snapshot = producers.detachSnapshot(segment.baseOffset());
             if (snapshot != null) {
                 Files.deleteIfExists(snapshot);

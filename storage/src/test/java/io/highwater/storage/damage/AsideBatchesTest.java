@@ -77,7 +77,7 @@ class AsideBatchesTest {
 
     private static List<String> read(AsideBatches kept, long offset, int maxBytes) throws IOException {
         List<String> found = new ArrayList<>();
-        MemoryRecords.readableRecords(kept.read(offset, maxBytes))
+        MemoryRecords.readableRecords(kept.read(offset, maxBytes, any -> true))
                 .batches()
                 .forEach(batch -> found.add(batch.baseOffset() + "@" + batch.partitionLeaderEpoch()));
         return found;

@@ -116,7 +116,10 @@ class ConfirmedRetentionTest {
             assertThat(damaged.file(40, ".log")).doesNotExist();
             StringJoiner kept = new StringJoiner(" ");
             for (long base = 0; base < DamagedLog.END; base += 20) {
-                if (AsideBatches.of(aside, PARTITION).read(base, 100_000).remaining() == 10 * DamagedLog.BATCH_BYTES) {
+                if (AsideBatches.of(aside, PARTITION)
+                                .read(base, 100_000, any -> true)
+                                .remaining()
+                        == 10 * DamagedLog.BATCH_BYTES) {
                     kept.add(Long.toString(base));
                 }
             }
