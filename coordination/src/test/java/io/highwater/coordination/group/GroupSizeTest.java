@@ -30,6 +30,7 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopol
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskOffset;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInfo;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
+import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -97,6 +98,14 @@ class GroupSizeTest extends GroupsFixture {
         if (!(request instanceof JoinGroupRequestData)) { // that is another new member
             assertThat(demand(groups, request).bytes()).as("the same again").isZero();
         }
+    }
+
+    @Test
+    void theAssignmentsOfAClassicGroupAreForeseen() {
+        var assignment = new SyncGroupRequestData.SyncGroupRequestAssignment().setAssignment(new byte[LONG]);
+        var sync = new SyncGroupRequestData().setGroupId("g").setAssignments(List.of(assignment));
+
+        assertThat(demand(leader(1), sync).bytes()).isEqualTo(LONG);
     }
 
     @Test
