@@ -1,6 +1,7 @@
 package io.highwater.replication;
 
 import io.highwater.replication.RecoveryAction.Kind;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -73,9 +74,12 @@ final class LostLog {
             askedAllAtMs = nowMs;
             wanted = metadata.others();
         }
-        List<Integer> asked = wanted.stream()
-                .filter(id -> chosen == LogElection.UNDECIDED || brokers.isActive(id))
-                .toList();
+        List<Integer> asked = new ArrayList<>();
+        for (int id : wanted) {
+            if (chosen == LogElection.UNDECIDED || brokers.isActive(id)) {
+                asked.add(id);
+            }
+        }
         if (!asked.isEmpty()) {
             actions.add(new RecoveryAction(Kind.ASK_LOG_ENDS, asked));
         }

@@ -1,5 +1,6 @@
 package io.highwater.broker.api;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,46 +26,51 @@ import org.jspecify.annotations.Nullable;
 final class RepeatedNames {
     private RepeatedNames() {}
 
-    /** Changes the body. Hot for other APIs. */
-    static void remove(ApiKeys api, ApiMessage body) {
-        switch (api) {
-            case DESCRIBE_GROUPS -> once(((DescribeGroupsRequestData) body).groups());
-            case CONSUMER_GROUP_DESCRIBE -> once(((ConsumerGroupDescribeRequestData) body).groupIds());
-            case SHARE_GROUP_DESCRIBE -> once(((ShareGroupDescribeRequestData) body).groupIds());
-            case STREAMS_GROUP_DESCRIBE -> once(((StreamsGroupDescribeRequestData) body).groupIds());
-            case DESCRIBE_TRANSACTIONS -> once(((DescribeTransactionsRequestData) body).transactionalIds());
-            case OFFSET_FETCH ->
-                once(
-                        ((OffsetFetchRequestData) body).groups(),
-                        group -> group.topics() == null ? group.groupId() : null);
-            case DESCRIBE_SHARE_GROUP_OFFSETS ->
-                once(
-                        ((DescribeShareGroupOffsetsRequestData) body).groups(),
-                        group -> group.topics() == null ? group.groupId() : null);
-            case DESCRIBE_PRODUCERS -> {
-                Map<String, Set<Integer>> seen = new HashMap<>();
-                for (var topic : ((DescribeProducersRequestData) body).topics()) {
-                    Set<Integer> indexes = seen.computeIfAbsent(topic.name(), name -> new HashSet<>());
-                    topic.partitionIndexes().removeIf(index -> !indexes.add(index));
-                }
-            }
-            default -> {}
+    /** Changes the body, and returns it. Hot for other APIs. */
+    static <Q extends ApiMessage> Q removed(ApiKeys api, Q body) {
+        if (api == ApiKeys.PRODUCE || api == ApiKeys.FETCH) {
+            return body;
         }
+        if (body instanceof DescribeGroupsRequestData describe) {
+            describe.setGroups(once(describe.groups()));
+        } else if (body instanceof ConsumerGroupDescribeRequestData describe) {
+            describe.setGroupIds(once(describe.groupIds()));
+        } else if (body instanceof ShareGroupDescribeRequestData describe) {
+            describe.setGroupIds(once(describe.groupIds()));
+        } else if (body instanceof StreamsGroupDescribeRequestData describe) {
+            describe.setGroupIds(once(describe.groupIds()));
+        } else if (body instanceof DescribeTransactionsRequestData describe) {
+            describe.setTransactionalIds(once(describe.transactionalIds()));
+        } else if (body instanceof OffsetFetchRequestData fetch) {
+            fetch.setGroups(once(fetch.groups(), group -> group.topics() == null ? group.groupId() : null));
+        } else if (body instanceof DescribeShareGroupOffsetsRequestData describe) {
+            describe.setGroups(once(describe.groups(), group -> group.topics() == null ? group.groupId() : null));
+        } else if (body instanceof DescribeProducersRequestData describe) {
+            Map<String, Set<Integer>> seen = new HashMap<>();
+            for (var topic : describe.topics()) {
+                Set<Integer> indexes = seen.computeIfAbsent(topic.name(), name -> new HashSet<>());
+                topic.setPartitionIndexes(
+                        topic.partitionIndexes().stream().filter(indexes::add).toList());
+            }
+        }
+        return body;
     }
 
-    private static void once(List<String> names) {
-        once(names, name -> name);
+    private static List<String> once(List<String> names) {
+        return once(names, name -> name);
     }
 
     /** @param name null for a part that stays: its answer is as long as the list of partitions in it */
-    private static <T> void once(List<T> parts, Function<T, @Nullable String> name) {
-        if (parts.size() > 1) {
-            // Strings are comparable, so equal hash codes do not slow the set down.
-            Set<String> seen = new HashSet<>();
-            parts.removeIf(part -> {
-                String key = name.apply(part);
-                return key != null && !seen.add(key);
-            });
+    private static <T> List<T> once(List<T> parts, Function<T, @Nullable String> name) {
+        // Strings are comparable, so equal hash codes do not slow the set down.
+        Set<String> seen = new HashSet<>();
+        List<T> first = new ArrayList<>();
+        for (T part : parts) {
+            String key = name.apply(part);
+            if (key == null || seen.add(key)) {
+                first.add(part);
+            }
         }
+        return first;
     }
 }

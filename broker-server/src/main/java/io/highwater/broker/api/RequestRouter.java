@@ -138,9 +138,12 @@ public final class RequestRouter {
 
         Future<@Nullable ApiMessage> handle(ApiRequest request) {
             Q body = bodyType.cast(request.body());
-            RepeatedNames.remove(request.api(), body);
             Rejection rejection = rule.check(request, body);
-            return rejection == null ? handler.handle(request, body) : reject(rejection, request, body);
+            return rejection == null ? handleAllowed(request, body) : reject(rejection, request, body);
+        }
+
+        private Future<@Nullable ApiMessage> handleAllowed(ApiRequest request, Q body) {
+            return handler.handle(request, RepeatedNames.removed(request.api(), body));
         }
 
         /** Rejects a request, or a part of it. The rest is handled. */
@@ -148,7 +151,7 @@ public final class RequestRouter {
             UnaryOperator<ApiMessage> withRest = rejection.withRest();
             Future<@Nullable ApiMessage> answer = withRest == null
                     ? Future.succeededFuture(rejection.answer())
-                    : handler.handle(request, body).map(ofRest -> ofRest == null ? null : withRest.apply(ofRest));
+                    : handleAllowed(request, body).map(ofRest -> ofRest == null ? null : withRest.apply(ofRest));
             return rejection.answer() != null
                     ? answer
                     : answer.compose(handled ->

@@ -13,8 +13,9 @@ public final class LogEndParser {
 
     public static Parser of(Path directory) {
         return Parser.of("LogReach", SampleBatches.segments(), input -> {
-            Files.write(SegmentFiles.file(directory, 0, SegmentFiles.LOG), input.bytes());
-            return LogReach.read(directory, Integer.MAX_VALUE).endOffset() > 0;
-        });
+                    Files.write(SegmentFiles.file(directory, 0, SegmentFiles.LOG), input.bytes());
+                    return LogReach.read(directory, Integer.MAX_VALUE).endOffset() > 0;
+                })
+                .allocating(384 << 10, 64); // the usual amount, and the buffer of its own reader
     }
 }
