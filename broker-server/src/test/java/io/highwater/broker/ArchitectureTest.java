@@ -67,6 +67,17 @@ class ArchitectureTest {
                 .resideOutsideOfPackages(ROOT + "replication..", "java.lang..", "java.util", "org.jspecify.."));
     }
 
+    /** Kafka loads it from the jar of its module. */
+    @Test
+    void theBuiltInStoreNeedsNoOtherModule() {
+        check(noClasses()
+                .that()
+                .resideInAPackage(ROOT + "tiering.store..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(ROOT + "storage.."));
+    }
+
     @Test
     void replicationTouchesNoClock() {
         check(noClasses()

@@ -24,6 +24,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,7 +45,7 @@ class PeerCopiesTest {
     Path data;
 
     private TestNode node;
-    private AsideBatches aside;
+    private @Nullable AsideBatches aside;
     private int requests;
     private boolean isActive;
 

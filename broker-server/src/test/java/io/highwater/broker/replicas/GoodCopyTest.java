@@ -353,7 +353,7 @@ class GoodCopyTest {
 
         assertThat(old).doesNotExist();
         assertThat(hosted().logEndOffset()).isEqualTo(3);
-        FileTree.delete(obstacle.getParent());
+        FileTree.delete(Objects.requireNonNull(obstacle.getParent()));
     }
 
     @Test

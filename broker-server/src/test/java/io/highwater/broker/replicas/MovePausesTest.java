@@ -67,6 +67,7 @@ class MovePausesTest {
     private RequestRouter router;
 
     @BeforeEach
+    @SuppressWarnings("NullAway") // no request here is long, or part of a transaction
     void open() throws Exception {
         node = new TestNode(base.resolve("a"), base.resolve("b"));
         orders = node.create("orders", 2, node.partitions.directories().get(0).id());

@@ -49,11 +49,6 @@ public final class FileRules {
         whileDenied(() -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE), MAX_WAIT_FOR_READERS);
     }
 
-    /** The path that a {@code file:} address means, in which a slash may come before the letter of a drive. */
-    public static Path pathOfAddress(String text) {
-        return Path.of(OF_WINDOWS ? text.replaceFirst("^/+(?=[A-Za-z]:)", "") : text);
-    }
-
     static void whileDenied(Change change, Duration maxWait) throws IOException {
         long startNanos = System.nanoTime();
         while (true) {

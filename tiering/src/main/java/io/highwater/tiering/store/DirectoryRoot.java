@@ -1,6 +1,5 @@
 package io.highwater.tiering.store;
 
-import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -87,7 +86,7 @@ final class DirectoryRoot {
         Path existing = nearestExisting();
         Files.createDirectories(uploads());
         for (Path changed = path; changed != null && changed.startsWith(existing); changed = changed.getParent()) {
-            FileRules.syncDirectory(changed);
+            StoreFiles.syncDirectory(changed);
         }
     }
 
@@ -121,7 +120,7 @@ final class DirectoryRoot {
                     StandardOpenOption.CREATE,
                     StandardOpenOption.TRUNCATE_EXISTING,
                     StandardOpenOption.SYNC);
-            FileRules.syncDirectory(folder);
+            StoreFiles.syncDirectory(folder);
         }
         seen = true;
     }

@@ -2,7 +2,6 @@ package io.highwater.tiering.store;
 
 import static java.util.Objects.requireNonNull;
 
-import io.highwater.storage.system.FileRules;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,6 +14,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 
@@ -152,7 +152,7 @@ final class DirectoryStore implements ObjectStore {
             }
             rename(upload, file);
             for (Path entry = file; !entry.equals(root.path()); entry = parentOf(entry)) {
-                FileRules.syncDirectory(parentOf(entry));
+                StoreFiles.syncDirectory(parentOf(entry));
             }
         } catch (IOException e) {
             try {
@@ -168,7 +168,7 @@ final class DirectoryStore implements ObjectStore {
         for (int attempt = 1; ; attempt++) {
             try {
                 createFolder(parentOf(file));
-                FileRules.rename(upload, file);
+                Files.move(upload, file, StandardCopyOption.ATOMIC_MOVE);
                 return;
             } catch (NoSuchFileException e) {
                 root.check();
@@ -213,7 +213,7 @@ final class DirectoryStore implements ObjectStore {
             // It holds other objects.
         }
         try {
-            FileRules.syncDirectory(folder);
+            StoreFiles.syncDirectory(folder);
         } catch (NoSuchFileException e) {
             // Another deletion has removed the folder, and flushes its parent.
         }

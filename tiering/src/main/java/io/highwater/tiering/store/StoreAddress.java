@@ -1,6 +1,5 @@
 package io.highwater.tiering.store;
 
-import io.highwater.storage.system.FileRules;
 import java.net.MalformedURLException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -44,7 +43,7 @@ sealed interface StoreAddress {
             throw invalid("a directory has no host; write file:/path");
         }
         try {
-            Path path = FileRules.pathOfAddress(text);
+            Path path = StoreFiles.pathOfAddress(text);
             if (!path.isAbsolute()) {
                 throw invalid("the path after file: must be absolute");
             }
