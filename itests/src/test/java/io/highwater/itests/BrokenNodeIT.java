@@ -40,6 +40,10 @@ class BrokenNodeIT {
     void theActiveTimeIndexOfALeader() throws Exception {
         try (ProcessQuorum cluster = new ProcessQuorum(directory, false, "highwater.scrub.interval.ms=-1")) {
             cut(cluster, ".timeindex", true, true);
+
+            assertThat(cluster.console(1))
+                    .as("an append notices the lost page at once")
+                    .doesNotContain("fatal:");
         }
     }
 

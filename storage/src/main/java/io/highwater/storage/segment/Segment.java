@@ -157,7 +157,9 @@ public final class Segment {
         space.reserve(batches.remaining());
         logFile.append(batches);
         batches.position(start);
-        positions.publish(indexer.add(batches, before));
+        SegmentTail after = indexer.add(batches, before);
+        var unused = MappedFaults.raise(start);
+        positions.publish(after);
         hotTail.appended(firstOffset, before.endPosition());
     }
 
