@@ -4,13 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.raft.ElectionState;
+import org.apache.kafka.raft.FileQuorumStateStore;
+import org.apache.kafka.server.common.KRaftVersion;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +60,30 @@ class DynamicQuorumTest {
             again.unfenced();
 
             assertThat(again.controlPlane.isActiveController()).isTrue();
+        }
+    }
+
+    @Test
+    void aNodeFollowsItsStoredLeaderAlthoughItsLogHasNoAddressOfIt() throws IOException {
+        try (TestNode first =
+                TestNode.combined(1, directory.resolve("1")).start().unfenced()) {
+            Path data = directory.resolve("2");
+            Supplier<TestNode> broker =
+                    () -> TestNode.broker(2, data, first.identity.clusterId(), first.listener.port(), Map.of());
+            broker.get().start().close();
+            Path log = data.resolve("__cluster_metadata-0");
+            Utils.delete(log.toFile());
+            // As after a crash between the first response of the leader and the first append.
+            new FileQuorumStateStore(
+                            Files.createDirectory(log).resolve("quorum-state").toFile())
+                    .writeElectionState(
+                            ElectionState.withElectedLeader(1, 1, Optional.empty(), Set.of()),
+                            KRaftVersion.KRAFT_VERSION_1);
+
+            try (TestNode second = broker.get().start()) {
+                await().failFast(() -> assertThat(second.fault).hasNullValue())
+                        .until(() -> second.controlPlane.image().broker(1) != null);
+            }
         }
     }
 

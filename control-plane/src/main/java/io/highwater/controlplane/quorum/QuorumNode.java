@@ -189,7 +189,10 @@ public final class QuorumNode {
         try {
             client.initialize(
                     config.staticVoters(),
-                    new QuorumStateFile(directory),
+                    new QuorumStateFile(
+                            directory,
+                            id -> id == settings.nodeId()
+                                    || client.voterNode(id, listenerName).isPresent()),
                     metrics,
                     ignored -> ignoresStaticVoters = ignored);
         } catch (RuntimeException failed) {

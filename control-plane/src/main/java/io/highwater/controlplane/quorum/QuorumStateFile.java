@@ -9,11 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.raft.ElectionState;
 import org.apache.kafka.raft.FileQuorumStateStore;
 import org.apache.kafka.raft.QuorumStateStore;
+import org.apache.kafka.raft.ReplicaKey;
 import org.apache.kafka.raft.generated.QuorumStateData;
 import org.apache.kafka.server.common.KRaftVersion;
 
@@ -23,14 +26,36 @@ import org.apache.kafka.server.common.KRaftVersion;
  */
 final class QuorumStateFile implements QuorumStateStore {
     private final Path file;
+    private final IntPredicate hasAddress;
 
     QuorumStateFile(Path metadataLog) {
+        this(metadataLog, leaderId -> true);
+    }
+
+    /** @param hasAddress whether the library knows where a stored leader is */
+    QuorumStateFile(Path metadataLog, IntPredicate hasAddress) {
+        this.hasAddress = hasAddress;
         this.file = metadataLog.resolve(FileQuorumStateStore.DEFAULT_FILE_NAME);
     }
 
     @Override
     public Optional<ElectionState> readElectionState() {
-        return Files.exists(file) ? new FileQuorumStateStore(file.toFile()).readElectionState() : Optional.empty();
+        return Files.exists(file)
+                ? new FileQuorumStateStore(file.toFile()).readElectionState().map(this::withoutUnreachableLeader)
+                : Optional.empty();
+    }
+
+    /**
+     * The library looks for a leader without an address among its bootstrap servers, and fails if the first that it asks
+     * is that leader. A vote for the leader takes its place, so that no rival gets one in this epoch.
+     */
+    private ElectionState withoutUnreachableLeader(ElectionState state) {
+        if (!state.hasLeader() || hasAddress.test(state.leaderId())) {
+            return state;
+        }
+        ReplicaKey voted =
+                state.optionalVotedKey().orElseGet(() -> ReplicaKey.of(state.leaderId(), ReplicaKey.NO_DIRECTORY_ID));
+        return ElectionState.withVotedCandidate(state.epoch(), voted, Set.of());
     }
 
     @Override

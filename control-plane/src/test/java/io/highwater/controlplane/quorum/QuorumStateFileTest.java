@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class QuorumStateFileTest {
     private static final ReplicaKey VOTED = ReplicaKey.of(2, Uuid.fromString("J8aAPcfLQt2bqs1JT_rMgQ"));
@@ -48,6 +49,21 @@ class QuorumStateFileTest {
                                 ElectionState.withElectedLeader(9, 3, Optional.of(VOTED), Set.of(3)),
                                 ElectionState.withElectedLeader(Integer.MAX_VALUE, 1, Optional.empty(), Set.of()))
                         .map(state -> arguments(state, format)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLeaderWithoutAnAddressIsForgottenButNoSecondVoteIsFree(boolean hasVoted) {
+        QuorumStateFile file = new QuorumStateFile(directory, leaderId -> false);
+        file.writeElectionState(
+                ElectionState.withElectedLeader(9, 3, hasVoted ? Optional.of(VOTED) : Optional.empty(), Set.of()),
+                KRaftVersion.LATEST_PRODUCTION);
+
+        ElectionState read = file.readElectionState().orElseThrow();
+
+        assertThat(read.hasLeader()).isFalse();
+        assertThat(read.epoch()).isEqualTo(9);
+        assertThat(read.votedKey().id()).isEqualTo(hasVoted ? VOTED.id() : 3);
     }
 
     @Test
