@@ -21,6 +21,8 @@ public record RecoveryAction(Kind kind, List<Integer> brokers) {
         HAND_OVER,
         /** Tell the controller the true directory, unless it knows it. From then on the replica can be elected. */
         REPORT_DIRECTORY,
+        /** Report the directory of a lost log or an unfinished copy: only a leader can name a successor. */
+        STAND_IN,
         /** Repeat the directory. The controller looks for a leader before it applies an assignment. */
         ASK_FOR_ELECTION,
         /** Repair the known damage in place, then call {@link ReplicaRecovery#onRepairEnded}. */

@@ -120,6 +120,12 @@ public record ReplicaMetadata(
                 && (isEligible() || handedOver.containsAll(lastKnownEligible));
     }
 
+    /** Whether there is no leader until a replica that has handed over reports its directory, and this one would do. */
+    boolean isAwaited() {
+        List<Integer> candidates = !inSync.isEmpty() ? inSync : !eligible.isEmpty() ? eligible : lastKnownEligible;
+        return !hasLeader() && haveAllHandedOver() && candidates.contains(localId);
+    }
+
     /** Whether this replica is in sync, or would be elected if it came back. */
     boolean isCountedOn() {
         if (!inSync.isEmpty()) {

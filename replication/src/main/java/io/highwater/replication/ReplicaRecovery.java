@@ -220,6 +220,8 @@ public final class ReplicaRecovery {
             onClosed();
             if (lost != null && lost.search(metadata, brokers, nowMs, actions)) {
                 handOver(metadata, actions);
+            } else if (lost != null) {
+                askForElection(metadata, true, actions);
             }
         } else {
             copyEpoch = metadata.leaderEpoch();
@@ -230,6 +232,7 @@ public final class ReplicaRecovery {
                 rest();
             }
         }
+        wasHandedOver = metadata.isHandedOver();
         return actions;
     }
 
@@ -260,7 +263,7 @@ public final class ReplicaRecovery {
 
     /** Without eligible leader replicas, the last in-sync replica is elected after a crash as if nothing had happened. */
     private boolean mustCompare(ReplicaMetadata metadata) {
-        return (mayLackRecords || metadata.isUncleanElection())
+        return (mayLackRecords || isIncomplete || metadata.isUncleanElection())
                 && !isLeading
                 && metadata.inSync().size() == 1
                 && metadata.replicas().size() > 1
@@ -276,7 +279,7 @@ public final class ReplicaRecovery {
         }
         int chosen = logs.choose(own, metadata.others(), brokers, nowMs);
         List<Integer> missing = logs.missing(metadata.others(), brokers);
-        if (chosen == LogElection.UNDECIDED) {
+        if (chosen == LogElection.UNDECIDED || (isIncomplete && !missing.isEmpty() && !metadata.allowsLoss())) {
             actions.add(new RecoveryAction(Kind.ASK_LOG_ENDS, missing));
         } else if (chosen == metadata.localId()) {
             actions.add(new RecoveryAction(Kind.ANNOUNCE_LEAD, missing));
@@ -411,16 +414,24 @@ public final class ReplicaRecovery {
     private void place(ReplicaMetadata metadata, LocalLog log, List<RecoveryAction> actions) {
         if (isLeading && metadata.hasSource() && mustHandOver(metadata, log)) {
             handOver(metadata, actions);
-        } else if (metadata.isInMissingDirectory() ? mayBeElected(metadata, log) : isDirectoryNew) {
+        } else if (metadata.isInMissingDirectory() || isIncomplete ? mayBeElected(metadata, log) : isDirectoryNew) {
             isIncomplete = false;
             actions.add(RecoveryAction.of(Kind.REPORT_DIRECTORY));
-        } else if (wasHandedOver && !metadata.isHandedOver() && !metadata.hasLeader()) {
-            actions.add(RecoveryAction.of(Kind.ASK_FOR_ELECTION));
+        } else {
+            askForElection(metadata, isIncomplete && !hasOldLog, actions);
         }
         isDirectoryNew = false;
-        wasHandedOver = metadata.isHandedOver();
         if (hasOldLog && !isIncomplete && metadata.isInSync() && !metadata.isHandedOver()) {
             actions.add(RecoveryAction.of(Kind.DELETE_OLD_LOG));
+        }
+    }
+
+    /** @param mayStandIn whether it would only compare the other logs, because it has none of its own */
+    private void askForElection(ReplicaMetadata metadata, boolean mayStandIn, List<RecoveryAction> actions) {
+        if (mayStandIn && metadata.isAwaited()) {
+            actions.add(RecoveryAction.of(Kind.STAND_IN));
+        } else if (wasHandedOver && !metadata.isHandedOver() && !metadata.hasLeader()) {
+            actions.add(RecoveryAction.of(Kind.ASK_FOR_ELECTION));
         }
     }
 
@@ -443,7 +454,7 @@ public final class ReplicaRecovery {
             return false;
         }
         if (metadata.isInSync()) {
-            return !(isIncomplete && hasOldLog && mayLackRecords);
+            return !isIncomplete || (election == null && !(hasOldLog && mayLackRecords));
         }
         return isIncomplete
                 ? metadata.allowsLoss() && !hasOldLog

@@ -411,6 +411,42 @@ class ReplicaRecoveryTest {
         assertThat(nextWithoutLog()).containsExactly(Kind.TAKE_INTO_ISR);
     }
 
+    @Test
+    void aLostLogAsksToBeElectedIfNoOtherReplicaWouldBe() {
+        machine.onFilesLost(400, true);
+        leaderId = -1;
+        inSync = List.of();
+        eligible = List.of(1, 2);
+        handedOver = List.of(2);
+        assertThat(nextWithoutLog()).isEmpty();
+
+        eligible = List.of(2);
+        assertThat(nextWithoutLog()).containsExactly(Kind.STAND_IN);
+        handedOver = List.of();
+        assertThat(nextWithoutLog()).containsExactly(Kind.ASK_FOR_ELECTION);
+    }
+
+    @Test
+    void anUnfinishedCopyThatIsElectedWaitsForEveryOtherLog() {
+        machine.onOpened(false, true);
+        eligible = List.of(2);
+        handedOver = List.of(2);
+        assertThat(decide(-1, List.of())).containsExactly(Kind.STAND_IN);
+        handedOver = List.of();
+        assertThat(next()).containsExactly(Kind.ASK_FOR_ELECTION);
+        assertThat(decide(2, List.of(2))).isEmpty();
+
+        machine.onLogEnd(1, epoch, OWN);
+        active.remove(3);
+        nowMs += 10 * WAIT_MS;
+        assertThat(next()).containsExactly(Kind.ASK_LOG_ENDS);
+        assertThat(machine.holdsBack()).isTrue();
+
+        active.add(3);
+        machine.onLogEnd(3, epoch, OWN);
+        assertThat(next()).containsExactly(Kind.ANNOUNCE_LEAD, Kind.REPORT_DIRECTORY);
+    }
+
     private void loseFilesAsLeaderOfTwo() {
         replicas = List.of(1, 2);
         leaderId = 2;

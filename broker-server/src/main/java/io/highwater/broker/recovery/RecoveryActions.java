@@ -57,7 +57,8 @@ final class RecoveryActions {
             case ANNOUNCE_LEAD -> () -> announceLead(replica, brokers);
             case TAKE_INTO_ISR -> () -> takeIntoIsr(replica, view, brokers.get(0));
             case HAND_OVER -> () -> assign(view, PartitionView.LOST_DIRECTORY);
-            case REPORT_DIRECTORY -> () -> host.reportDirectory(view, partitionOf(replica));
+            case REPORT_DIRECTORY -> () -> host.reportDirectory(view, true);
+            case STAND_IN -> () -> host.reportDirectory(view, false);
             case ASK_FOR_ELECTION -> () -> assign(view, view.directoryOf(services.nodeId()));
             case REPAIR -> () -> repair(replica, view, false);
             case REPAIR_AND_SKIP -> () -> repair(replica, view, true);

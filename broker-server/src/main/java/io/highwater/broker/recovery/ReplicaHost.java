@@ -27,8 +27,12 @@ public interface ReplicaHost {
     /** Opens the replica if needed, and gives it its role. */
     void applyNewest(TopicPartition name);
 
-    /** Tells the controller in which directory the log is, unless it knows. */
-    void reportDirectory(PartitionView view, Partition partition);
+    /**
+     * Tells the controller in which directory the log is or was, unless it knows.
+     *
+     * @param isComplete false if the log is lost, or stays marked as an unfinished copy
+     */
+    void reportDirectory(PartitionView view, boolean isComplete);
 
     /** Where bytes of this log were kept aside; null if its directory does not have it any more. */
     @Nullable

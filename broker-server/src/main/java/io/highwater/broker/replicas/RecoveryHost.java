@@ -51,10 +51,13 @@ final class RecoveryHost implements ReplicaHost {
     }
 
     @Override
-    public void reportDirectory(PartitionView view, Partition partition) {
-        DataDirectory directory = directoryOf(partition);
+    public void reportDirectory(PartitionView view, boolean isComplete) {
+        Partition partition = find(view.topicPartition());
+        DataDirectory directory = partition != null
+                ? directoryOf(partition)
+                : shared.get().directories().ofClosedLog(new TopicIdPartition(view.topicId(), view.topicPartition()));
         if (directory != null) {
-            shared.get().placement().report(view, directory);
+            shared.get().placement().report(view, directory, isComplete);
         }
     }
 

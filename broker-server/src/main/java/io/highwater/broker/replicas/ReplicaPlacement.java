@@ -105,13 +105,15 @@ final class ReplicaPlacement {
     }
 
     /** Tells the controller in which directory a replica is, if its metadata are wrong. From then on it can be elected. */
-    void report(PartitionView view, DataDirectory directory) {
-        if (!directory.id().equals(view.directoryOf(services.nodeId()))) {
+    void report(PartitionView view, DataDirectory directory, boolean isComplete) {
+        if (isComplete) {
             try {
                 IncompleteCopy.unmark(directory.files().pathOf(view.topicPartition()));
             } catch (IOException e) {
                 directory.failed(e);
             }
+        }
+        if (!directory.id().equals(view.directoryOf(services.nodeId()))) {
             services.controller().assignDirectory(view.topicId(), view.index(), directory.id());
         }
     }

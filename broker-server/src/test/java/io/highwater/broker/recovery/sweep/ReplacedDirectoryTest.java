@@ -66,9 +66,7 @@ class ReplacedDirectoryTest {
         List<Arguments> cases = new ArrayList<>();
         for (Mishap harm : Mishap.values()) {
             for (End end : End.values()) {
-                // If the last leader and the only eligible replica are both gone, only an unclean election helps.
-                int second = harm == Mishap.DELETED && end == End.KILL_OF_THE_LAST ? 3 : 2;
-                for (List<Integer> harmed : List.of(List.of(1), List.of(1, second))) {
+                for (List<Integer> harmed : List.of(List.of(1), List.of(1, 2))) {
                     for (List<Integer> starts : List.of(List.of(1, 2, 3), List.of(2, 3, 1), List.of(3, 1, 2))) {
                         LogKind kind = List.of(LogKind.values()).get(cases.size() % LogKind.values().length);
                         cases.add(Arguments.of(harm, end, harmed, starts, kind, cases.size() / 3 % 2 == 0));
@@ -93,6 +91,42 @@ class ReplacedDirectoryTest {
         for (int id : starts) {
             cluster.start(id, seesOldImage);
             cluster.run(1_000);
+        }
+
+        assertHeals();
+    }
+
+    static Stream<Arguments> deletions() {
+        List<Arguments> cases = new ArrayList<>();
+        for (End end : End.values()) {
+            for (int first : NODES) {
+                int second = first % 3 + 1;
+                int third = second % 3 + 1;
+                for (List<Integer> starts : List.of(List.of(first, second, third), List.of(first, third, second))) {
+                    for (int id : NODES) {
+                        cases.add(Arguments.of(end, List.of(id), starts));
+                        cases.add(Arguments.of(end, List.of(id, id % 3 + 1), starts));
+                    }
+                }
+            }
+        }
+        return cases.stream();
+    }
+
+    /** A broker begins with its own copy of the metadata, so it may hand over to replicas that have crashed since. */
+    @ParameterizedTest(name = "after {0} on {1}, starts {2}")
+    @MethodSource("deletions")
+    void aCompleteReplicaLeadsAlthoughTheOthersHaveHandedOverInVain(End end, List<Integer> harmed, List<Integer> starts)
+            throws Exception {
+        writeInTwoLives(LogKind.PLAIN);
+        int beforeTheEnd = cluster.controller.images().size() - 1;
+        endAll(end);
+        for (int id : harmed) {
+            harm(id, Mishap.DELETED);
+        }
+
+        for (int id : starts) {
+            cluster.startFrom(id, beforeTheEnd);
         }
 
         assertHeals();

@@ -89,10 +89,16 @@ final class SimulatedCluster {
         return elected != null && elected.role().leading() ? elected : null;
     }
 
+    /** @param seesOldImage whether its first metadata are from before its registration */
     void start(int id, boolean seesOldImage) throws Exception {
+        startFrom(id, controller.images().size() - (seesOldImage ? 1 : 0));
+    }
+
+    /** @param firstImage the index of its first metadata */
+    void startFrom(int id, int firstImage) throws Exception {
         note("start " + id);
         killedAtMs.remove(id);
-        nodes.put(id, new SimulatedNode(id, this, seesOldImage));
+        nodes.put(id, new SimulatedNode(id, this, firstImage));
     }
 
     void stop(int id) throws IOException {

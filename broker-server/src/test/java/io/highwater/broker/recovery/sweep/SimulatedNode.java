@@ -77,8 +77,8 @@ final class SimulatedNode implements ControllerRequests, PartitionEvents {
     private int fetchedInEpoch;
     private Future<FetcherAction> fetch = Future.succeededFuture();
 
-    /** @param seesOldImage whether its first metadata are from before its registration */
-    SimulatedNode(int id, SimulatedCluster cluster, boolean seesOldImage) throws Exception {
+    /** @param firstImage the index of its first metadata; at most those of its registration */
+    SimulatedNode(int id, SimulatedCluster cluster, int firstImage) throws Exception {
         this.id = id;
         this.cluster = cluster;
         this.controller = cluster.controller;
@@ -119,9 +119,8 @@ final class SimulatedNode implements ControllerRequests, PartitionEvents {
             partitions.recoveries().onDamage(partition);
         });
 
-        nextImage = controller.images().size() - 1;
         brokerEpoch = controller.register(id, partitions.use(List.of(directory)));
-        nextImage = seesOldImage ? nextImage : controller.images().size() - 1;
+        nextImage = firstImage;
         work();
         partitions.loaded().await();
         controller.unfence(id);
