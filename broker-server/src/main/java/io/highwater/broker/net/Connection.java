@@ -278,10 +278,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
         Promise<@Nullable ApiMessage> response = Promise.promise();
         workers.execute(() -> {
             long startNanos = clock.nanos();
-            Future<@Nullable ApiMessage> handled = router.route(request);
+            try {
+                router.route(request).onComplete(response);
+            } catch (Error e) { // such as a stack overflow in a library: the client still gets a response
+                response.tryFail(e);
+            }
             long endNanos = clock.nanos();
             onLoop(() -> quota.onHandled(endNanos - startNanos, endNanos));
-            handled.onComplete(response);
         });
         return response.future();
     }

@@ -61,6 +61,10 @@ final class NetworkFixture implements AutoCloseable {
     final ClientRates clientRates = new ClientRates(new QuotaWindows(2, 1));
     final LogLines log = new LogLines(Connection.class.getName());
     final LinkedBlockingQueue<Call> calls = new LinkedBlockingQueue<>();
+
+    /** If set, each handler throws it. */
+    volatile Error handlerError;
+
     final SkippingClock clock = new SkippingClock();
     final Listener listener;
     final int port;
@@ -129,6 +133,9 @@ final class NetworkFixture implements AutoCloseable {
     private Future<@Nullable ApiMessage> ask(ApiRequest request, ApiMessage body) {
         Promise<@Nullable ApiMessage> promise = Promise.promise();
         promises.add(promise);
+        if (handlerError != null) {
+            throw handlerError;
+        }
         calls.add(new Call(request, promise, Thread.currentThread()));
         return promise.future();
     }

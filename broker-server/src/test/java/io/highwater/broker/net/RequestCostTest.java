@@ -122,6 +122,17 @@ class RequestCostTest {
         await().until(() -> network.costs.usedBytes() == 0);
     }
 
+    @Test
+    void aLargeRequestWhoseHandlerOverflowsItsStackIsAnsweredAndCountsNoLonger() throws Exception {
+        network.handlerError = new StackOverflowError();
+        WireClient client = network.connect();
+
+        client.send(1, LARGE, Messages.METADATA);
+
+        assertThat(client.receive(1, ApiKeys.METADATA, Messages.METADATA)).isNotNull();
+        await().until(() -> network.costs.usedBytes() == 0);
+    }
+
     private void isServed(MetadataRequestData request) throws Exception {
         WireClient client = network.connect();
         client.send(1, request, Messages.METADATA);

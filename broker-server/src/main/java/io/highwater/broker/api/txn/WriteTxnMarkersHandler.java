@@ -6,12 +6,16 @@ import io.highwater.broker.coordinator.txn.MarkerWriter;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest.TxnMarkerEntry;
 import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
@@ -19,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Ends transactions in partitions led here: for their coordinator, or for an administrator who ends one that its
- * coordinator does not know. Waits for the replicas of all markers.
+ * coordinator does not know. Waits for the replicas of all markers. A repeated marker is written once, and none after
+ * the client has gone: a coordinator sends them again.
  */
 final class WriteTxnMarkersHandler implements ApiHandler<WriteTxnMarkersRequestData> {
     private final MarkerWriter writer;
@@ -33,9 +38,16 @@ final class WriteTxnMarkersHandler implements ApiHandler<WriteTxnMarkersRequestD
         List<TxnMarkerEntry> markers = new WriteTxnMarkersRequest.Builder(body)
                 .build(request.version())
                 .markers();
+        AtomicBoolean isAbandoned = new AtomicBoolean();
+        request.whenAbandoned().accept(() -> isAbandoned.set(true));
+        Map<Ending, Set<TopicPartition>> named = new HashMap<>();
         List<Future<Map<TopicPartition, Errors>>> written = new ArrayList<>();
-        markers.forEach(marker -> written.add(
-                isOfProducer(marker) ? writer.write(marker) : Future.succeededFuture(refusal(marker.partitions()))));
+        for (TxnMarkerEntry marker : markers) {
+            Set<TopicPartition> earlier = named.computeIfAbsent(Ending.of(marker), first -> new HashSet<>());
+            List<TopicPartition> partitions =
+                    marker.partitions().stream().filter(earlier::add).toList();
+            written.add(isAbandoned.get() ? refusal(partitions, Errors.REQUEST_TIMED_OUT) : write(marker, partitions));
+        }
         return Future.all(written).map(all -> {
             Map<Long, Map<TopicPartition, Errors>> errors = new HashMap<>();
             for (int i = 0; i < written.size(); i++) {
@@ -46,14 +58,30 @@ final class WriteTxnMarkersHandler implements ApiHandler<WriteTxnMarkersRequestD
         });
     }
 
-    /** Whether the marker names a producer that there can be. */
-    private static boolean isOfProducer(TxnMarkerEntry marker) {
-        return marker.producerId() >= 0 && marker.producerEpoch() >= 0;
+    private Future<Map<TopicPartition, Errors>> write(TxnMarkerEntry marker, List<TopicPartition> partitions) {
+        if (marker.producerId() < 0 || marker.producerEpoch() < 0) {
+            return refusal(partitions, Errors.INVALID_REQUEST);
+        }
+        return writer.write(new TxnMarkerEntry(
+                marker.producerId(),
+                marker.producerEpoch(),
+                marker.coordinatorEpoch(),
+                marker.transactionResult(),
+                partitions,
+                marker.transactionVersion()));
     }
 
-    private static Map<TopicPartition, Errors> refusal(List<TopicPartition> partitions) {
+    private static Future<Map<TopicPartition, Errors>> refusal(List<TopicPartition> partitions, Errors error) {
         Map<TopicPartition, Errors> errors = new HashMap<>();
-        partitions.forEach(partition -> errors.put(partition, Errors.INVALID_REQUEST));
-        return errors;
+        partitions.forEach(partition -> errors.put(partition, error));
+        return Future.succeededFuture(errors);
+    }
+
+    /** Markers with equal values end the same transaction in the same way. */
+    private record Ending(long producerId, short producerEpoch, int coordinatorEpoch, TransactionResult result) {
+        static Ending of(TxnMarkerEntry marker) {
+            return new Ending(
+                    marker.producerId(), marker.producerEpoch(), marker.coordinatorEpoch(), marker.transactionResult());
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.highwater.broker.api.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.groups.OneStatePartition;
 import io.highwater.broker.coordinator.txn.MarkerWriter;
@@ -18,6 +19,8 @@ import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest.TxnMarkerEntry;
 import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,29 +30,68 @@ class WriteTxnMarkersHandlerTest {
     @TempDir
     Path directory;
 
+    private TestNode node;
+    private GroupCoordination groups;
+
+    @BeforeEach
+    void start() throws Exception {
+        node = new TestNode(directory);
+        node.create("orders", 1);
+        node.clock.advance(System.currentTimeMillis() - node.clock.wallMs()); // markers have the real time
+        groups = new GroupCoordination(1, Map.of(), new OneStatePartition());
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        groups.close();
+        node.close();
+    }
+
     @Test
-    void markersOfNoProducerAreRefusedAndTheOthersWritten() throws Exception {
-        try (TestNode node = new TestNode(directory)) {
-            node.create("orders", 1);
-            node.clock.advance(System.currentTimeMillis() - node.clock.wallMs()); // markers have the real time
-            GroupCoordination groups = new GroupCoordination(1, Map.of(), new OneStatePartition());
-            WriteTxnMarkersHandler handler =
-                    new WriteTxnMarkersHandler(new MarkerWriter(node.partitions, groups, 1_000));
-            var body = new WriteTxnMarkersRequest.Builder(List.of(marker(-1, 0), marker(7, -1), marker(8, 0)))
-                    .build()
-                    .data();
+    void markersOfNoProducerAreRefusedAndTheOthersWritten() {
+        assertThat(send(false, marker(-1, 0), marker(7, -1), marker(8, 0)))
+                .containsOnly(
+                        Map.entry(-1L, Map.of(ORDERS, Errors.INVALID_REQUEST)),
+                        Map.entry(7L, Map.of(ORDERS, Errors.INVALID_REQUEST)),
+                        Map.entry(8L, Map.of(ORDERS, Errors.NONE)));
+    }
 
-            var answer = (WriteTxnMarkersResponseData)
-                    handler.handle(Requests.request(ApiKeys.WRITE_TXN_MARKERS, 2, body), body)
-                            .await();
+    @Test
+    void aRepeatedMarkerIsWrittenOnce() {
+        assertThat(send(false, marker(7, 0), marker(8, 0), marker(7, 0), marker(7, 1)))
+                .containsOnly(Map.entry(7L, Map.of(ORDERS, Errors.NONE)), Map.entry(8L, Map.of(ORDERS, Errors.NONE)));
+        assertThat(logEndOffset()).isEqualTo(3);
+    }
 
-            assertThat(new WriteTxnMarkersResponse(answer).errorsByProducerId())
-                    .containsOnly(
-                            Map.entry(-1L, Map.of(ORDERS, Errors.INVALID_REQUEST)),
-                            Map.entry(7L, Map.of(ORDERS, Errors.INVALID_REQUEST)),
-                            Map.entry(8L, Map.of(ORDERS, Errors.NONE)));
-            groups.close();
-        }
+    @Test
+    void nothingIsWrittenForAClientThatHasGone() {
+        send(true, marker(7, 0), marker(8, 0));
+
+        assertThat(logEndOffset()).isZero();
+    }
+
+    private Map<Long, Map<TopicPartition, Errors>> send(boolean isGone, TxnMarkerEntry... markers) {
+        var body = new WriteTxnMarkersRequest.Builder(List.of(markers)).build().data();
+        ApiRequest usual = Requests.request(ApiKeys.WRITE_TXN_MARKERS, 2, body);
+        ApiRequest request = new ApiRequest(
+                usual.api(),
+                usual.header(),
+                body,
+                0,
+                usual.client(),
+                0,
+                () -> {},
+                action -> {},
+                isGone ? Runnable::run : action -> {});
+        var answer = (WriteTxnMarkersResponseData)
+                new WriteTxnMarkersHandler(new MarkerWriter(node.partitions, groups, 1_000))
+                        .handle(request, body)
+                        .await();
+        return new WriteTxnMarkersResponse(answer).errorsByProducerId();
+    }
+
+    private long logEndOffset() {
+        return node.partitions.lookup("orders", 0).partition().logEndOffset();
     }
 
     private static TxnMarkerEntry marker(long producerId, int epoch) {
