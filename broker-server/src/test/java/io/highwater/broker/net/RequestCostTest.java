@@ -125,9 +125,11 @@ class RequestCostTest {
     @Test
     void aLargeRequestWhoseHandlerOverflowsItsStackIsAnsweredAndCountsNoLonger() throws Exception {
         network.handlerError = new StackOverflowError();
+        MetadataRequestData longNames = withTopics(50);
+        longNames.topics().forEach(topic -> topic.setName(topic.name() + "x".repeat(30_000)));
         WireClient client = network.connect();
 
-        client.send(1, LARGE, Messages.METADATA);
+        client.send(1, longNames, Messages.METADATA);
 
         assertThat(client.receive(1, ApiKeys.METADATA, Messages.METADATA)).isNotNull();
         await().until(() -> network.costs.usedBytes() == 0);
