@@ -84,6 +84,9 @@ public final class Commands {
             loader.setDaemon(true);
             loader.start();
         }
+        if (words.length > 0 && words[0].equals("train")) {
+            initializeSlowClasses(); // the archive must have those too that only a restart needs
+        }
         if (words.length > 0 && (words[0].equals("doctor") || words[0].equals("why"))) {
             System.getProperties().putIfAbsent("highwater.log.level", "WARN");
         }
