@@ -340,11 +340,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
                     ? result.result()
                     : router.answerToFailed(inFlight.toApiRequest(), result.cause());
         } catch (UnanswerableException e) {
+            inFlight.end();
             metrics.unanswered(inFlight.api(), e.error());
             close(context(), inFlight.request().describe() + " failed: " + e.getMessage());
             return;
         } finally {
-            inFlight.end();
+            inFlight.run();
         }
         long nowNanos = clock.nanos();
         inFlight.answered(answer, nowNanos, quota.onAnswer(answer, nowNanos));

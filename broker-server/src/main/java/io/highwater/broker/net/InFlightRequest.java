@@ -62,7 +62,7 @@ final class InFlightRequest implements Runnable, Handler<AsyncResult<@Nullable A
         }
     }
 
-    /** The handler has its result, so the request needs no memory any more. */
+    /** The response is written or dropped, so the request needs no memory any more. */
     void end() {
         run();
         cost.release();

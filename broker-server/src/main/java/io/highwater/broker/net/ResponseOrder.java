@@ -42,6 +42,7 @@ final class ResponseOrder {
     void cleanUp() {
         for (InFlightRequest inFlight : requests) {
             if (inFlight.isDone()) {
+                inFlight.end();
                 LeasedRecords.releaseAll(inFlight.answer());
             } else {
                 inFlight.onAbandoned();

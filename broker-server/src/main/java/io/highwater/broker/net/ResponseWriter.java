@@ -68,6 +68,7 @@ final class ResponseWriter {
      */
     void writeReady(ChannelHandlerContext ctx, ResponseOrder responses) {
         for (InFlightRequest next = responses.pollReady(); next != null; next = responses.pollReady()) {
+            next.end();
             ApiMessage answer = next.answer();
             long sizeBytes = answer == null ? 0 : write(ctx, next, answer);
             metrics.answered(next, clock.nanos(), sizeBytes);
@@ -98,6 +99,9 @@ final class ResponseWriter {
         }
         int last = encoded.parts().size() - 1;
         unreadBytes += encoded.fieldBytes();
+        if (!ctx.channel().isWritable()) { // no change of writability would count it
+            unreadResponses.add(closeUnread, encoded.fieldBytes());
+        }
         for (int i = 0; i <= last; i++) {
             ReferenceCounted part = encoded.parts().get(i);
             boolean timed = i == last && (answers++ & (TIMED_ONE_IN - 1)) == 0;

@@ -13,9 +13,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What unanswered requests become on the heap has a limit, and a client that reaches it fails only itself. */
 class RequestCostTest {
@@ -132,6 +136,31 @@ class RequestCostTest {
         client.send(1, longNames, Messages.METADATA);
 
         assertThat(client.receive(1, ApiKeys.METADATA, Messages.METADATA)).isNotNull();
+        await().until(() -> network.costs.usedBytes() == 0);
+    }
+
+    @ParameterizedTest(name = "the client leaves: {0}")
+    @ValueSource(booleans = {false, true})
+    void aResponseThatWaitsBehindAnEarlierOneStillCounts(boolean leaves) throws Exception {
+        ProduceRequestData costly = Messages.produce(new byte[0]).setTransactionalId("x".repeat(30_000));
+        WireClient client = network.connect();
+        client.send(1, Messages.produce(new byte[0]), Messages.PRODUCE);
+        Call first = network.nextCall();
+        first.request().doneWithRecords();
+        client.send(2, costly, Messages.PRODUCE);
+        Call second = network.nextCall();
+
+        second.promise().complete(new ProduceResponseData());
+
+        // The third begins only when the connection has taken the second response.
+        client.send(3, Messages.produce(new byte[0]), Messages.PRODUCE);
+        network.nextCall().promise().complete(new ProduceResponseData());
+        assertThat(network.costs.usedBytes()).isGreaterThan(60_000);
+        if (leaves) {
+            client.close();
+        } else {
+            first.promise().complete(new ProduceResponseData());
+        }
         await().until(() -> network.costs.usedBytes() == 0);
     }
 
