@@ -15,10 +15,14 @@ public final class LogElection {
     /** The result of {@link #choose} while answers are awaited. */
     public static final int UNDECIDED = -1;
 
+    /** A log that was too short or offline may have been exchanged since, so its broker is asked again after this time. */
+    static final long ASK_AGAIN_MS = 5_000;
+
     private final int electedId;
     private final long deadlineMs;
     private final boolean waitsForInactive;
     private final Map<Integer, LogExtent> logs = new TreeMap<>();
+    private long nextForgetMs = Long.MIN_VALUE;
 
     /**
      * No log is known yet.
@@ -73,6 +77,24 @@ public final class LogElection {
             }
         }
         return !log.isOutdatedBy(own);
+    }
+
+    /** Whether each of the other replicas has told where its log ends. */
+    boolean hasAll(List<Integer> replicas) {
+        for (int id : replicas) {
+            if (id != electedId && logs.getOrDefault(id, LogExtent.UNKNOWN).equals(LogExtent.UNKNOWN)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Now and then, replicas that would not tell count as missing again. */
+    void forgetRefusals(long nowMs) {
+        if (nowMs >= nextForgetMs) {
+            nextForgetMs = nowMs + ASK_AGAIN_MS;
+            logs.values().removeIf(LogExtent.UNKNOWN::equals);
+        }
     }
 
     /** The answers so far, by replica. */

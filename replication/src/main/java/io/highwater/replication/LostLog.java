@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
  * reaches this one's high watermark will do. Without such a log the replica stays offline, and goes on looking.
  */
 final class LostLog {
-    /** A log that was too short may have been exchanged since, so its broker is asked again after this time. */
-    private static final long ASK_AGAIN_MS = 5_000;
-
     private final long highWatermark;
     private final boolean isAfterCrash;
 
@@ -70,7 +67,7 @@ final class LostLog {
             return;
         }
         List<Integer> wanted = logs.missing(metadata.others(), brokers);
-        if (nowMs - askedAllAtMs >= ASK_AGAIN_MS) {
+        if (nowMs - askedAllAtMs >= LogElection.ASK_AGAIN_MS) {
             askedAllAtMs = nowMs;
             wanted = metadata.others();
         }

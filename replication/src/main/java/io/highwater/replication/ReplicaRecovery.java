@@ -66,6 +66,7 @@ public final class ReplicaRecovery {
     private boolean isDirectoryNew;
     private boolean wasHandedOver;
     private int handedOverInEpoch = -1;
+    private boolean hasStoodIn;
 
     // While COMPARING and HANDING_OVER.
     private @Nullable LogElection election;
@@ -109,6 +110,7 @@ public final class ReplicaRecovery {
         // A late fetch of the old log may put its new copy into the ISR too early.
         mayLackRecords |= mayHaveLost || (isReplacement && hasOldLog);
         lost = null;
+        hasStoodIn = false;
         isIncomplete = isReplacement;
         isDirectoryNew = true;
         copiedTo = -1;
@@ -119,7 +121,8 @@ public final class ReplicaRecovery {
     public List<RecoveryAction> onFailed(Failure failure, ReplicaMetadata metadata) {
         onClosed();
         boolean mustGo = switch (failure) {
-            case FILES -> metadata.isEligible();
+            // Two lost logs that stand in would hand over to each other for ever.
+            case FILES -> metadata.isEligible() && !(hasStoodIn && metadata.isElected() && !metadata.allowsLoss());
             case SETTINGS -> metadata.isElected(); // one after the other, so that the last one stays leader
             case FULL_DISK -> false;
         };
@@ -279,7 +282,10 @@ public final class ReplicaRecovery {
         }
         int chosen = logs.choose(own, metadata.others(), brokers, nowMs);
         List<Integer> missing = logs.missing(metadata.others(), brokers);
-        if (chosen == LogElection.UNDECIDED || (isIncomplete && !missing.isEmpty() && !metadata.allowsLoss())) {
+        if (isIncomplete && !metadata.allowsLoss() && !logs.hasAll(metadata.replicas())) {
+            logs.forgetRefusals(nowMs);
+            actions.add(new RecoveryAction(Kind.ASK_LOG_ENDS, missing));
+        } else if (chosen == LogElection.UNDECIDED) {
             actions.add(new RecoveryAction(Kind.ASK_LOG_ENDS, missing));
         } else if (chosen == metadata.localId()) {
             actions.add(new RecoveryAction(Kind.ANNOUNCE_LEAD, missing));
@@ -414,7 +420,7 @@ public final class ReplicaRecovery {
     private void place(ReplicaMetadata metadata, LocalLog log, List<RecoveryAction> actions) {
         if (isLeading && metadata.hasSource() && mustHandOver(metadata, log)) {
             handOver(metadata, actions);
-        } else if (metadata.isInMissingDirectory() || isIncomplete ? mayBeElected(metadata, log) : isDirectoryNew) {
+        } else if (reportsDirectory(metadata, log)) {
             isIncomplete = false;
             actions.add(RecoveryAction.of(Kind.REPORT_DIRECTORY));
         } else {
@@ -429,6 +435,7 @@ public final class ReplicaRecovery {
     /** @param mayStandIn whether it would only compare the other logs, because it has none of its own */
     private void askForElection(ReplicaMetadata metadata, boolean mayStandIn, List<RecoveryAction> actions) {
         if (mayStandIn && metadata.isAwaited()) {
+            hasStoodIn = lost != null;
             actions.add(RecoveryAction.of(Kind.STAND_IN));
         } else if (wasHandedOver && !metadata.isHandedOver() && !metadata.hasLeader()) {
             actions.add(RecoveryAction.of(Kind.ASK_FOR_ELECTION));
@@ -447,6 +454,11 @@ public final class ReplicaRecovery {
 
     private boolean othersServeBetter(LocalLog log) {
         return log.damageEndOffset() >= 0 && (attempts == null || !attempts.isLost());
+    }
+
+    private boolean reportsDirectory(ReplicaMetadata metadata, LocalLog log) {
+        boolean isHeldBack = metadata.isInMissingDirectory() || isIncomplete;
+        return isHeldBack ? mayBeElected(metadata, log) : isDirectoryNew;
     }
 
     private boolean mayBeElected(ReplicaMetadata metadata, LocalLog log) {

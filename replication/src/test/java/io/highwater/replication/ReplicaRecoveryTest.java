@@ -424,6 +424,13 @@ class ReplicaRecoveryTest {
         assertThat(nextWithoutLog()).containsExactly(Kind.STAND_IN);
         handedOver = List.of();
         assertThat(nextWithoutLog()).containsExactly(Kind.ASK_FOR_ELECTION);
+
+        leaderId = 2;
+        inSync = List.of(2);
+        eligible = List.of(1);
+        assertThat(machine.onFailed(ReplicaRecovery.Failure.FILES, metadata()))
+                .as("a hand-over to a replica whose log it has not seen")
+                .isEmpty();
     }
 
     @Test
@@ -443,6 +450,12 @@ class ReplicaRecoveryTest {
         assertThat(machine.holdsBack()).isTrue();
 
         active.add(3);
+        machine.onLogEnd(3, epoch, LogExtent.UNKNOWN);
+        nowMs += WAIT_MS;
+        assertThat(next()).containsExactly(Kind.ASK_LOG_ENDS);
+        assertThat(machine.next(metadata(), log(), nowMs))
+                .containsExactly(new RecoveryAction(Kind.ASK_LOG_ENDS, List.of(3)));
+
         machine.onLogEnd(3, epoch, OWN);
         assertThat(next()).containsExactly(Kind.ANNOUNCE_LEAD, Kind.REPORT_DIRECTORY);
     }

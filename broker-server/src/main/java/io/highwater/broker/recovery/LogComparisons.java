@@ -57,11 +57,13 @@ final class LogComparisons {
         if (!wanted.isEmpty() && clock.monotonicMs() - loggedAtMs >= LOG_EVERY_MS) {
             loggedAtMs = clock.monotonicMs();
             LOG.warn(
-                    "{} partitions wait for brokers {}, whose logs may be more complete, for at most highwater.election.max.wait.ms",
+                    "{} partitions, such as {}, wait for brokers {}, whose logs may be more complete, for highwater.election.max.wait.ms."
+                            + " One whose own log was lost waits until they tell where theirs end, or until its topic accepts a loss with unclean.leader.election.enable=true",
                     wanted.values().stream()
                             .flatMap(waiting -> waiting.keySet().stream())
                             .distinct()
                             .count(),
+                    wanted.values().iterator().next().keySet().iterator().next().topicPartition(),
                     wanted.keySet());
         }
         wanted.clear();

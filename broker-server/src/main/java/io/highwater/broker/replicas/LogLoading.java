@@ -128,7 +128,7 @@ final class LogLoading {
                     && !present.contains(name)
                     && view != null
                     && view.assignedTo(nodeId)
-                    && directory.id().equals(view.directoryOf(nodeId))) {
+                    && (directory.id().equals(view.directoryOf(nodeId)) || view.isHandedOver(nodeId))) {
                 directory.addClosedLog(
                         new TopicIdPartition(view.topicId(), name),
                         checkpoints

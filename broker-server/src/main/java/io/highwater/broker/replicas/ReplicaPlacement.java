@@ -104,7 +104,11 @@ final class ReplicaPlacement {
         }
     }
 
-    /** Tells the controller in which directory a replica is, if its metadata are wrong. From then on it can be elected. */
+    /**
+     * Tells the controller in which directory a replica is, if its metadata are wrong. From then on it can be elected.
+     *
+     * @param isComplete whether it no longer is an unfinished copy
+     */
     void report(PartitionView view, DataDirectory directory, boolean isComplete) {
         if (isComplete) {
             try {

@@ -112,7 +112,7 @@ public final class MetadataLogRepair {
         }
         QuorumStateFile state = new QuorumStateFile(directory);
         if (storedEpoch(state) <= source.epoch()) {
-            // With a known leader it gives no vote in this epoch.
+            // With a stored leader, no rival gets its vote in this epoch.
             state.writeElectionState(
                     ElectionState.withElectedLeader(source.epoch(), source.id(), Optional.empty(), Set.of()),
                     KRaftVersion.KRAFT_VERSION_1);

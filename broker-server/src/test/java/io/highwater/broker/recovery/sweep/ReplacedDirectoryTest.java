@@ -7,6 +7,7 @@ import io.highwater.broker.partition.FetchSpec;
 import io.highwater.broker.partition.Isolation;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.recovery.sweep.Vandal.Place;
+import io.highwater.controlplane.PartitionView;
 import io.highwater.storage.dir.AsideFiles;
 import io.highwater.storage.dir.FileTree;
 import java.io.IOException;
@@ -127,6 +128,24 @@ class ReplacedDirectoryTest {
 
         for (int id : starts) {
             cluster.startFrom(id, beforeTheEnd);
+        }
+
+        assertHeals();
+    }
+
+    @Test
+    void aLostLogThatHasHandedOverIsStillKnownAfterARestart() throws Exception {
+        writeInTwoLives(LogKind.PLAIN);
+        endAll(End.KILL);
+        harm(3, Mishap.DELETED);
+        for (int id : NODES) {
+            cluster.controller.register(id, -1);
+            cluster.controller.unfence(id);
+        }
+        cluster.controller.assignDirectory(3, PartitionView.LOST_DIRECTORY);
+
+        for (int id : List.of(3, 1, 2)) {
+            cluster.start(id, false);
         }
 
         assertHeals();
