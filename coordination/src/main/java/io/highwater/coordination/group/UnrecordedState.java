@@ -166,7 +166,7 @@ final class UnrecordedState {
         return member == null ? 0 : member.bytes;
     }
 
-    /** After an error that names the member's id, the coordinator may keep what it has joined with. */
+    /** Counts an accepted join under the id that the member got; after a refusal, its former join again. */
     private synchronized void onJoined(
             String group,
             Object key,
