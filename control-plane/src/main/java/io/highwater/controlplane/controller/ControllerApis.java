@@ -33,9 +33,11 @@ final class ControllerApis {
     private final Map<ApiKeys, Route<?>> routes = new EnumMap<>(ApiKeys.class);
     private final BooleanSupplier isActive;
     private final Envelopes envelopes;
+    private final MetadataRoom room;
 
     /** @param isActive whether this node is the active controller, because only that accepts envelopes */
-    ControllerApis(BooleanSupplier isActive, Envelopes envelopes) {
+    ControllerApis(BooleanSupplier isActive, Envelopes envelopes, MetadataRoom room) {
+        this.room = room;
         this.isActive = isActive;
         this.envelopes = envelopes;
         add(ApiKeys.ENVELOPE, AccessRule.cluster(AclOperation.CLUSTER_ACTION), this::envelope);
@@ -61,7 +63,7 @@ final class ControllerApis {
      * @param rule what a client needs for it
      */
     <Q extends ApiMessage> void add(ApiKeys api, AccessRule<Q> rule, ControllerApi handler) {
-        routes.put(api, new Route<>(rule, handler));
+        routes.put(api, new Route<>(rule, call -> room.admit(call, handler)));
     }
 
     /** All APIs that have been added. */

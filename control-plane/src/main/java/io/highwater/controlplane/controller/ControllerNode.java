@@ -91,7 +91,9 @@ public final class ControllerNode {
         feed.install(new RegistrationMetricsPublisher(seen, faults.survivable("controller metrics")));
         ControllerRegistrationsPublisher controllers = new ControllerRegistrationsPublisher();
         feed.install(controllers);
-        requests = new ControllerApis(controller::isActive, new Envelopes());
+        MetadataRoom room = new MetadataRoom(Runtime.getRuntime().maxMemory());
+        feed.install(room);
+        requests = new ControllerApis(controller::isActive, new Envelopes(), room);
         new QuorumRequests(quorum, executor).addTo(requests);
         MutationQuotas quotas = new MutationQuotas(image, quotaCallback, config.mutationQuotaBurstSeconds());
         new TopicRequests(controller, config.deleteTopicEnabled(), quotas, new Reassignments(controller, image))

@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
  * Reads the committed metadata log, creates images and passes them to all listeners. Also writes the log's snapshots.
  */
 public final class MetadataFeed {
+    /** A record can have three texts of 32 KiB, and a batch may have 8 MiB. The library's default is 1,024. */
+    private static final int SNAPSHOT_BATCH_RECORDS = 64;
+
     private static final Logger LOG = LoggerFactory.getLogger(MetadataFeed.class);
 
     private final SupportedConfigChecker supportedSettings = new SupportedSettings();
@@ -76,6 +79,7 @@ public final class MetadataFeed {
         SnapshotEmitter emitter = new SnapshotEmitter.Builder()
                 .setNodeId(settings.nodeId())
                 .setRaftClient(quorum.client())
+                .setBatchSize(SNAPSHOT_BATCH_RECORDS)
                 .setMetrics(new SnapshotEmitterMetrics(Optional.of(metrics), Time.SYSTEM))
                 .build();
         snapshots = new SnapshotGenerator.Builder(emitter)

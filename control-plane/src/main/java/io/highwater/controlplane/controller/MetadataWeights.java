@@ -1,0 +1,205 @@
+package io.highwater.controlplane.controller;
+
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
+
+/** Estimates the heap of the metadata that {@link MetadataRoom} limits: what an image has, and what a request adds. */
+final class MetadataWeights {
+    /** The controller, the image and a snapshot under way each have a copy. */
+    private static final int BYTES_PER_CHARACTER = 3;
+
+    private static final int ENTRY_BYTES = 200;
+
+    /** Settings up to this weight come with any new topic, as the limit on partitions bounds their number. */
+    private static final int FREE_TOPIC_BYTES = 2_500;
+
+    /** A token is one record, and many records must fit into one batch of a snapshot. */
+    private static final int MAX_TOKEN_BYTES = 200_000;
+
+    private MetadataWeights() {}
+
+    /** Told apart by who may add them, so that no tenant takes the administrators' room. */
+    enum Kind {
+        TOPICS("settings of topics"),
+        GROUPS("settings of groups"),
+        TOKENS("delegation tokens"),
+        CLUSTER("ACLs, quotas, users, and settings of brokers and client metrics");
+
+        private final String words;
+
+        Kind(String words) {
+            this.words = words;
+        }
+
+        String inWords() {
+            return words;
+        }
+    }
+
+    static boolean changes(MetadataDelta delta) {
+        return delta.configsDelta() != null
+                || delta.aclsDelta() != null
+                || delta.clientQuotasDelta() != null
+                || delta.scramDelta() != null
+                || delta.delegationTokenDelta() != null;
+    }
+
+    static Map<Kind, Long> of(MetadataImage image) {
+        Map<Kind, Long> sums = new EnumMap<>(Kind.class);
+        image.configs()
+                .resourceData()
+                .forEach((resource, settings) -> add(sums, kindOf(resource), of(resource.name(), settings.data())));
+        image.acls()
+                .acls()
+                .values()
+                .forEach(acl -> add(sums, Kind.CLUSTER, ofAcl(acl.resourceName(), acl.principal(), acl.host())));
+        image.clientQuotas()
+                .entities()
+                .keySet()
+                .forEach(entity -> add(sums, Kind.CLUSTER, ofAll(entity.entries().values().stream())));
+        image.scram()
+                .mechanisms()
+                .values()
+                .forEach(users ->
+                        users.forEach((name, user) -> add(sums, Kind.CLUSTER, ofUser(name, user.salt().length))));
+        image.delegationTokens()
+                .tokens()
+                .values()
+                .forEach(token -> add(
+                        sums,
+                        Kind.TOKENS,
+                        ofToken(
+                                token.tokenInformation().ownerAsString(),
+                                token.tokenInformation().renewersAsString().stream())));
+        return sums;
+    }
+
+    /**
+     * Only kinds that grow have an entry.
+     *
+     * @throws PolicyViolationException if a token is too large
+     */
+    static Map<Kind, Long> addedBy(ApiMessage request, MetadataImage image) {
+        Map<Kind, Long> sums = new EnumMap<>(Kind.class);
+        if (request instanceof IncrementalAlterConfigsRequestData alter) {
+            alter.resources().forEach(resource -> addChange(sums, resource, image));
+        } else if (request instanceof AlterConfigsRequestData alter) {
+            for (var resource : alter.resources()) {
+                Map<String, String> after = new HashMap<>();
+                resource.configs().forEach(config -> after.put(config.name(), config.value()));
+                addGrowth(sums, resourceOf(resource.resourceType(), resource.resourceName()), after, image);
+            }
+        } else if (request instanceof CreateTopicsRequestData create) {
+            for (var topic : create.topics()) {
+                Map<String, String> settings = new HashMap<>();
+                topic.configs().forEach(config -> settings.put(config.name(), config.value()));
+                add(sums, Kind.TOPICS, of(topic.name(), settings) - FREE_TOPIC_BYTES);
+            }
+        } else if (request instanceof CreateAclsRequestData create) {
+            create.creations()
+                    .forEach(acl -> add(sums, Kind.CLUSTER, ofAcl(acl.resourceName(), acl.principal(), acl.host())));
+        } else if (request instanceof AlterClientQuotasRequestData alter) {
+            alter.entries().stream()
+                    .filter(entry -> entry.ops().stream().anyMatch(op -> !op.remove()))
+                    .forEach(entry -> add(
+                            sums,
+                            Kind.CLUSTER,
+                            ofAll(entry.entity().stream().map(AlterClientQuotasRequestData.EntityData::entityName))));
+        } else if (request instanceof AlterUserScramCredentialsRequestData alter) {
+            alter.upsertions().forEach(user -> add(sums, Kind.CLUSTER, ofUser(user.name(), user.salt().length)));
+        } else if (request instanceof CreateDelegationTokenRequestData create) {
+            long bytes = ofToken(
+                    create.ownerPrincipalName(),
+                    create.renewers().stream().map(renewer -> renewer.principalType() + renewer.principalName()));
+            if (bytes > MAX_TOKEN_BYTES) {
+                throw new PolicyViolationException(
+                        "the owner and renewers of a token may take " + MAX_TOKEN_BYTES + " bytes of heap");
+            }
+            add(sums, Kind.TOKENS, bytes);
+        }
+        return sums;
+    }
+
+    private static void addChange(
+            Map<Kind, Long> sums, IncrementalAlterConfigsRequestData.AlterConfigsResource change, MetadataImage image) {
+        ConfigResource resource = resourceOf(change.resourceType(), change.resourceName());
+        Map<String, String> after = new HashMap<>(image.configs().configMapForResource(resource));
+        for (var config : change.configs()) {
+            if (config.configOperation() == OpType.SET.id()) {
+                after.put(config.name(), config.value());
+            } else if (config.configOperation() == OpType.APPEND.id()) {
+                after.put(config.name(), after.getOrDefault(config.name(), "") + config.value());
+            }
+        }
+        addGrowth(sums, resource, after, image);
+    }
+
+    private static void addGrowth(
+            Map<Kind, Long> sums, ConfigResource resource, Map<String, String> after, MetadataImage image) {
+        Map<String, String> before = image.configs().configMapForResource(resource);
+        add(sums, kindOf(resource), of(resource.name(), after) - of(resource.name(), before));
+    }
+
+    private static void add(Map<Kind, Long> sums, Kind kind, long bytes) {
+        if (bytes > 0) {
+            sums.merge(kind, bytes, Long::sum);
+        }
+    }
+
+    private static ConfigResource resourceOf(byte type, String name) {
+        return new ConfigResource(ConfigResource.Type.forId(type), name);
+    }
+
+    private static Kind kindOf(ConfigResource resource) {
+        return switch (resource.type()) {
+            case TOPIC -> Kind.TOPICS;
+            case GROUP -> Kind.GROUPS;
+            default -> Kind.CLUSTER;
+        };
+    }
+
+    /** Each record of a setting has the name of its resource. */
+    private static long of(String resource, Map<String, String> settings) {
+        long bytes = 0;
+        for (Map.Entry<String, String> setting : settings.entrySet()) {
+            bytes += ENTRY_BYTES + ofText(resource) + ofText(setting.getKey()) + ofText(setting.getValue());
+        }
+        return bytes;
+    }
+
+    private static long ofAcl(String resource, String principal, String host) {
+        return 2L * ENTRY_BYTES + ofText(resource) + ofText(principal) + ofText(host);
+    }
+
+    private static long ofUser(String name, int saltBytes) {
+        return 4L * ENTRY_BYTES + ofText(name) + (long) BYTES_PER_CHARACTER * saltBytes;
+    }
+
+    private static long ofToken(@Nullable String owner, Stream<String> renewers) {
+        return 4L * ENTRY_BYTES + ofText(owner) + ofAll(renewers);
+    }
+
+    private static long ofAll(Stream<String> names) {
+        return ENTRY_BYTES + names.mapToLong(name -> ENTRY_BYTES + ofText(name)).sum();
+    }
+
+    private static long ofText(@Nullable String text) {
+        return text == null ? 0 : (long) BYTES_PER_CHARACTER * text.length();
+    }
+}
