@@ -5,6 +5,7 @@ import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.config.SettingTable;
 import io.highwater.broker.metrics.Metrics;
+import io.highwater.broker.net.AnswerTurns;
 import io.highwater.broker.net.ConnectionCapacity;
 import io.highwater.broker.net.ConnectionLimits;
 import io.highwater.broker.net.CostAccount;
@@ -48,6 +49,7 @@ final class NetworkSettings {
                 new MemoryBudget(memoryBytes > 0 ? memoryBytes : MemoryBudget.defaultLimitBytes()),
                 CostAccount.ofHeap(),
                 CostAccount.ofHeap(),
+                new AnswerTurns(),
                 new ConnectionLimits(limits(config), connectionCapacity(config)),
                 new ClientRates(quotaWindows(config)),
                 metrics.network(),

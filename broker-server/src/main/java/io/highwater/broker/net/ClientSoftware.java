@@ -12,6 +12,9 @@ final class ClientSoftware {
     private static final AttributeKey<AtomicReference<ClientInformation>> SOFTWARE =
             AttributeKey.valueOf(ClientSoftware.class, "software");
 
+    /** An idle connection is in no account, so it keeps only so much of each text of its client. */
+    static final int MAX_KEPT_CHARACTERS = 1_000;
+
     private final NetworkMetrics metrics;
     private final String listener;
     private boolean known;
@@ -28,12 +31,17 @@ final class ClientSoftware {
         return software::get;
     }
 
+    /** The part of a client's id, software name or version that stays with its connection. */
+    static String kept(String text) {
+        return text.length() <= MAX_KEPT_CHARACTERS ? text : text.substring(0, MAX_KEPT_CHARACTERS);
+    }
+
     /** Counts the client until its connection ends. Only the first name counts. */
     void isCalled(String name, String version, Channel channel) {
         if (!known && !name.isEmpty()) {
             known = true;
-            channel.attr(SOFTWARE).get().set(new ClientInformation(name, version));
-            Runnable onClosed = metrics.calledItself(name, version, listener);
+            channel.attr(SOFTWARE).get().set(new ClientInformation(kept(name), kept(version)));
+            Runnable onClosed = metrics.calledItself(kept(name), kept(version), listener);
             channel.closeFuture().addListener(closed -> onClosed.run());
         }
     }

@@ -86,6 +86,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final ResponseOrder responses = new ResponseOrder();
     private final ClientSoftware software;
     private final ResponseWriter writer;
+    private final ConnectionTurn turn;
     private @Nullable ChannelHandlerContext context;
     private String clientId = "";
     private boolean closed;
@@ -109,6 +110,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.workers = workers;
         this.nodeCosts = network.nodeCosts();
         this.costs = network.costs();
+        this.turn = new ConnectionTurn(network.turns());
         this.writer = new ResponseWriter(metrics, network.memory().unreadResponses(), this::closeUnread, clock);
         this.quota = new ConnectionQuota(network.clientRates(), clock);
         this.decoder = new FrameDecoder(network.sockets().maxRequestBytes(), this::admit);
@@ -222,7 +224,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             return;
         }
         int sizeBytes = request.sizeBytes();
-        clientId = request.header().clientId();
+        clientId = ClientSoftware.kept(request.header().clientId());
         metrics.received(request.api(), request.header().requestApiVersion(), request.body(), sizeBytes);
         if (request.body() instanceof ApiVersionsRequestData self) {
             software.isCalled(
@@ -262,7 +264,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
         responses.add(inFlight);
         ApiRequest request = inFlight.toApiRequest();
         quota.onRequest(request, request.body(), clientId, request.sizeBytes(), request.arrivalNanos());
-        Future<@Nullable ApiMessage> future = isLarge ? routeOnWorker(request) : router.route(request);
+        Future<@Nullable ApiMessage> future;
+        if (AnswerTurns.isFor(request.api())) {
+            future = routeInTurn(request, isLarge ? workers : Runnable::run);
+        } else {
+            future = isLarge ? routeOn(workers, request) : router.route(request);
+        }
         long handledNanos = clock.nanos();
         inFlight.handled(handledNanos);
         quota.onHandled(handledNanos - request.arrivalNanos(), handledNanos);
@@ -274,9 +281,21 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private Future<@Nullable ApiMessage> routeOnWorker(ApiRequest request) {
+    private Future<@Nullable ApiMessage> routeInTurn(ApiRequest request, Executor thread) {
         Promise<@Nullable ApiMessage> response = Promise.promise();
-        workers.execute(() -> {
+        turn.await(CostAccount.Owner.of(client), context().executor(), () -> {
+            if (closed) {
+                response.complete(null);
+            } else {
+                routeOn(thread, request).onComplete(response);
+            }
+        });
+        return response.future();
+    }
+
+    private Future<@Nullable ApiMessage> routeOn(Executor thread, ApiRequest request) {
+        Promise<@Nullable ApiMessage> response = Promise.promise();
+        thread.execute(() -> {
             long startNanos = clock.nanos();
             try {
                 router.route(request).onComplete(response);
@@ -330,6 +349,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     private void finish(InFlightRequest inFlight, AsyncResult<@Nullable ApiMessage> result) {
         if (closed) {
+            turn.end();
             inFlight.end();
             LeasedRecords.releaseAll(result.result());
             return;
@@ -340,6 +360,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                     ? result.result()
                     : router.answerToFailed(inFlight.toApiRequest(), result.cause());
         } catch (UnanswerableException e) {
+            turn.end();
             inFlight.end();
             metrics.unanswered(inFlight.api(), e.error());
             close(context(), inFlight.request().describe() + " failed: " + e.getMessage());
@@ -357,13 +378,21 @@ final class Connection extends ChannelInboundHandlerAdapter {
         } catch (IllegalStateException e) {
             fail(context(), String.valueOf(e.getMessage()), e);
         }
+        endTurnIfSent();
         decoder.resume();
+    }
+
+    private void endTurnIfSent() {
+        if (responses.size() == 0 && (closed || context().channel().isWritable())) {
+            turn.end();
+        }
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (!closed) {
             writer.onWritabilityChanged(ctx.channel());
+            endTurnIfSent();
             if (ctx.channel().isWritable() && decoder.isWaiting()) {
                 // Not at once: this may be the middle of a write, and the next response would get between its parts.
                 retryAdmission();
@@ -439,13 +468,18 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Closes the connection of a client that does not read its responses. Any thread. */
     private void closeUnread() {
-        onLoop(() -> close(context(), "it does not read its responses while others need the memory"));
+        onLoop(
+                () -> close(
+                        context(),
+                        "it does not read its responses fast enough, while those of all clients exceed queued.max.request.bytes"));
     }
 
     private void cleanUp() {
         closed = true;
         writer.cleanUp();
+        endTurnIfSent();
         responses.cleanUp();
+        turn.cancel();
         timeouts.end();
     }
 

@@ -1,5 +1,6 @@
 package io.highwater.broker.net;
 
+import io.highwater.broker.api.Client;
 import io.highwater.wire.frame.LimitException;
 import java.net.InetAddress;
 import java.util.HashMap;
@@ -26,7 +27,12 @@ public final class CostAccount {
     private volatile long usedBytes;
 
     /** All connections of one user from one address. */
-    record Owner(String principal, InetAddress address) {}
+    record Owner(String principal, InetAddress address) {
+        static Owner of(Client client) {
+            return new Owner(
+                    client.caller().principal().getName(), client.address().getAddress());
+        }
+    }
 
     CostAccount(long limitBytes) {
         this.limitBytes = limitBytes;

@@ -13,6 +13,7 @@ import io.highwater.controlplane.quota.ClientQuotas;
  * @param memory limits the memory of requests
  * @param costs limits the heap that they become
  * @param nodeCosts the same for the requests of other nodes, so that clients cannot stop replication
+ * @param turns limits how many responses of unknown size are made at once
  * @param connections limits the number of connections
  * @param clientRates what clients with a quota use
  * @param metrics the network metrics
@@ -24,6 +25,7 @@ public record NetworkContext(
         MemoryBudget memory,
         CostAccount costs,
         CostAccount nodeCosts,
+        AnswerTurns turns,
         ConnectionLimits connections,
         ClientRates clientRates,
         NetworkMetrics metrics,

@@ -81,7 +81,6 @@ final class RequestCost implements RequestRoom {
     }
 
     private CostAccount.Owner owner() {
-        return new CostAccount.Owner(
-                client.caller().principal().getName(), client.address().getAddress());
+        return CostAccount.Owner.of(client);
     }
 }

@@ -63,7 +63,7 @@ final class ResponseWriter {
      * Writes all responses that can be sent now.
      *
      * @throws LimitException if a response is too large
-     * @throws IllegalStateException if a response cannot be encoded, which is a bug. The connection must be closed
+     * @throws IllegalStateException if a response cannot be encoded, by a bug or for lack of memory. The connection must be closed
      *     then, because the client would wait forever
      */
     void writeReady(ChannelHandlerContext ctx, ResponseOrder responses) {
@@ -94,7 +94,7 @@ final class ResponseWriter {
                     request.answerVersion());
         } catch (LimitException e) {
             throw new LimitException(request.describe() + " failed: " + e.getMessage());
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | OutOfMemoryError e) { // the JVM does not stop for a lack of direct memory
             throw new IllegalStateException("the response to " + request.describe() + " cannot be encoded", e);
         }
         int last = encoded.parts().size() - 1;

@@ -60,6 +60,7 @@ class ListenerTest {
                         ApiKeys.FETCH.id,
                         ApiKeys.METADATA.id,
                         ApiKeys.HEARTBEAT.id,
+                        ApiKeys.DESCRIBE_GROUPS.id,
                         ApiKeys.API_VERSIONS.id);
     }
 

@@ -28,6 +28,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -61,6 +62,8 @@ final class NetworkFixture implements AutoCloseable {
     final ClientRates clientRates = new ClientRates(new QuotaWindows(2, 1));
     final LogLines log = new LogLines(Connection.class.getName());
     final LinkedBlockingQueue<Call> calls = new LinkedBlockingQueue<>();
+
+    final AnswerTurns turns = new AnswerTurns();
 
     /** If set, each handler throws it. */
     volatile Error handlerError;
@@ -109,6 +112,7 @@ final class NetworkFixture implements AutoCloseable {
                 .handle(ApiKeys.PRODUCE, ProduceRequestData.class, AccessRule.everybody(), this::ask)
                 .handle(ApiKeys.FETCH, FetchRequestData.class, AccessRule.everybody(), this::ask)
                 .handle(ApiKeys.METADATA, MetadataRequestData.class, AccessRule.everybody(), this::ask)
+                .handle(ApiKeys.DESCRIBE_GROUPS, DescribeGroupsRequestData.class, AccessRule.everybody(), this::ask)
                 .handle(ApiKeys.HEARTBEAT, HeartbeatRequestData.class, AccessRule.everybody(), this::ask)
                 .build(() -> new BrokerVersions("cluster", 1, Map.of(), Map.of(), -1));
         ListenerSettings settings = new ListenerSettings(
@@ -122,6 +126,7 @@ final class NetworkFixture implements AutoCloseable {
                         memory,
                         costs,
                         nodeCosts,
+                        turns,
                         connections,
                         clientRates,
                         metrics.network(),

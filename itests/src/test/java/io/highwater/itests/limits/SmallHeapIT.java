@@ -6,16 +6,29 @@ import static org.awaitility.Awaitility.await;
 
 import io.highwater.itests.NodeProcess;
 import io.highwater.itests.Ports;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.RequestUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,21 +41,11 @@ class SmallHeapIT {
     private static final Map<TopicPartition, OffsetAndMetadata> LARGE =
             Map.of(PARTITION, new OffsetAndMetadata(0, "x".repeat(4_000)));
 
+    private final List<Integer> ports = Ports.free(2);
+
     @Test
     void largeGroupsAreRefusedInTimeAndLoadedAfterAKill(@TempDir Path directory) throws Exception {
-        List<Integer> ports = Ports.free(2);
-        Path settings = Files.writeString(directory.resolve("server.properties"), """
-    process.roles=broker,controller
-    node.id=1
-    controller.listener.names=CONTROLLER
-    listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d
-    controller.quorum.voters=1@127.0.0.1:%2$d
-    offsets.topic.replication.factor=1
-    highwater.http.port=-1
-    highwater.state.max.bytes=1000000000
-    log.dirs=%3$s
-    """.formatted(
-                        ports.get(0), ports.get(1), directory.resolve("data")));
+        Path settings = settings(directory);
         try (NodeProcess node = new NodeProcess(directory, "-Xmx42m", "-XX:+ExitOnOutOfMemoryError");
                 Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + ports.get(0)))) {
             node.startHighwater(settings);
@@ -68,5 +71,70 @@ class SmallHeapIT {
             await().untilAsserted(
                             () -> assertThat(admin.listGroups().all().get()).hasSize(groups));
         }
+    }
+
+    @Test
+    void longTextsOfIdleConnectionsAndOfSettingsDoNotFillTheHeap(@TempDir Path directory) throws Exception {
+        String longText = "x".repeat(32_000);
+        List<Socket> idle = new ArrayList<>();
+        try (NodeProcess node = new NodeProcess(directory, "-Xmx42m", "-XX:+ExitOnOutOfMemoryError");
+                Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + ports.get(0)))) {
+            node.startHighwater(settings(directory));
+            await().atMost(Duration.ofSeconds(90)).until(() -> node.console().contains("serves after"));
+            for (int i = 0; i < 400; i++) {
+                idle.add(introducedAs(longText + i));
+            }
+
+            var change = List.of(new AlterConfigOp(
+                    new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET));
+            assertThatThrownBy(() -> {
+                        for (int i = 0; i < 2_000; i++) {
+                            var group = new ConfigResource(ConfigResource.Type.GROUP, longText + i);
+                            admin.incrementalAlterConfigs(Map.of(group, change))
+                                    .all()
+                                    .get();
+                        }
+                    })
+                    .hasCauseInstanceOf(PolicyViolationException.class)
+                    .hasMessageContaining("settings of groups");
+            admin.createTopics(List.of(new NewTopic(PARTITION.topic(), 1, (short) 1)))
+                    .all()
+                    .get();
+        } finally {
+            for (Socket socket : idle) {
+                socket.close();
+            }
+        }
+    }
+
+    private Socket introducedAs(String text) throws IOException {
+        short version = 3;
+        RequestHeader header = new RequestHeader(ApiKeys.API_VERSIONS, version, text, 1);
+        var body = new ApiVersionsRequestData().setClientSoftwareName(text).setClientSoftwareVersion(text);
+        ByteBuffer request = RequestUtils.serialize(header.data(), header.headerVersion(), body, version);
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), ports.get(0));
+        socket.setTcpNoDelay(true);
+        socket.getOutputStream()
+                .write(ByteBuffer.allocate(Integer.BYTES + request.remaining())
+                        .putInt(request.remaining())
+                        .put(request)
+                        .array());
+        assertThat(new DataInputStream(socket.getInputStream()).readInt()).isPositive();
+        return socket;
+    }
+
+    private Path settings(Path directory) throws IOException {
+        return Files.writeString(directory.resolve("server.properties"), """
+    process.roles=broker,controller
+    node.id=1
+    controller.listener.names=CONTROLLER
+    listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d
+    controller.quorum.voters=1@127.0.0.1:%2$d
+    offsets.topic.replication.factor=1
+    highwater.http.port=-1
+    highwater.state.max.bytes=1000000000
+    log.dirs=%3$s
+    """.formatted(
+                        ports.get(0), ports.get(1), directory.resolve("data")));
     }
 }

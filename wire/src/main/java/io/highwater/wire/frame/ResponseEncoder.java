@@ -58,7 +58,7 @@ public final class ResponseEncoder {
             header.write(writer, cache, headerVersion);
             body.write(writer, cache, version);
             return writer.finish(Integer.BYTES + (long) size.totalSize());
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | OutOfMemoryError e) {
             if (writer != null) {
                 writer.abandon();
             }
