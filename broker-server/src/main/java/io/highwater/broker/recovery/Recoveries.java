@@ -124,6 +124,11 @@ public final class Recoveries {
         }
     }
 
+    /** Any thread. The start has found no log. It may have been lost together with its checkpoints, so it is in doubt. */
+    public void onCreatedAtStart(Partition partition) {
+        replicaOf(idOf(partition)).tell(ReplicaRecovery::onLogRestarted);
+    }
+
     /**
      * Takes the steps that these metadata allow. To be called before a replica is opened or gets a role.
      *

@@ -56,6 +56,11 @@ record ClosedLog(
         return new ClosedLog(recoveryPoint, logStart, highWatermark, firstDirtyOffset, clean, path, wasOpen);
     }
 
+    /** Whether the checkpoints show records. After a crash, the recovery point may be that of a deleted log. */
+    boolean hadRecords() {
+        return highWatermark > 0 || (clean && recoveryPoint > 0);
+    }
+
     OpeningRules.Found found() {
         return lost == null ? OpeningRules.Found.A_LOG : OpeningRules.Found.A_LOG_THAT_LOST_FILES;
     }

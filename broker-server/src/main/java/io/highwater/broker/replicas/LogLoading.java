@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -120,22 +121,22 @@ final class LogLoading {
         return found;
     }
 
-    /** Finds the logs that had committed records here, and were not deleted. Strays and copies are no substitute. */
+    /** Finds the logs that had records here, and were not deleted. Strays and copies are no substitute. */
     private void findLost(DataDirectory directory, Checkpoints checkpoints, Set<TopicPartition> present) {
-        checkpoints.highWatermarks().forEach((name, highWatermark) -> {
-            PartitionView view = image.partition(name.topic(), name.partition());
-            if (highWatermark > 0
-                    && !present.contains(name)
+        Set<TopicPartition> absent = new HashSet<>(checkpoints.highWatermarks().keySet());
+        absent.addAll(checkpoints.recoveryPoints().keySet());
+        absent.removeAll(present);
+        for (TopicPartition name : absent) {
+            PartitionView view = assigned(name);
+            ClosedLog known = checkpoints.of(name, directory.isClean());
+            if (known.hadRecords()
                     && view != null
-                    && view.assignedTo(nodeId)
                     && (directory.id().equals(view.directoryOf(nodeId)) || view.isHandedOver(nodeId))) {
                 directory.addClosedLog(
                         new TopicIdPartition(view.topicId(), name),
-                        checkpoints
-                                .of(name, directory.isClean())
-                                .withLost(directory.files().pathOf(name)));
+                        known.withLost(directory.files().pathOf(name)));
             }
-        });
+        }
     }
 
     private void begin(
@@ -251,11 +252,9 @@ final class LogLoading {
             case SAME, SIMILAR -> true;
             case UNREADABLE ->
                 descriptions.of(view).isEligible() || !descriptions.of(view).hasSource();
-            case MISSING -> known.highWatermark() > 0;
+            case MISSING -> known.hadRecords();
             case OTHER ->
-                known.highWatermark() > 0
-                        && known.clean()
-                        && descriptions.of(view).isEligible();
+                known.hadRecords() && known.clean() && descriptions.of(view).isEligible();
         };
     }
 

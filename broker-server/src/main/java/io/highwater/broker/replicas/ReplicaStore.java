@@ -238,6 +238,9 @@ final class ReplicaStore {
             }
             directory.files().createPartitionDirectory(name, view.topicId());
             Partition created = open(directory, replica, ClosedLog.NOTHING, view.leaderEpoch(), RecoveryProgress.NONE);
+            if (isStarting) {
+                recoveries.onCreatedAtStart(created);
+            }
             host(created);
             return created;
         } catch (IOException e) {

@@ -133,6 +133,37 @@ class ReplacedDirectoryTest {
         assertHeals();
     }
 
+    static Stream<Arguments> lostWitnesses() {
+        List<String> both = List.of("replication-offset-checkpoint", "recovery-point-offset-checkpoint");
+        List<Arguments> cases = new ArrayList<>();
+        for (String file : List.of("", "partition.metadata")) {
+            for (List<String> checkpoints : List.of(both.subList(0, 1), both.subList(1, 2), both)) {
+                for (End end : End.values()) {
+                    cases.add(Arguments.of(file, checkpoints, end));
+                }
+            }
+        }
+        return cases.stream();
+    }
+
+    @ParameterizedTest(name = "orders-0/{0} and {1} after {2}")
+    @MethodSource("lostWitnesses")
+    void noEmptyLogLeadsIfCheckpointsAreLostToo(String file, List<String> checkpoints, End end) throws Exception {
+        writeInTwoLives(LogKind.PLAIN);
+        endAll(end);
+        FileTree.delete(cluster.directoryOf(1).resolve(FOLDER).resolve(file));
+        for (String checkpoint : checkpoints) {
+            Files.deleteIfExists(cluster.directoryOf(1).resolve(checkpoint));
+        }
+
+        cluster.start(1, false);
+        cluster.run(end == End.STOP && checkpoints.size() == 1 ? LONG_MS : 1_000);
+        cluster.start(2, false);
+        cluster.start(3, false);
+
+        assertHeals();
+    }
+
     @Test
     void aLostLogThatHasHandedOverIsStillKnownAfterARestart() throws Exception {
         writeInTwoLives(LogKind.PLAIN);
