@@ -13,6 +13,7 @@ import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.segment.BatchHeader;
 import io.highwater.storage.segment.LogSlice;
+import io.highwater.storage.segment.OverflowedSegmentException;
 import io.highwater.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -48,6 +49,7 @@ final class LogParsers {
                         opened.abandon();
                     }
                 })
+                .declaring(OverflowedSegmentException.class) // a segment that needs a split, and is damaged too
                 .allocating(OPENING_BYTES, 256)
                 .slow();
     }

@@ -16,6 +16,6 @@ public final class LogEndParser {
                     Files.write(SegmentFiles.file(directory, 0, SegmentFiles.LOG), input.bytes());
                     return LogReach.read(directory, Integer.MAX_VALUE).endOffset() > 0;
                 })
-                .allocating(384 << 10, 64); // the usual amount, and the buffer of its own reader
+                .allocating(512 << 10, 64); // the usual amount, and the buffers of its own reader
     }
 }

@@ -11,6 +11,7 @@ import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -42,6 +43,9 @@ record MetadataFile(Path path) {
     void read(long fromOffset, Consumer<ApiMessage> onRecord) {
         try (FileRecords records = FileRecords.open(path.toFile(), false)) {
             for (RecordBatch batch : records.batches()) {
+                if (batch.sizeInBytes() < DefaultRecordBatch.RECORD_BATCH_OVERHEAD) {
+                    throw new CorruptRecordException("a batch is shorter than its header");
+                }
                 if (batch.lastOffset() >= fromOffset) {
                     batch.ensureValid();
                     recordsOf(batch).forEach(onRecord);

@@ -124,6 +124,10 @@ public final class SegmentWalk {
         long room = batch.firstOffset() - trustedOffset;
         boolean isInGap = before != null && batch.endOffset() <= before.firstOffset();
         if (!isInRange(batch) || (before != null && room < before.offsetCount() && !isInGap)) {
+            if (before != null && isFar(before)) {
+                doubted = null;
+                noteOffset(before, epochs);
+            }
             trustDoubted(epochs);
             noteOffset(batch, epochs);
             return;
@@ -151,7 +155,7 @@ public final class SegmentWalk {
         }
         boolean fits = next != null
                 ? next.firstOffset() >= batch.endOffset()
-                : endOffset != UNKNOWN_END || isBehindFlaw || witnesses.explainGapBefore(batch);
+                : endOffset != UNKNOWN_END || (isBehindFlaw && !isFar(batch)) || witnesses.explainGapBefore(batch);
         if (fits) {
             trustDoubted(epochs);
         } else {
@@ -184,6 +188,11 @@ public final class SegmentWalk {
     private void note(String flaw, EpochJudge epochs) {
         isBehindFlaw = true;
         epochs.onFlaw(flaw);
+    }
+
+    /** Only very old releases of Kafka left such a jump in a segment, so a flaw nearby does not explain it. */
+    private boolean isFar(StoredBatch batch) {
+        return batch.firstOffset() - trustedOffset > Integer.MAX_VALUE;
     }
 
     private boolean isInRange(StoredBatch batch) {

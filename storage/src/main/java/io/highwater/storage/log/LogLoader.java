@@ -91,7 +91,7 @@ final class LogLoader {
         damage.beforeShrinking(segment.baseOffset());
         abandon();
         segments.removeAll(segments.all());
-        new SegmentSplit(options.directory()).split(segment.baseOffset());
+        new SegmentSplit(options.directory()).split(overflow);
     }
 
     private LoadedLog loadSegments(Set<String> names) throws IOException {

@@ -2,6 +2,7 @@ package io.highwater.storage.log;
 
 import io.highwater.storage.dir.DurableFiles;
 import io.highwater.storage.segment.BatchHeader;
+import io.highwater.storage.segment.OverflowedSegmentException;
 import io.highwater.storage.segment.SegmentFiles;
 import io.highwater.storage.system.FileRules;
 import java.io.IOException;
@@ -27,11 +28,15 @@ final class SegmentSplit {
         this.directory = directory;
     }
 
-    void split(long baseOffset) throws IOException {
+    void split(OverflowedSegmentException overflow) throws IOException {
+        long baseOffset = overflow.segment().baseOffset();
         List<Part> parts;
         try (FileChannel whole =
                 FileChannel.open(SegmentFiles.file(directory, baseOffset, SegmentFiles.LOG), StandardOpenOption.READ)) {
             parts = parts(whole, baseOffset);
+            if (parts.size() == 1) {
+                throw overflow; // the far offsets lie behind bad bytes
+            }
             for (Part part : parts) {
                 copy(whole, part);
             }
@@ -55,7 +60,8 @@ final class SegmentSplit {
             if (size < 0) {
                 break;
             }
-            if (BatchHeader.lastOffset(header, 0) - base > Integer.MAX_VALUE) {
+            if (BatchHeader.baseOffset(header, 0) > base
+                    && BatchHeader.lastOffset(header, 0) - base > Integer.MAX_VALUE) {
                 parts.add(new Part(base, start, position));
                 base = BatchHeader.baseOffset(header, 0);
                 start = position;

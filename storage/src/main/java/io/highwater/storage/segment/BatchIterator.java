@@ -4,6 +4,7 @@ import java.util.Iterator;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.AbstractIterator;
 
 /**
@@ -25,9 +26,17 @@ public final class BatchIterator extends AbstractIterator<MutableRecordBatch> {
     @Override
     protected MutableRecordBatch makeNext() {
         try {
-            return batches.hasNext() ? batches.next() : allDone();
+            return batches.hasNext() ? withWholeHeader(batches.next()) : allDone();
         } catch (IllegalArgumentException e) {
             throw new CorruptRecordException("a batch declares more than " + Integer.MAX_VALUE + " bytes", e);
         }
+    }
+
+    /** Kafka's iterator asks only for the length of the oldest format. */
+    private static MutableRecordBatch withWholeHeader(MutableRecordBatch batch) {
+        if (batch.magic() >= RecordBatch.MAGIC_VALUE_V2 && batch.sizeInBytes() < BatchHeader.SIZE) {
+            throw new CorruptRecordException("a batch of " + batch.sizeInBytes() + " bytes is shorter than its header");
+        }
+        return batch;
     }
 }

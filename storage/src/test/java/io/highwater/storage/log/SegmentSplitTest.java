@@ -3,11 +3,13 @@ package io.highwater.storage.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -90,6 +92,23 @@ class SegmentSplitTest {
         }
 
         assertThat(Files.size(directory.resolve(LOG))).isEqualTo(size);
+    }
+
+    @Test
+    void aFarOffsetThatNoLaterBatchConfirmsIsDamageAlsoBehindOtherDamage() throws IOException {
+        long[][] wrongOffsets = {{FAR, Long.MIN_VALUE + 2}, {0, FAR}, {FAR, -1}};
+        for (long[] offsets : wrongOffsets) {
+            write(LogFixture.placed(0, 1, "a"), LogFixture.placed(1, 1, "b"), LogFixture.placed(2, 1, "c"));
+            ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(directory.resolve(LOG)));
+            int batchBytes = bytes.limit() / 3;
+            bytes.putLong(batchBytes, offsets[0]).putLong(2 * batchBytes, offsets[1]);
+            Files.write(directory.resolve(LOG), bytes.array());
+
+            PartitionLog log = fixture.openAfterCrash(0);
+            log.abandon();
+
+            assertThat(log.logEndOffset()).as(Arrays.toString(offsets)).isOne();
+        }
     }
 
     private void assertAllRecordsAreThere(PartitionLog log) {
