@@ -42,6 +42,7 @@ record TieredCluster(HighwaterTestCluster cluster, Path store) implements AutoCl
                 .config("rlmm.config.remote.log.metadata.topic.num.partitions", "3")
                 .config("remote.log.manager.task.interval.ms", "100")
                 .config("log.initial.task.delay.ms", "0")
+                .config("log.cleaner.backoff.ms", "100")
                 .config("highwater.http.port", "0")
                 .config("log.retention.check.interval.ms", "100")
                 .config("replica.fetch.backoff.ms", "100")

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class TieredInS3IT {
     @Test
-    void recordsAreReadFromTheBucketWhichIsEmptyAfterTheTopicIsDeleted(@TempDir Path directory) throws Exception {
+    void recordsAreReadFromTheBucketWhichHasOnlyItsMarkAfterTheTopicIsDeleted(@TempDir Path directory)
+            throws Exception {
         try (SeaweedFs s3 = SeaweedFs.startIn(directory.resolve("s3"));
                 TieredCluster tiered = TieredCluster.start(directory, 1, s3.brokerSettings("kafka"))) {
             tiered.cluster().createTopic("t", 1, 1, TieredCluster.TIERED);
@@ -39,7 +40,10 @@ class TieredInS3IT {
 
             tiered.admin().deleteTopics(List.of("t")).all().get();
             MixedCluster.eventually()
-                    .untilAsserted(() -> assertThat(s3.keys("kafka")).isEmpty());
+                    .untilAsserted(() -> assertThat(s3.keys("kafka"))
+                            .singleElement()
+                            .asString()
+                            .contains("highwater-cluster-"));
         }
     }
 }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
@@ -122,6 +123,89 @@ class TieredStorageIT {
             });
         }
         assertThat(offsets).hasSize(200);
+    }
+
+    @Test
+    void aShareGroupBeginsAtARemoteTimeAndItsDeadLettersHaveTheirValues() throws Exception {
+        create(one, "tasks", 1, 200);
+        one.cluster().createTopic("dlq.tasks", 1, 1, Map.of("errors.deadletterqueue.group.enable", "true"));
+        one.awaitRemoteBelow("tasks", 200);
+        Clients.writeNumbered(one.servers(), "tasks", 200, 201, Map.of());
+        ShareGroups.configure(
+                one.admin(),
+                "picky",
+                Map.of(
+                        "share.auto.offset.reset",
+                        "by_duration:P36500D",
+                        "errors.deadletterqueue.topic.name",
+                        "dlq.tasks",
+                        "errors.deadletterqueue.copy.record.enable",
+                        "true"));
+        try (var consumer = ShareGroups.consumer(one.servers(), "picky", "tasks", Map.of())) {
+            ShareGroups.consume(
+                    consumer, 201, record -> record.offset() == 5 ? AcknowledgeType.REJECT : AcknowledgeType.ACCEPT);
+        }
+
+        String rejected = Clients.readValues(one.servers(), "tasks").get(5);
+        MixedCluster.eventually()
+                .untilAsserted(() -> assertThat(Clients.readValues(one.servers(), "dlq.tasks"))
+                        .containsOnly(rejected));
+    }
+
+    @ParameterizedTest(name = "cleanup.policy={0}")
+    @ValueSource(strings = {"delete", ""})
+    void aTopicThatWasCompactedLeavesTheDiskAndIsReadAsBefore(String policy) throws Exception {
+        String topic = "former-" + policy;
+        one.cluster()
+                .createTopic(topic, 1, 1, Map.of("internal.segment.bytes", "4096", "min.cleanable.dirty.ratio", "0"));
+        Clients.write(
+                one.servers(),
+                IntStream.range(0, 200)
+                        .mapToObj(i -> new ProducerRecord<>(topic, "key", i + "-".repeat(500)))
+                        .toList(),
+                Map.of("batch.size", "700", "enable.idempotence", "false"));
+        one.set(topic, Map.of("cleanup.policy", "compact"));
+        MixedCluster.eventually()
+                .until(() -> Clients.readValues(one.servers(), topic).size() < 10);
+        one.set(topic, Map.of("cleanup.policy", policy));
+        List<String> before = Clients.readValues(one.servers(), topic);
+
+        one.set(topic, TIERED);
+
+        one.awaitRemoteBelow(topic, 200);
+        assertThat(Clients.readValues(one.servers(), topic)).isEqualTo(before);
+    }
+
+    @Test
+    void partitionsWhoseObjectsAreMissingHoldUpNoOther() throws Exception {
+        one.cluster().createTopic("some", 20, 1, TIERED);
+        List<TopicPartition> all = IntStream.range(0, 20)
+                .mapToObj(index -> new TopicPartition("some", index))
+                .toList();
+        Clients.write(
+                one.servers(),
+                all.stream()
+                        .map(each -> new ProducerRecord<>("some", each.partition(), "key", "value"))
+                        .toList(),
+                Map.of());
+        Map<TopicPartition, OffsetSpec> localStarts =
+                all.stream().collect(Collectors.toMap(each -> each, each -> OffsetSpec.earliestLocal()));
+        MixedCluster.eventually()
+                .untilAsserted(() -> assertThat(
+                                one.admin().listOffsets(localStarts).all().get().values())
+                        .allMatch(start -> start.offset() == 1));
+        for (Path object : one.objects()) {
+            if (object.toString().contains("some-") && !object.getParent().endsWith("19")) {
+                Files.delete(object);
+            }
+        }
+
+        try (var consumer = Clients.consumer(one.servers(), Map.of())) {
+            consumer.assign(all);
+            MixedCluster.eventually()
+                    .pollInSameThread()
+                    .until(() -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
+        }
     }
 
     @Test

@@ -154,6 +154,8 @@ final class Rounds {
         if (now == null && !replicas.isEmpty()) {
             topic.create();
             replicas.forEach(replica -> hurry(replica.id()));
+        } else if (now != null && now.led().contains(0)) {
+            topic.mendSettings();
         }
         return now;
     }
@@ -226,6 +228,9 @@ final class Rounds {
                 () -> problems.attempt(id, Activity.DELETE, () -> {
                     for (RemoteLogSegmentMetadata segment : tier.garbage()) {
                         writer.delete(segment);
+                    }
+                    for (RemoteLogSegmentMetadata segment : tier.leftovers()) {
+                        writer.deleteLeftover(segment);
                     }
                     return false;
                 }));

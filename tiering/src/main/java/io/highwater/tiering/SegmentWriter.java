@@ -6,6 +6,7 @@ import io.highwater.storage.epoch.LeaderEpochFile;
 import io.highwater.storage.log.SegmentExport;
 import io.highwater.storage.segment.SegmentFiles;
 import io.highwater.tiering.access.RemoteStore;
+import io.highwater.tiering.metadata.Catalog;
 import io.highwater.tiering.metadata.MetadataPartition;
 import io.highwater.tiering.plan.Lineage;
 import java.io.IOException;
@@ -87,6 +88,19 @@ record SegmentWriter(RemoteStore store, MetadataPartition metadata, TieringSetti
         if (metadata.stateOf(copied.remoteLogSegmentId()) != RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
             store.delete(copied); // another broker has given the attempt up, perhaps before the objects were there
         }
+    }
+
+    /** As {@link #delete}, for a segment that is no part of the log, and may lie above its start. */
+    void deleteLeftover(RemoteLogSegmentMetadata segment) throws IOException {
+        if (metadata.stateOf(segment.remoteLogSegmentId()) == RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
+            metadata.write(new RemoteLogSegmentMetadataUpdate(
+                    segment.remoteLogSegmentId(),
+                    wallMs.getAsLong(),
+                    segment.customMetadata(),
+                    RemoteLogSegmentState.DELETE_SEGMENT_STARTED,
+                    Catalog.BESIDE_THE_LOG));
+        }
+        delete(segment);
     }
 
     void delete(RemoteLogSegmentMetadata segment) throws IOException {

@@ -77,11 +77,12 @@ public final class Tiering implements AutoCloseable {
     /** Loads the store that the broker's settings name. It need not be reachable. */
     public static Tiering open(
             Map<String, String> brokerSettings,
+            String clusterId,
             TieringHost host,
             MetadataTopic topic,
             Supplier<TieringSettings> settings) {
-        RemoteStorageManager manager =
-                StorePlugins.open(brokerSettings, settings.get().nodeId(), new PastCopies(topic)::exist);
+        RemoteStorageManager manager = StorePlugins.open(
+                brokerSettings, settings.get().nodeId(), new IndexedHistory(clusterId, new PastCopies(topic)));
         return new Tiering(manager, host, topic, settings, System::nanoTime);
     }
 

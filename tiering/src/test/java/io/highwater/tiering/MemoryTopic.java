@@ -24,6 +24,9 @@ class MemoryTopic implements MetadataTopic {
     public void create() {}
 
     @Override
+    public void mendSettings() {}
+
+    @Override
     public synchronized long append(int partition, byte[] value) throws IOException {
         values.add(value);
         return values.size() - 1L;

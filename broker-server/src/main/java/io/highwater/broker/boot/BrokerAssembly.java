@@ -62,17 +62,20 @@ import io.highwater.broker.replicas.ArrivingReplica;
 import io.highwater.broker.replicas.DirectoryView;
 import io.highwater.broker.replicas.ImageMembership;
 import io.highwater.broker.replicas.Partitions;
+import io.highwater.broker.tier.TieredStorage;
 import io.highwater.broker.time.Clock;
 import io.highwater.broker.time.DeadlineWheel;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.coordination.group.GroupCoordination;
+import io.highwater.coordination.runtime.StateTopicSettings;
 import io.highwater.coordination.txn.TransactionCoordination;
 import io.highwater.storage.dir.LogDirectory;
 import io.highwater.storage.validation.BatchValidator;
 import io.highwater.wire.api.ListenerRole;
 import io.vertx.core.Future;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -99,6 +102,7 @@ final class BrokerAssembly {
     private final ShareAssembly shares;
     private final GroupCoordination groups;
     private final TransactionVerifier verifier;
+    private final RemoteLogs remote;
     private final MarkerWriter markers;
     private final ProducerIds producerIds;
     private final TransactionCoordination transactions;
@@ -148,7 +152,7 @@ final class BrokerAssembly {
         PartitionEventLog eventLog = new PartitionEventLog(
                 status.journal(), status.isrHistory(), node.metrics().replicas());
         PartitionEvents events = node.testHooks().events().apply(eventLog);
-        RemoteLogs remote = TieringAssembly.create(node, this::partitions, this::peerRequests, status, steps);
+        remote = TieringAssembly.create(node, this::partitions, this::peerRequests, status, steps);
         RecoveryServices recovery = recoveryServices(events, coordinators, steps);
         partitions = new Partitions(
                 config,
@@ -365,14 +369,14 @@ final class BrokerAssembly {
         TransactionApis.addTo(routes, transactions, markers, controlPlane::image);
         routes.handle(ApiKeys.FETCH, FetchRequestData.class, new FetchAccess(), fetchHandler());
         PartitionAdmission admission = new PartitionAdmission(limits.limit(), controlPlane::image, config);
-        TopicAutoCreation creation = new TopicAutoCreation(
-                controlPlane,
-                config,
-                List.of(
-                        groups.stateTopic(),
-                        transactions.stateTopic(),
-                        shares.coordinator().stateTopic()),
-                admission);
+        List<StateTopicSettings> stateTopics = new ArrayList<>(List.of(
+                groups.stateTopic(),
+                transactions.stateTopic(),
+                shares.coordinator().stateTopic()));
+        if (remote instanceof TieredStorage tiered) {
+            stateTopics.add(tiered.metadataTopic());
+        }
+        TopicAutoCreation creation = new TopicAutoCreation(controlPlane, config, stateTopics, admission);
         ClusterApis.addTo(
                 routes,
                 new ClusterServices(

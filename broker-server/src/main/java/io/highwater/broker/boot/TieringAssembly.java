@@ -21,8 +21,8 @@ final class TieringAssembly {
         if (!node.config().getBoolean("remote.log.storage.system.enable")) {
             return RemoteLogs.NONE;
         }
-        TieredStorage storage =
-                new TieredStorage(node.live(), node.controlPlane(), partitions, peers, status.journal());
+        TieredStorage storage = new TieredStorage(
+                node.live(), node.identity().clusterId(), node.controlPlane(), partitions, peers, status.journal());
         steps.done("tiered storage", storage::stop);
         node.metrics().add(new TieringMetrics(storage.tiering()));
         status.brokerStatus().showRemoteParts(storage::stateOf);

@@ -22,6 +22,7 @@ public final class Commands {
             "  doctor    check settings, log directories, certificates, logins and plugins of a stopped node",
             "  verify    look for damage in the log directories of a stopped node, or compare running replicas",
             "  why       say why a group rebalances or stands still: why group NAME, why topic NAME",
+            "  rebuild-index  restore __remote_log_metadata from the tiered store",
             "  version   print the versions of Highwater, of Kafka's protocol, and of Java",
             "  apis      print the supported versions of each Kafka API, as Markdown",
             "  cluster   run several brokers on this machine in the background: highwater cluster help",
@@ -46,6 +47,11 @@ public final class Commands {
             "  DIRECTORY...                 log directories, Kafka's too; without any, those of the settings; or",
             "  --bootstrap-server HOST:PORT compare the replicas of this cluster; takes --command-config FILE",
             "  --json                       print the result as JSON",
+            "",
+            "with rebuild-index, which exits with 3 if the store lacks records, or something stays unchecked:",
+            "  -c FILE                      the settings of a broker, which name the store",
+            "  --bootstrap-server HOST:PORT the running cluster; takes --command-config FILE",
+            "  --execute                    restore; without it, only show what would be restored",
             "",
             "with why, after the name:",
             "  --url URL                    the HTTP port of any broker; http://127.0.0.1:9404 by default",
@@ -87,7 +93,8 @@ public final class Commands {
         if (words.length > 0 && words[0].equals("train")) {
             initializeSlowClasses(); // the archive must have those too that only a restart needs
         }
-        if (words.length > 0 && (words[0].equals("doctor") || words[0].equals("why"))) {
+        if (words.length > 0
+                && List.of("doctor", "why", RebuildIndexCommand.NAME).contains(words[0])) {
             System.getProperties().putIfAbsent("highwater.log.level", "WARN");
         }
         if (words.length > 0 && words[0].equals("verify")) {
@@ -118,6 +125,9 @@ public final class Commands {
             if (words[0].equals("why")) {
                 return new WhyCommand(out).run(words);
             }
+            if (words[0].equals(RebuildIndexCommand.NAME)) {
+                return new RebuildIndexCommand(out).run(words);
+            }
             Command command = command(words[0], out, err);
             Arguments arguments = Arguments.parse(words, 1);
             if (arguments.clusterId() != null && !words[0].equals("format")) {
@@ -140,7 +150,7 @@ public final class Commands {
             }
             if (arguments.bootstrapServer() != null
                     && !List.of("doctor", "verify").contains(words[0])) {
-                throw new WrongUsageException("--bootstrap-server is for doctor and verify");
+                throw new WrongUsageException("--bootstrap-server is for doctor and verify, and for rebuild-index");
             }
             checkOptionsOfVerify(words[0], arguments);
             return command.run(arguments);

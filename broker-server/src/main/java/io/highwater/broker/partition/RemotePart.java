@@ -2,12 +2,16 @@ package io.highwater.broker.partition;
 
 import io.highwater.storage.epoch.LeaderEpoch;
 import io.highwater.storage.log.PartitionLog;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
 
 /** The records of a partition that are in tiered storage, and what tiering may change in its log. Any thread. */
 public final class RemotePart {
@@ -38,6 +42,37 @@ public final class RemotePart {
         // A follower may lack the marker that ends a remote transaction.
         long upperBound = Math.min(log.localStartOffset(), reads.bound(spec.isolation()));
         return new RemoteRead(spec.fetchOffset(), reads, remote.read(id, log, spec, upperBound));
+    }
+
+    /**
+     * A copy of remote batches from an offset on, for readers inside the broker. Never waits.
+     *
+     * @return null if the offset is not in the store
+     * @throws ReplicaNotAvailableException if the store has not delivered yet; a later call finds the batches in the cache
+     */
+    public @Nullable MemoryRecords readIfCached(long offset, int maxBytes) {
+        long localStart = log.localStartOffset();
+        if (offset < log.logStartOffset() || offset >= localStart) {
+            return null;
+        }
+        FetchSpec spec = new FetchSpec(offset, maxBytes, true, -1, -1, Isolation.HIGH_WATERMARK, true, null);
+        CompletableFuture<Optional<MemoryRecords>> copy = remote.read(id, log, spec, localStart)
+                .thenApply(read -> read.map(RemotePart::copyOf))
+                .exceptionally(reported -> Optional.empty());
+        return copy.getNow(Optional.empty())
+                .orElseThrow(() ->
+                        new ReplicaNotAvailableException("offset " + offset + " is awaited from the remote store"));
+    }
+
+    private static MemoryRecords copyOf(RemoteLogs.Records records) {
+        try {
+            return MemoryRecords.readableRecords(
+                    ByteBuffer.allocate(records.batches().remaining())
+                            .put(records.batches().duplicate())
+                            .flip());
+        } finally {
+            records.release().run();
+        }
     }
 
     /** A read that gets no records, because its fetch reads enough other partitions. */

@@ -35,6 +35,11 @@ public final class RemoteRead {
                 && result.join().isPresent();
     }
 
+    /** Whether it has ended without records. */
+    public boolean isInVain() {
+        return result.isDone() && !hasRecords();
+    }
+
     /** Not called after a failure: clients would ask again without a pause. */
     public void whenHasRecords(Runnable then) {
         var unused = result.thenAccept(records -> records.ifPresent(present -> then.run()));

@@ -51,6 +51,7 @@ final class MetadataTopicClient implements MetadataTopic {
     private final int nodeId;
     private final ControlPlane controlPlane;
     private final StateTopicSettings settings;
+    private final IndexSettings indexSettings;
     private final Calls reads;
     private final Calls writes;
     private volatile boolean stopped;
@@ -63,6 +64,7 @@ final class MetadataTopicClient implements MetadataTopic {
         this.nodeId = nodeId;
         this.controlPlane = controlPlane;
         this.settings = settings;
+        this.indexSettings = new IndexSettings(controlPlane);
         this.reads = reads;
         this.writes = writes;
     }
@@ -100,6 +102,11 @@ final class MetadataTopicClient implements MetadataTopic {
                     + " It has as many replicas as offsets.topic.replication.factor, or rlmm.config."
                     + TierSettings.TOPIC + "replication.factor");
         }
+    }
+
+    @Override
+    public void mendSettings() {
+        indexSettings.mend();
     }
 
     @Override

@@ -1,18 +1,23 @@
 package io.highwater.broker.tier;
 
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.controlplane.TieredIndex;
 import io.highwater.coordination.runtime.StateTopicSettings;
 import io.highwater.tiering.TieringSettings;
 import io.highwater.tiering.metadata.MetadataTopic;
+import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads the settings of tiered storage. */
 final class TierSettings {
     /** The settings of the metadata topic begin with the prefix of the metadata manager, and then with this. */
     static final String TOPIC = "remote.log.metadata.topic.";
 
+    private static final Logger LOG = LoggerFactory.getLogger(TierSettings.class);
     private static final String CACHE = "highwater.tiered.cache.bytes";
     private static final int DEFAULT_PARTITIONS = 50;
     private static final int DEFAULT_MIN_IN_SYNC = 2;
@@ -47,16 +52,20 @@ final class TierSettings {
         int replicas = (int) number(
                 config, "replication.factor", config.getInt("offsets.topic.replication.factor"), 1, Short.MAX_VALUE);
         long minInSync = number(config, "min.isr", Math.min(DEFAULT_MIN_IN_SYNC, replicas), 1, Short.MAX_VALUE);
+        Map<String, String> settings = new HashMap<>(TieredIndex.SAFE_SETTINGS);
+        settings.put("remote.storage.enable", "false");
+        settings.put("min.insync.replicas", Long.toString(minInSync));
+        if (number(config, "retention.ms", -1, -1, Long.MAX_VALUE) >= 0) {
+            LOG.warn(
+                    "{}retention.ms is ignored: brokers delete those records of {} that no segment needs",
+                    TOPIC,
+                    MetadataTopic.NAME);
+        }
         return new StateTopicSettings(
                 MetadataTopic.NAME,
                 (int) number(config, "num.partitions", DEFAULT_PARTITIONS, 1, Integer.MAX_VALUE),
                 (short) replicas,
-                Map.of(
-                        "cleanup.policy", "delete",
-                        "retention.ms", Long.toString(number(config, "retention.ms", -1, -1, Long.MAX_VALUE)),
-                        "retention.bytes", "-1",
-                        "remote.storage.enable", "false",
-                        "min.insync.replicas", Long.toString(minInSync)));
+                Map.copyOf(settings));
     }
 
     private static long number(BrokerConfig config, String suffix, long byDefault, long min, long max) {

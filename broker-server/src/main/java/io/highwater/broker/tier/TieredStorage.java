@@ -36,6 +36,7 @@ public final class TieredStorage implements RemoteLogs {
     private final Supplier<Partitions> partitions;
     private final Calls reads;
     private final Calls writes;
+    private final StateTopicSettings topicSettings;
     private final MetadataTopicClient topic;
     private final Tiering tiering;
     private final AtomicBoolean stopped = new AtomicBoolean();
@@ -50,23 +51,30 @@ public final class TieredStorage implements RemoteLogs {
      */
     public TieredStorage(
             LiveConfig config,
+            String clusterId,
             ControlPlane controlPlane,
             Supplier<Partitions> partitions,
             Function<String, PeerRequests> peers,
             Journal journal) {
         BrokerConfig atStart = config.current();
-        StateTopicSettings topicSettings = TierSettings.metadataTopic(atStart);
+        topicSettings = TierSettings.metadataTopic(atStart);
         this.config = config;
         this.partitions = partitions;
         settings = TierSettings.of(atStart);
         reads = new Calls(peers.apply("tiering-reads"));
         writes = new Calls(peers.apply("tiering-writes"));
         topic = new MetadataTopicClient(atStart.nodeId(), controlPlane, topicSettings, reads, writes);
-        tiering = Tiering.open(atStart.raw(), new BrokerHost(partitions, controlPlane, journal), topic, () -> settings);
+        tiering = Tiering.open(
+                atStart.raw(), clusterId, new BrokerHost(partitions, controlPlane, journal), topic, () -> settings);
         config.onChange(now -> {
             settings = TierSettings.of(now);
             tiering.onSettingsChanged();
         });
+    }
+
+    /** How the metadata topic is created, also if a client asks for it first. */
+    public StateTopicSettings metadataTopic() {
+        return topicSettings;
     }
 
     /** For metrics and the live view. */

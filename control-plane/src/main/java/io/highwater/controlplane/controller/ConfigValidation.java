@@ -1,5 +1,6 @@
 package io.highwater.controlplane.controller;
 
+import io.highwater.controlplane.TieredIndex;
 import io.highwater.controlplane.quorum.StaticConfig;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,12 +58,18 @@ final class ConfigValidation implements ConfigurationValidator {
     public void validate(ConfigResource resource, Map<String, String> wished, Map<String, String> existing) {
         validate(resource);
         switch (resource.type()) {
-            case TOPIC ->
-                LogConfig.validate(existing, withoutNulls(wished, "topic"), topicDefaults, remoteStorageEnabled);
+            case TOPIC -> validateTopic(resource.name(), withoutNulls(wished, "topic"), existing);
             case GROUP -> validateGroup(withoutNulls(wished, "group"), existing);
             case CLIENT_METRICS -> withoutNulls(wished, "client metrics");
             case BROKER, BROKER_LOGGER, UNKNOWN -> {}
         }
+    }
+
+    private void validateTopic(String name, Map<String, String> wished, Map<String, String> existing) {
+        LogConfig.validate(existing, wished, topicDefaults, remoteStorageEnabled);
+        TieredIndex.whyUnsafe(name, existing, wished).ifPresent(why -> {
+            throw new InvalidConfigurationException(why);
+        });
     }
 
     /** Brokers of older Kafkas leave this to the controller. A stored mistake does not prevent other changes. */

@@ -1,5 +1,7 @@
 package io.highwater.controlplane.controller;
 
+import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.TieredIndex;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.ClientRequest;
 import java.util.ArrayList;
@@ -7,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.Uuid;
@@ -27,6 +30,7 @@ final class TopicDeletion {
     private static final ApiError DENIED = new ApiError(Errors.TOPIC_AUTHORIZATION_FAILED);
 
     private final Controller controller;
+    private final ClusterImage image;
     private final ClientRequest client;
     private final ControllerRequestContext context;
     private final boolean mayDeleteAll;
@@ -37,7 +41,8 @@ final class TopicDeletion {
     private final Set<Uuid> duplicateIds = new HashSet<>();
     private final Map<Uuid, String> found = new HashMap<>();
 
-    TopicDeletion(Controller controller, ClientRequest client, ControllerRequestContext context) {
+    TopicDeletion(Controller controller, ClusterImage image, ClientRequest client, ControllerRequestContext context) {
+        this.image = image;
         this.controller = controller;
         this.client = client;
         this.context = context;
@@ -81,6 +86,7 @@ final class TopicDeletion {
                                     addFoundByName(name, idOrError.result());
                                 }
                             });
+                            found.entrySet().removeIf(topic -> refusesNeeded(topic.getValue(), topic.getKey()));
                             return controller.deleteTopics(context, found.keySet());
                         },
                         client.authorizerThreads())
@@ -88,6 +94,12 @@ final class TopicDeletion {
                     outcomes.forEach((id, error) -> add(found.get(id), id, error));
                     return results;
                 });
+    }
+
+    private boolean refusesNeeded(String name, Uuid id) {
+        Optional<String> why = TieredIndex.whyNeeded(name, image, found.keySet());
+        why.ifPresent(text -> add(name, id, new ApiError(Errors.POLICY_VIOLATION, text)));
+        return why.isPresent();
     }
 
     private boolean may(AclOperation operation, String name) {

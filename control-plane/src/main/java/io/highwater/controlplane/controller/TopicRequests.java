@@ -1,13 +1,18 @@
 package io.highwater.controlplane.controller;
 
+import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.TieredIndex;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.AccessRule;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -41,10 +46,12 @@ final class TopicRequests {
     private final boolean deletionEnabled;
     private final MutationQuotas quotas;
     private final Reassignments reassignments;
+    private final Supplier<ClusterImage> image;
 
-    TopicRequests(Controller controller, boolean deletionEnabled, MutationQuotas quotas, Reassignments reassignments) {
+    TopicRequests(Controller controller, boolean deletionEnabled, MutationQuotas quotas, Supplier<ClusterImage> image) {
+        this.image = image;
         this.quotas = quotas;
-        this.reassignments = reassignments;
+        this.reassignments = new Reassignments(controller, image);
         this.controller = controller;
         this.deletionEnabled = deletionEnabled;
     }
@@ -128,7 +135,7 @@ final class TopicRequests {
                     : new TopicDeletionDisabledException();
         }
         DeleteTopicsRequestData request = call.body(DeleteTopicsRequestData.class);
-        return new TopicDeletion(controller, call, call.context(request.timeoutMs(), quota))
+        return new TopicDeletion(controller, image.get(), call, call.context(request.timeoutMs(), quota))
                 .run(request)
                 .thenApply(results -> {
                     // Shuffled, so that the order does not show which were given by name.
@@ -148,6 +155,11 @@ final class TopicRequests {
         Set<String> duplicates = new HashSet<>();
         request.topics().forEach(topic -> (names.add(topic.name()) ? names : duplicates).add(topic.name()));
         names.removeAll(duplicates);
+        Map<String, ApiError> refused = new HashMap<>();
+        duplicates.forEach(name -> refused.put(name, new ApiError(Errors.INVALID_REQUEST, "Duplicate topic name.")));
+        names.forEach(name -> TieredIndex.whyNeeded(name, image.get(), Set.of())
+                .ifPresent(why -> refused.put(name, new ApiError(Errors.POLICY_VIOLATION, why))));
+        names.removeAll(refused.keySet());
         List<CreatePartitionsRequestData.CreatePartitionsTopic> topics = new ArrayList<>();
         request.topics().forEach(topic -> {
             if (names.contains(topic.name())) {
@@ -158,12 +170,11 @@ final class TopicRequests {
                 .createPartitions(call.context(request.timeoutMs(), quota), topics, request.validateOnly())
                 .thenApply(done -> {
                     List<CreatePartitionsResponseData.CreatePartitionsTopicResult> results = new ArrayList<>(done);
-                    ApiError duplicate = new ApiError(Errors.INVALID_REQUEST, "Duplicate topic name.");
-                    duplicates.forEach(
-                            name -> results.add(new CreatePartitionsResponseData.CreatePartitionsTopicResult()
+                    refused.forEach(
+                            (name, error) -> results.add(new CreatePartitionsResponseData.CreatePartitionsTopicResult()
                                     .setName(name)
-                                    .setErrorCode(duplicate.error().code())
-                                    .setErrorMessage(duplicate.message())));
+                                    .setErrorCode(error.error().code())
+                                    .setErrorMessage(error.message())));
                     return new CreatePartitionsResponseData()
                             .setThrottleTimeMs(quota.throttleTimeMs())
                             .setResults(results);

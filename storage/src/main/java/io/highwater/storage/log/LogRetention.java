@@ -99,9 +99,9 @@ final class LogRetention {
             if (state.logStartOffset == state.localStartOffset) { // else earlier records may have later timestamps
                 dropped += drop(policy(highWatermark).olderThan(limits.ms(), nowMs), "older than retention.ms", nowMs);
             }
-            if (state.settings.tiering().copies()) {
-                dropped += retainLocally(nowMs, highWatermark);
-            }
+        }
+        if (state.settings.tiering().copies() && state.settings.localRetention().delete()) {
+            dropped += retainLocally(nowMs, highWatermark);
         }
         futureTimestamps.check(nowMs);
         return dropped;

@@ -191,7 +191,7 @@ public record LogSettings(
         return !tiering.copies()
                 ? retention
                 : new Retention(
-                        retention.delete(),
+                        retention.delete() || !compaction.compact(), // also if the log as a whole is kept for ever
                         tiering.localMs() == AS_TOTAL ? retention.ms() : tiering.localMs(),
                         tiering.localBytes() == AS_TOTAL ? retention.bytes() : tiering.localBytes(),
                         retention.fileDeleteDelayMs());

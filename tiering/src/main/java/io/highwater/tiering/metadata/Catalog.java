@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The segments that the records of one metadata partition describe. A record may be repeated or late. One thread. */
 public final class Catalog {
+    /** The broker id in the deletion of a segment that was no part of the log. It says nothing about the log start. */
+    public static final int BESIDE_THE_LOG = -1;
+
     private final Map<TopicIdPartition, OfPartition> partitions = new HashMap<>();
 
     /** @param recordOffset of its first record */
@@ -51,7 +54,8 @@ public final class Catalog {
             return;
         }
         if (old.segment.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED
-                && update.state() == RemoteLogSegmentState.DELETE_SEGMENT_STARTED) {
+                && update.state() == RemoteLogSegmentState.DELETE_SEGMENT_STARTED
+                && update.brokerId() != BESIDE_THE_LOG) {
             known.deletedEndOffset = Math.max(known.deletedEndOffset, old.segment.endOffset() + 1);
         }
         if (update.state() == RemoteLogSegmentState.DELETE_SEGMENT_FINISHED) {

@@ -24,6 +24,9 @@ public interface MetadataTopic {
     /** Asks the controller for the topic. */
     void create() throws IOException;
 
+    /** Corrects settings with which the existing topic could lose records. For one thread. */
+    void mendSettings();
+
     /** Writes with {@code acks=all}, and returns the offset of the record. After a failure it may be written or not. */
     long append(int partition, byte[] value) throws IOException;
 

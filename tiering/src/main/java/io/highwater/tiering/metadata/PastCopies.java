@@ -1,10 +1,18 @@
 package io.highwater.tiering.metadata;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 
 /** Searches all partitions of the metadata topic for a sign that the cluster has used its store. Any thread. */
 public final class PastCopies {
+    private static final int SOME = 8;
+
     private final MetadataTopic topic;
     private volatile boolean found;
 
@@ -24,5 +32,22 @@ public final class PastCopies {
             }
         }
         return found;
+    }
+
+    /** The newest finished copy of a few partitions; none if there is none at all. Fails and waits as {@link #exist}. */
+    public List<RemoteLogSegmentMetadata> some() throws IOException {
+        MetadataTopic.Description now = topic.describe();
+        List<RemoteLogSegmentMetadata> some = new ArrayList<>();
+        for (int index = 0; now != null && index < now.partitions() && some.size() < SOME; index++) {
+            MetadataPartition log = new MetadataPartition(topic, index);
+            log.follow(Set.of(), true);
+            for (TopicIdPartition partition : log.partitions()) {
+                log.segmentsOf(partition).segments().stream()
+                        .filter(segment -> segment.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED)
+                        .max(Comparator.comparingLong(RemoteLogSegmentMetadata::endOffset))
+                        .ifPresent(some::add);
+            }
+        }
+        return some.subList(0, Math.min(SOME, some.size()));
     }
 }

@@ -3,6 +3,9 @@ package io.highwater.tiering.plan;
 import io.highwater.storage.log.LogSettings;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /** What a leader deletes from the store. It raises the log start first, and then deletes the segments below it. */
@@ -42,8 +45,16 @@ public final class Expiry {
      */
     public static long startAfterDeletions(
             RemoteLog log, long logStartOffset, long localStartOffset, long deletedEndOffset) {
-        long firstAvailable = Math.min(log.startFrom(logStartOffset), localStartOffset);
-        return firstAvailable <= deletedEndOffset ? firstAvailable : logStartOffset;
+        long start = logStartOffset;
+        // Segments of a lost history can fill a part of what was deleted, so there may be several gaps.
+        for (long gap = log.endFrom(start); gap < localStartOffset; gap = log.endFrom(start)) {
+            long available = Math.min(log.startFrom(gap), localStartOffset);
+            if (available > deletedEndOffset) {
+                break;
+            }
+            start = available;
+        }
+        return start;
     }
 
     /**
@@ -61,6 +72,30 @@ public final class Expiry {
                     case DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED -> true;
                 })
                 .sorted(Comparator.comparingLong(RemoteLogSegmentMetadata::endOffset))
+                .toList();
+    }
+
+    /**
+     * The segments of earlier leaders that are no part of the log, and have expired. After an unclean election they can lie
+     * above the log start for ever.
+     *
+     * @param firstEpoch of the log; -1 unless its epochs reach back to its start
+     */
+    public static List<RemoteLogSegmentMetadata> leftovers(
+            List<RemoteLogSegmentMetadata> segments,
+            RemoteLog log,
+            LogSettings.Retention limits,
+            int firstEpoch,
+            int leaderEpoch,
+            long nowMs) {
+        Set<RemoteLogSegmentId> used = log.spans().stream()
+                .map(span -> span.segment().remoteLogSegmentId())
+                .collect(Collectors.toSet());
+        return segments.stream()
+                .filter(segment -> firstEpoch >= 0 && !used.contains(segment.remoteLogSegmentId()))
+                .filter(segment -> Lineage.lastEpochOf(segment) < leaderEpoch)
+                .filter(segment -> Lineage.lastEpochOf(segment) < firstEpoch
+                        || (limits.delete() && limits.ms() >= 0 && nowMs - segment.maxTimestampMs() > limits.ms()))
                 .toList();
     }
 }

@@ -10,9 +10,9 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
  * @param lastEpoch the leader epoch of its last record
  */
 public record Span(RemoteLogSegmentMetadata segment, long startOffset, long endOffset, int lastEpoch) {
-    /** Bytes that no other span has. Of a part of a segment they are unknown, and too many would delete too early. */
+    /** Bytes that no other span has. A part of a segment counts by its share of the offsets. */
     public long countedBytes() {
-        boolean isWhole = startOffset == segment.startOffset() && endOffset == segment.endOffset() + 1;
-        return isWhole ? segment.segmentSizeInBytes() : 0;
+        double share = (double) (endOffset - startOffset) / (double) (segment.endOffset() + 1 - segment.startOffset());
+        return Math.round(share * segment.segmentSizeInBytes());
     }
 }

@@ -16,6 +16,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 
@@ -63,6 +66,9 @@ public final class RemoteReader {
         Span span = log.spanAt(fetch.offset());
         if (span == null) {
             return CompletableFuture.failedFuture(new NotReadyException(fetch.offset()));
+        }
+        if (span.segment().segmentSizeInBytes() == 0) {
+            return CompletableFuture.completedFuture(restOf(span, fetch, log));
         }
         return indexOf(span.segment())
                 .thenCompose(index -> read(log, fetch, span, index, index.positionBefore(fetch.offset())));
@@ -117,15 +123,38 @@ public final class RemoteReader {
             if (next < segment.segmentSizeInBytes()) {
                 return read(log, fetch, span, index, next);
             }
-            // A compaction has removed the last records of the segment, before the topic was tiered.
-            return read(
-                    log, new RemoteFetch(span.endOffset(), fetch.upperBound(), fetch.maxBytes(), fetch.withAborted()));
+            return CompletableFuture.completedFuture(restOf(span, fetch, log));
         });
         return read.whenComplete((records, failure) -> {
             if (failure != null) {
                 lease.release();
             }
         });
+    }
+
+    /**
+     * A compaction has removed the rest of a segment, before the topic was tiered. An empty batch takes the reader to the
+     * next segment, which may be on the disk.
+     */
+    private static RemoteRecords restOf(Span span, RemoteFetch fetch, TieredLog log) {
+        long end = Math.min(span.endOffset(), fetch.upperBound());
+        ByteBuffer batch = ByteBuffer.allocate(DefaultRecordBatch.RECORD_BATCH_OVERHEAD);
+        if (end > fetch.offset()) {
+            DefaultRecordBatch.writeEmptyHeader(
+                    batch,
+                    RecordBatch.MAGIC_VALUE_V2,
+                    RecordBatch.NO_PRODUCER_ID,
+                    RecordBatch.NO_PRODUCER_EPOCH,
+                    RecordBatch.NO_SEQUENCE,
+                    fetch.offset(),
+                    Math.min(end - 1, fetch.offset() + Integer.MAX_VALUE),
+                    log.local().epochAt(fetch.offset()),
+                    TimestampType.CREATE_TIME,
+                    RecordBatch.NO_TIMESTAMP,
+                    false,
+                    false);
+        }
+        return new RemoteRecords(batch.flip(), fetch.withAborted() ? List.of() : null, () -> {});
     }
 
     private CompletableFuture<RemoteRecords> records(

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  * manifest is written last and deleted first. A Kafka broker can load this class as a plug-in.
  */
 public final class BuiltInStorage implements RemoteStorageManager, ReadsIntoBuffers {
-    private static final String LOG = ".log";
-    private static final String INDEXES = ".indexes";
-    private static final String MANIFEST = ".rsm-manifest";
+    static final String LOG = ".log";
+    static final String INDEXES = ".indexes";
+    static final String MANIFEST = ".rsm-manifest";
 
     /** About 500 bytes each. */
     private static final int MAX_CACHED_MANIFESTS = 4096;
@@ -198,16 +198,18 @@ public final class BuiltInStorage implements RemoteStorageManager, ReadsIntoBuff
         return extent;
     }
 
-    private static String nameOf(RemoteLogSegmentMetadata segment) {
-        TopicIdPartition partition = segment.topicIdPartition();
+    /** The keys of a segment's objects, without their endings. */
+    static String nameOf(RemoteLogSegmentMetadata segment) {
         return String.format(
                 Locale.ROOT,
-                "%s-%s/%d/%020d-%s",
-                partition.topic(),
-                partition.topicId(),
-                partition.partition(),
+                "%s/%020d-%s",
+                folderOf(segment.topicIdPartition()),
                 segment.startOffset(),
                 segment.remoteLogSegmentId().id());
+    }
+
+    static String folderOf(TopicIdPartition partition) {
+        return partition.topic() + "-" + partition.topicId() + "/" + partition.partition();
     }
 
     private static RemoteStorageException failure(IOException cause) {

@@ -16,7 +16,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Objects as files, in a directory that all brokers share. An object is written to {@code .uploads/NAME.RANDOM},
@@ -115,6 +117,21 @@ final class DirectoryStore implements ObjectStore {
             root.check();
         } catch (IOException e) {
             throw failure("delete", key, e);
+        }
+    }
+
+    @Override
+    public List<String> list(String folder) throws IOException {
+        try {
+            root.check();
+            try (Stream<Path> files = Files.list(fileOf(folder))) {
+                return files.map(file -> folder + "/" + file.getFileName()).toList();
+            } catch (NoSuchFileException e) {
+                root.check();
+                return List.of();
+            }
+        } catch (IOException e) {
+            throw failure("list", folder, e);
         }
     }
 

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Objects by key; the parts of a key are separated by slashes. For any number of threads. The message of every
@@ -32,6 +33,9 @@ interface ObjectStore extends Closeable {
 
     /** Removes an object and what is left of its unfinished uploads. A missing object is no error. */
     void delete(String key) throws IOException;
+
+    /** The keys of the objects in a folder, which has no slash at its end; none if there is no such folder. */
+    List<String> list(String folder) throws IOException;
 
     /** The address of an object, for messages. */
     String locationOf(String key);

@@ -54,9 +54,11 @@ final class ObjectStores {
             throw new ConfigException("The built-in tiered store does not encrypt: remove rsm.config.encryption.enabled"
                     + " and let the bucket or disk do it, or use a plug-in");
         }
-        return address instanceof Directory directory
-                ? new DirectoryStore(rootOf(directory, settings, true), history)
-                : openBucket((Bucket) address, settings);
+        if (address instanceof Directory directory) {
+            return new DirectoryStore(rootOf(directory, settings, true), history);
+        }
+        ObjectStore bucket = openBucket((Bucket) address, settings);
+        return history.clusterId().isEmpty() ? bucket : new KnownBucket(bucket, history, usageFileOf(settings));
     }
 
     static StoreAddress addressOf(Map<String, ?> settings) {
@@ -69,8 +71,12 @@ final class ObjectStores {
     }
 
     static DirectoryRoot rootOf(Directory directory, Map<String, ?> settings, boolean recordsUsage) {
+        return new DirectoryRoot(directory.root(), usageFileOf(settings), recordsUsage);
+    }
+
+    static @Nullable Path usageFileOf(Map<String, ?> settings) {
         String usageFile = settingOf(settings, USAGE_FILE);
-        return new DirectoryRoot(directory.root(), usageFile == null ? null : Path.of(usageFile), recordsUsage);
+        return usageFile == null ? null : Path.of(usageFile);
     }
 
     /** A blank setting counts as not set. */

@@ -21,8 +21,8 @@ import software.amazon.awssdk.http.SdkHttpClient;
 
 /**
  * Gives calls of the SDK a time limit, and ends them on an interrupt. The JDK's sockets ignore interrupts and have no
- * limit for writing, so a call runs on a thread of its own while the caller waits. The limit of an upload starts again
- * whenever it sends bytes, so that it suits every size.
+ * limit for writing, so a call runs on a thread of its own while the caller waits. The limit starts again
+ * whenever bytes are sent or received, so that it suits every size.
  */
 final class S3Calls implements AutoCloseable {
     /** Also counts calls that were given up and have not ended yet. More are refused. */
@@ -84,9 +84,9 @@ final class S3Calls implements AutoCloseable {
     }
 
     /** The same bytes; reading them is progress of the current call. */
-    static InputStream asProgress(InputStream upload) {
+    static InputStream asProgress(InputStream bytes) {
         Call call = CURRENT.get();
-        return new FilterInputStream(upload) {
+        return new FilterInputStream(bytes) {
             @Override
             public int read(byte[] into, int offset, int length) throws IOException {
                 call.progressNs = System.nanoTime();

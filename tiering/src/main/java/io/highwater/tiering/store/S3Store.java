@@ -10,6 +10,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,8 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /**
@@ -126,6 +130,25 @@ final class S3Store implements ObjectStore {
     }
 
     @Override
+    public List<String> list(String folder) throws IOException {
+        List<String> keys = new ArrayList<>();
+        String token = null;
+        do {
+            ListObjectsV2Request request = ListObjectsV2Request.builder()
+                    .bucket(bucket.name())
+                    .prefix(bucket.prefix() + folder + "/")
+                    .continuationToken(token)
+                    .build();
+            ListObjectsV2Response page = call("list", folder, () -> client().listObjectsV2(request));
+            page.contents()
+                    .forEach(object ->
+                            keys.add(object.key().substring(bucket.prefix().length())));
+            token = Boolean.TRUE.equals(page.isTruncated()) ? page.nextContinuationToken() : null;
+        } while (token != null);
+        return keys;
+    }
+
+    @Override
     public String locationOf(String key) {
         return "s3://" + bucket.name() + "/" + bucket.prefix() + key;
     }
@@ -199,8 +222,9 @@ final class S3Store implements ObjectStore {
         }
         try {
             Long length = response.contentLength();
+            InputStream watched = S3Calls.asProgress(body);
             return reader.read(
-                    length == null ? body : new RangeStream(body, Math.min(length, maxLength), "the response"));
+                    length == null ? watched : new RangeStream(watched, Math.min(length, maxLength), "the response"));
         } catch (IOException e) {
             throw RetryableException.create("the response broke off", e);
         }

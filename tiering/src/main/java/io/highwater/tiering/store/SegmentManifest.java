@@ -7,7 +7,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.TreeMap;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 
@@ -52,6 +55,46 @@ record SegmentManifest(int logSizeBytes, Map<IndexType, Extent> indexes) {
         return new SegmentManifest(number(json.path("chunkIndex"), "originalFileSize", location), indexes);
     }
 
+    /**
+     * The segment that a manifest of this partition describes, as its copy was announced.
+     *
+     * @throws IOException as {@link #parse}
+     */
+    static RemoteLogSegmentMetadata segmentIn(byte[] bytes, TopicIdPartition partition, String location)
+            throws IOException {
+        SegmentManifest manifest = parse(bytes, location);
+        JsonNode json = JSON.readTree(bytes).path("remoteLogSegmentMetadata");
+        try {
+            Map<Integer, Long> epochs = new TreeMap<>();
+            JsonNode starts = json.path("segmentLeaderEpochs");
+            starts.properties()
+                    .forEach(epoch -> epochs.put(Integer.parseInt(epoch.getKey()), whole(starts, epoch.getKey())));
+            return new RemoteLogSegmentMetadata(
+                    new RemoteLogSegmentId(
+                            partition,
+                            Uuid.fromString(
+                                    json.path("remoteLogSegmentId").path("id").asText())),
+                    whole(json, "startOffset"),
+                    whole(json, "endOffset"),
+                    whole(json, "maxTimestampMs"),
+                    (int) whole(json, "brokerId"),
+                    whole(json, "eventTimestampMs"),
+                    manifest.logSizeBytes,
+                    epochs,
+                    !manifest.indexes.containsKey(IndexType.TRANSACTION));
+        } catch (IllegalArgumentException e) {
+            throw new IOException(location + " is damaged: " + e.getMessage(), e);
+        }
+    }
+
+    private static long whole(JsonNode parent, String name) {
+        JsonNode value = parent.path(name);
+        if (!value.isIntegralNumber() || !value.canConvertToLong()) {
+            throw new IllegalArgumentException("a field '" + name + "' is missing or invalid");
+        }
+        return value.longValue();
+    }
+
     byte[] toJson(RemoteLogSegmentMetadata segment) throws IOException {
         ObjectNode json = JSON.createObjectNode().put("version", "1");
         json.putObject("chunkIndex")
@@ -76,7 +119,7 @@ record SegmentManifest(int logSizeBytes, Map<IndexType, Extent> indexes) {
         return JSON.writeValueAsBytes(json);
     }
 
-    /** No broker reads this part. It says what the objects are if the metadata topic is lost. */
+    /** No broker reads this part. The metadata topic can be rebuilt from it. */
     private static void describe(RemoteLogSegmentMetadata segment, ObjectNode json) {
         TopicIdPartition partition = segment.topicIdPartition();
         ObjectNode id = json.putObject("remoteLogSegmentId");

@@ -61,6 +61,10 @@ public final class StoreProbe {
             return;
         }
         try (ObjectStore store = ObjectStores.open(settings)) {
+            Path usageFile = ObjectStores.usageFileOf(settings);
+            if (usageFile != null) {
+                KnownBucket.checkMarkOf(usageFile, store);
+            }
             writeReadDelete(store);
         }
     }

@@ -26,6 +26,9 @@ class MetadataPartitionTest {
     /** Each record's timestamp is its offset. */
     private final MetadataTopic topic = new MetadataTopic() {
         @Override
+        public void mendSettings() {}
+
+        @Override
         public Description describe() {
             return new Description(Uuid.ONE_UUID, 1, Set.of(0));
         }

@@ -55,11 +55,35 @@ class RemoteLogTest {
     }
 
     @Test
+    void segmentsThatAllOverlapStillCount() {
+        RemoteLog log = of(first, finished(50, 150, Map.of(2, 50L, 5, 120L)), finished(125, 225, Map.of(5, 125L)));
+
+        assertThat(Expiry.startByRetention(log, bytes(751), 0, 0)).isEqualTo(100);
+        assertThat(Expiry.startByRetention(log, bytes(750), 0, 0)).isEqualTo(150);
+    }
+
+    @Test
+    void aSegmentOfALostHistoryGoesWhenItHasExpiredOrItsEpochHas() {
+        RemoteLogSegmentMetadata lost = finished(400, 500, Map.of(3, 400L));
+        List<RemoteLogSegmentMetadata> all = List.of(first, lost, finished(500, 600, Map.of(6, 500L)));
+        LogSettings.Retention second = new LogSettings.Retention(true, 1_000, -1, 0);
+
+        assertThat(Expiry.leftovers(all, of(first), second, 0, 5, 1_499)).isEmpty();
+        assertThat(Expiry.leftovers(all, of(first), second, 0, 5, 9_000)).containsExactly(lost);
+        assertThat(Expiry.leftovers(all, of(first), second, -1, 5, 9_000)).isEmpty();
+        assertThat(Expiry.leftovers(all, of(first), bytes(1), 3, 5, 9_000)).isEmpty();
+        assertThat(Expiry.leftovers(all, of(first), bytes(1), 5, 5, 9_000)).containsExactly(lost);
+    }
+
+    @Test
     void missingMetadataMovesTheStartOnlyIfADeletionExplainsIt() {
         RemoteLog log = of(finished(100, 200, Map.of(2, 100L, 5, 120L)));
 
         assertThat(Expiry.startAfterDeletions(log, 0, 200, 0)).isZero();
         assertThat(Expiry.startAfterDeletions(log, 0, 200, 100)).isEqualTo(100);
+        RemoteLog withRest = of(finished(0, 20, Map.of(0, 0L)), finished(100, 200, Map.of(2, 100L, 5, 120L)));
+        assertThat(Expiry.startAfterDeletions(withRest, 0, 200, 99)).isZero();
+        assertThat(Expiry.startAfterDeletions(withRest, 0, 200, 100)).isEqualTo(100);
     }
 
     @Test

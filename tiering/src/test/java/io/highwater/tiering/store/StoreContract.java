@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -99,6 +100,33 @@ abstract class StoreContract {
         assertThat(all(storage.fetchLogSegment(segment.metadata, size))).isEmpty();
         assertThatThrownBy(() -> storage.fetchLogSegment(segment.metadata, size + 1))
                 .hasMessageContaining("which has " + size);
+    }
+
+    @Test
+    void theListingHasWhatTheManifestsDescribeAndNamesWhatIsUnusable() throws Exception {
+        Segment whole = copied(100);
+        Segment damaged = copied(100);
+        Segment misplaced = copied(100);
+        replace(
+                damaged.key(".rsm-manifest"),
+                object(damaged.key(".rsm-manifest")).replace("endOffset", "end"));
+        replace(misplaced.key(".rsm-manifest"), object(whole.key(".rsm-manifest")));
+        Map<String, String> broker =
+                new HashMap<>(Map.of("highwater.tiered.store", settings().get("address")));
+        settings().forEach((name, value) -> broker.put("rsm.config." + name, value));
+        List<String> unusable = new ArrayList<>();
+
+        try (StoreListing listing = new StoreListing(broker, 1)) {
+            assertThat(listing.segmentsOf(whole.metadata.topicIdPartition(), unusable::add))
+                    .containsExactly(whole.metadata);
+            assertThat(listing.segmentsOf(new TopicIdPartition(TOPIC_ID, 33, "orders"), unusable::add))
+                    .isEmpty();
+        }
+
+        assertThat(unusable)
+                .hasSize(2)
+                .anyMatch(text -> text.contains("'endOffset' is missing"))
+                .anyMatch(text -> text.contains("describes another segment"));
     }
 
     @Test

@@ -4,8 +4,10 @@ import io.highwater.broker.partition.FetchOutcome;
 import io.highwater.broker.partition.FetchSpec;
 import io.highwater.broker.partition.RemotePart;
 import io.highwater.broker.partition.RemoteRead;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -16,6 +18,9 @@ final class RemoteReads {
 
     private final Map<Integer, RemoteRead> reads = new HashMap<>();
 
+    /** Those that have a range, or may get one. */
+    private final List<RemoteRead> holding = new ArrayList<>();
+
     /** Those that had no records at their last {@link #read}. */
     private final Set<Integer> waiting = new HashSet<>();
 
@@ -24,9 +29,10 @@ final class RemoteReads {
     /** What there is by now; the first call begins the read. */
     FetchOutcome read(int at, RemotePart partition, FetchSpec spec) {
         RemoteRead read = reads.get(at);
-        if (read == null && reads.size() < MAX_PARTITIONS && (spec.maxBytes() > 0 || spec.minOneBatch())) {
+        if (read == null && (spec.maxBytes() > 0 || spec.minOneBatch()) && hasRoom()) {
             read = partition.read(spec);
             reads.put(at, read);
+            holding.add(read);
         } else if (read == null) {
             read = partition.skip(spec);
         }
@@ -37,6 +43,12 @@ final class RemoteReads {
         }
         maxWaitMs = partition.maxWaitMs();
         return read.outcome(spec);
+    }
+
+    /** A partition that cannot be read leaves its place to another. */
+    private boolean hasRoom() {
+        holding.removeIf(RemoteRead::isInVain);
+        return holding.size() < MAX_PARTITIONS;
     }
 
     /** The fetch has ended. */

@@ -72,6 +72,8 @@ public final class DeadLetterQueue {
                 .thenApply(attempt -> {
                     if (attempt.error().isSuccess()) {
                         metrics.deadLettersWritten(count(attempt.letters()));
+                    } else if (attempt.error().is(Errors.REPLICA_NOT_AVAILABLE)) {
+                        return List.of(); // they wait for the remote store, as their delivery did
                     } else if (isWanted.getAsBoolean()) {
                         giveUp(group, source, attempt);
                     }

@@ -57,6 +57,7 @@ final class ShareStateLoader {
                 .submit(this::chooseStartOffset)
                 .toCompletionStage()
                 .toCompletableFuture()
+                .thenCompose(chosen -> chosen)
                 .thenCompose(offset -> {
                     ShareState first =
                             ShareState.of(id, stateEpoch, leaderEpoch, new StateUpdate(0, offset, 0, List.of()));
@@ -66,22 +67,28 @@ final class ShareStateLoader {
                 });
     }
 
-    private long chooseStartOffset() {
+    private CompletableFuture<Long> chooseStartOffset() {
         String reset = services.settings().apply(id.group()).offsetReset();
         if (reset.equals("earliest")) {
-            return offsetFor(ListOffsetsRequest.EARLIEST_TIMESTAMP);
+            return CompletableFuture.completedFuture(offsetOf(findLocally(ListOffsetsRequest.EARLIEST_TIMESTAMP)));
         }
-        long latest = offsetFor(ListOffsetsRequest.LATEST_TIMESTAMP);
+        long latest = offsetOf(findLocally(ListOffsetsRequest.LATEST_TIMESTAMP));
         if (!reset.startsWith(BY_DURATION)) {
-            return latest;
+            return CompletableFuture.completedFuture(latest);
         }
         long ageMs = TimeUnit.MILLISECONDS.convert(Duration.parse(reset.substring(BY_DURATION.length())));
-        long found = offsetFor(Math.max(0, services.clock().wallMs() - ageMs));
-        return found < 0 ? latest : found;
+        long timestampMs = Math.max(0, services.clock().wallMs() - ageMs);
+        return partition
+                .remote()
+                .findBefore(findLocally(timestampMs), timestampMs, 0)
+                .thenApply(found -> offsetOf(found) < 0 ? latest : found.offset());
     }
 
-    private long offsetFor(long timestamp) {
-        OffsetOutcome found = partition.reads().offsetFor(timestamp, leaderEpoch, Isolation.HIGH_WATERMARK, true);
+    private OffsetOutcome findLocally(long timestamp) {
+        return partition.reads().offsetFor(timestamp, leaderEpoch, Isolation.HIGH_WATERMARK, true);
+    }
+
+    private static long offsetOf(OffsetOutcome found) {
         if (found.error() != Errors.NONE) {
             throw found.error().exception();
         }

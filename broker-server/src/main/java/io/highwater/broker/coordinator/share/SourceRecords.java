@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
@@ -67,8 +68,10 @@ final class SourceRecords implements AutoCloseable {
         try {
             batches = source.reads().readToLoad(offset, READ_BYTES).batchIterator();
             return true;
-        } catch (OffsetOutOfRangeException deleted) {
-            return false;
+        } catch (OffsetOutOfRangeException notOnDisk) {
+            MemoryRecords remote = source.remote().readIfCached(offset, READ_BYTES);
+            batches = remote == null ? Collections.emptyIterator() : remote.batchIterator();
+            return remote != null;
         }
     }
 

@@ -1,0 +1,63 @@
+package io.highwater.tiering.rebuild;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
+
+/**
+ * What the index lacks of one partition. Overlapping segments are all restored: as ever, the brokers choose among them by
+ * their leader epochs. No I/O.
+ *
+ * @param restored in the order of their offsets, so that retention never meets a later one first
+ * @param gaps offsets that no segment has, and no disk of the leader
+ */
+record RebuildPlan(List<RemoteLogSegmentMetadata> restored, List<Gap> gaps) {
+    /** The offsets in [start, end). */
+    record Gap(long start, long end) {}
+
+    /**
+     * @param stored the whole segments in the store
+     * @param indexed what the index had before the store was listed
+     * @param localStart the first offset on the leader's disk, from before the store was listed
+     */
+    static RebuildPlan of(
+            List<RemoteLogSegmentMetadata> stored,
+            List<RemoteLogSegmentMetadata> indexed,
+            long logStart,
+            long localStart) {
+        Map<Uuid, RemoteLogSegmentState> states = new HashMap<>();
+        indexed.forEach(segment -> states.put(segment.remoteLogSegmentId().id(), segment.state()));
+        List<RemoteLogSegmentMetadata> restored = new ArrayList<>();
+        List<Gap> gaps = new ArrayList<>();
+        long end = logStart;
+        for (RemoteLogSegmentMetadata segment : stored.stream()
+                .sorted(Comparator.comparingLong(RemoteLogSegmentMetadata::startOffset))
+                .toList()) {
+            RemoteLogSegmentState state =
+                    states.get(segment.remoteLogSegmentId().id());
+            // The leader may be copying a segment that is on its disk, and may give that attempt up.
+            boolean isLacking = (state == null || state == RemoteLogSegmentState.COPY_SEGMENT_STARTED)
+                    && segment.startOffset() < localStart;
+            if (isLacking) {
+                restored.add(segment);
+            }
+            if (isLacking || state == RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
+                addGap(gaps, end, Math.min(segment.startOffset(), localStart));
+                end = Math.max(end, segment.endOffset() + 1);
+            }
+        }
+        addGap(gaps, end, localStart);
+        return new RebuildPlan(restored, gaps);
+    }
+
+    private static void addGap(List<Gap> gaps, long start, long end) {
+        if (start < end) {
+            gaps.add(new Gap(start, end));
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Rebuilds the metadata topic from the manifests in the store, as a client of the cluster. */
+@NullMarked
+package io.highwater.tiering.rebuild;
+
+import org.jspecify.annotations.NullMarked;
