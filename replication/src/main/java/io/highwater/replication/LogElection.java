@@ -79,22 +79,23 @@ public final class LogElection {
         return !log.isOutdatedBy(own);
     }
 
-    /** Whether each of the other replicas has told where its log ends. */
+    /** Whether each of these replicas has told where its log ends. */
     boolean hasAll(List<Integer> replicas) {
         for (int id : replicas) {
-            if (id != electedId && logs.getOrDefault(id, LogExtent.UNKNOWN).equals(LogExtent.UNKNOWN)) {
+            if (logs.getOrDefault(id, LogExtent.UNKNOWN).equals(LogExtent.UNKNOWN)) {
                 return false;
             }
         }
         return true;
     }
 
-    /** Now and then, replicas that would not tell count as missing again. */
-    void forgetRefusals(long nowMs) {
+    /** As {@link #missing}; now and then also those that would not tell. */
+    List<Integer> toAskAgain(List<Integer> others, Membership brokers, long nowMs) {
         if (nowMs >= nextForgetMs) {
             nextForgetMs = nowMs + ASK_AGAIN_MS;
             logs.values().removeIf(LogExtent.UNKNOWN::equals);
         }
+        return missing(others, brokers);
     }
 
     /** The answers so far, by replica. */

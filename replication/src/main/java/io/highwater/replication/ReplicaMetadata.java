@@ -139,6 +139,11 @@ public record ReplicaMetadata(
         return without(replicas, unavailable);
     }
 
+    /** Also those that are unavailable. */
+    List<Integer> allOthers() {
+        return without(replicas, List.of());
+    }
+
     /** Without this replica, and without those that have handed over. */
     List<Integer> electableOthers(List<Integer> some) {
         return without(some, handedOver);

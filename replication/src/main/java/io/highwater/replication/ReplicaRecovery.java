@@ -280,12 +280,16 @@ public final class ReplicaRecovery {
             handOver(metadata, actions);
             return;
         }
+        if (isIncomplete && !metadata.allowsLoss()) {
+            List<Integer> unanswered = logs.toAskAgain(metadata.allOthers(), brokers, nowMs);
+            if (!logs.hasAll(metadata.allOthers())) {
+                actions.add(new RecoveryAction(Kind.ASK_LOG_ENDS, unanswered));
+                return;
+            }
+        }
         int chosen = logs.choose(own, metadata.others(), brokers, nowMs);
         List<Integer> missing = logs.missing(metadata.others(), brokers);
-        if (isIncomplete && !metadata.allowsLoss() && !logs.hasAll(metadata.replicas())) {
-            logs.forgetRefusals(nowMs);
-            actions.add(new RecoveryAction(Kind.ASK_LOG_ENDS, missing));
-        } else if (chosen == LogElection.UNDECIDED) {
+        if (chosen == LogElection.UNDECIDED) {
             actions.add(new RecoveryAction(Kind.ASK_LOG_ENDS, missing));
         } else if (chosen == metadata.localId()) {
             actions.add(new RecoveryAction(Kind.ANNOUNCE_LEAD, missing));

@@ -25,9 +25,6 @@ final class ReplicaTier {
     private volatile TieredReplica replica;
     private volatile View view = View.NONE;
 
-    /** As of the last {@link #expire}; see {@link Expiry#leftovers}. */
-    private volatile List<RemoteLogSegmentMetadata> leftovers = List.of();
-
     /** The upload that has failed last, and the segment that it was of. */
     private @Nullable Attempt attempt;
 
@@ -91,7 +88,6 @@ final class ReplicaTier {
         long localStart = log.localStartOffset();
         RemoteLog remote = refresh();
         if (leaderEpoch < 0) {
-            leftovers = List.of();
             return;
         }
         long logStart = log.logStartOffset();
@@ -110,26 +106,12 @@ final class ReplicaTier {
             remote = refresh();
         }
         long gap = remote.endFrom(Math.max(start, logStart));
-        leftovers = gap < localStart ? List.of() : findLeftovers(log, leaderEpoch, nowMs);
         if (gap < localStart) {
             throw new IOException(
                     metadata + " names no segment with the offsets " + gap + " to "
                             + (Math.min(remote.startFrom(gap), localStart) - 1)
                             + ". The store may still have them: highwater rebuild-index restores what it has, and names what it lacks");
         }
-    }
-
-    /** Only for a log whose remote records all have a segment: otherwise its epochs may be wrong. */
-    private List<RemoteLogSegmentMetadata> findLeftovers(PartitionLog log, int leaderEpoch, long nowMs) {
-        View now = view;
-        int firstEpoch = log.epochs().stream()
-                .limit(1)
-                .filter(first -> first.startOffset() <= now.logStart)
-                .mapToInt(LeaderEpoch::epoch)
-                .findAny()
-                .orElse(-1);
-        return Expiry.leftovers(
-                now.stored.segments(), now.remote, log.settings().retention(), firstEpoch, leaderEpoch, nowMs);
     }
 
     /** The segments that a leader has to delete; none on a follower. */
@@ -141,9 +123,11 @@ final class ReplicaTier {
                 : Expiry.garbage(now.stored.segments(), now.remote, now.logStart, leaderEpoch);
     }
 
-    /** Further segments that a leader has to delete. */
-    List<RemoteLogSegmentMetadata> leftovers() {
-        return replica.ledEpoch() < 0 ? List.of() : leftovers;
+    /** Further segments that a leader has to delete; none on a follower. */
+    List<RemoteLogSegmentMetadata> leftovers(long nowMs) {
+        View now = view;
+        return Expiry.leftovers(
+                now.stored.segments(), now.remote, replica.log().settings().retention(), replica.ledEpoch(), nowMs);
     }
 
     /**

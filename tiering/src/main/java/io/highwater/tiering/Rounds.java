@@ -229,7 +229,8 @@ final class Rounds {
                     for (RemoteLogSegmentMetadata segment : tier.garbage()) {
                         writer.delete(segment);
                     }
-                    for (RemoteLogSegmentMetadata segment : tier.leftovers()) {
+                    for (RemoteLogSegmentMetadata segment :
+                            tier.leftovers(writer.wallMs().getAsLong())) {
                         writer.deleteLeftover(segment);
                     }
                     return false;

@@ -5,6 +5,7 @@ import io.highwater.controlplane.TieredIndex;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
@@ -20,8 +21,12 @@ final class IndexSettings {
     private static final Logger LOG = LoggerFactory.getLogger(IndexSettings.class);
     private static final ConfigResource INDEX = new ConfigResource(ConfigResource.Type.TOPIC, TieredIndex.TOPIC);
 
+    /** After a failure. The call can keep the rounds of tiering waiting. */
+    private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private final ControlPlane controlPlane;
     private String lastFailure = "";
+    private long nextAttemptNanos = System.nanoTime();
 
     IndexSettings(ControlPlane controlPlane) {
         this.controlPlane = controlPlane;
@@ -31,7 +36,7 @@ final class IndexSettings {
     void mend() {
         Map<String, String> lacking = new TreeMap<>(TieredIndex.SAFE_SETTINGS);
         lacking.entrySet().removeAll(controlPlane.image().config(INDEX).entrySet());
-        if (lacking.isEmpty()) {
+        if (lacking.isEmpty() || System.nanoTime() - nextAttemptNanos < 0) {
             return;
         }
         try {
@@ -48,6 +53,7 @@ final class IndexSettings {
                         e.getMessage());
             }
             lastFailure = e.toString();
+            nextAttemptNanos = System.nanoTime() + PAUSE_NANOS;
         }
     }
 

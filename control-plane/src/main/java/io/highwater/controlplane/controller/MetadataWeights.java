@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
@@ -15,6 +16,7 @@ import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
@@ -116,13 +118,15 @@ final class MetadataWeights {
                     .forEach(acl -> add(sums, Kind.CLUSTER, ofAcl(acl.resourceName(), acl.principal(), acl.host())));
         } else if (request instanceof AlterClientQuotasRequestData alter) {
             alter.entries().stream()
-                    .filter(entry -> entry.ops().stream().anyMatch(op -> !op.remove()))
+                    .filter(entry -> entry.ops().stream().anyMatch(op -> !op.remove()) && !exists(entry, image))
                     .forEach(entry -> add(
                             sums,
                             Kind.CLUSTER,
                             ofAll(entry.entity().stream().map(AlterClientQuotasRequestData.EntityData::entityName))));
         } else if (request instanceof AlterUserScramCredentialsRequestData alter) {
-            alter.upsertions().forEach(user -> add(sums, Kind.CLUSTER, ofUser(user.name(), user.salt().length)));
+            alter.upsertions().stream()
+                    .filter(user -> !exists(user, image))
+                    .forEach(user -> add(sums, Kind.CLUSTER, ofUser(user.name(), user.salt().length)));
         } else if (request instanceof CreateDelegationTokenRequestData create) {
             long bytes = ofToken(
                     create.ownerPrincipalName(),
@@ -134,6 +138,22 @@ final class MetadataWeights {
             add(sums, Kind.TOKENS, bytes);
         }
         return sums;
+    }
+
+    private static boolean exists(AlterClientQuotasRequestData.EntryData quota, MetadataImage image) {
+        Map<String, String> names = new HashMap<>();
+        quota.entity().forEach(part -> names.put(part.entityType(), part.entityName()));
+        return image.clientQuotas().entities().containsKey(new ClientQuotaEntity(names));
+    }
+
+    /** Whether it only replaces a password, with a salt of the usual size. */
+    private static boolean exists(
+            AlterUserScramCredentialsRequestData.ScramCredentialUpsertion user, MetadataImage image) {
+        return user.salt().length <= ENTRY_BYTES
+                && image.scram()
+                        .mechanisms()
+                        .getOrDefault(ScramMechanism.fromType(user.mechanism()), Map.of())
+                        .containsKey(user.name());
     }
 
     private static void addChange(

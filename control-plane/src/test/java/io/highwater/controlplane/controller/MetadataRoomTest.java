@@ -126,6 +126,19 @@ class MetadataRoomTest {
                 .allSatisfy(this::admit);
     }
 
+    @Test
+    void aPasswordAndAQuotaCanBeChangedWhenThereIsNoRoom() {
+        for (int i = 0; i < 20; i++) {
+            store(new UserScramCredentialRecord().setName(LONG + i).setMechanism((byte) 1));
+        }
+        store(new ClientQuotaRecord()
+                .setKey("k")
+                .setEntity(List.of(new ClientQuotaRecord.EntityData().setEntityName("a"))));
+        assertThatThrownBy(() -> admit(user("new"))).isInstanceOf(PolicyViolationException.class);
+
+        assertThat(List.of(user(LONG + 0), quota("a"))).allSatisfy(this::admit);
+    }
+
     private CompletableFuture<ApiMessage> admit(ApiMessage request) {
         ApiKeys api = ApiKeys.forId(request.apiKey());
         RequestHeader header = new RequestHeader(api, api.latestVersion(), "", 0);
@@ -201,8 +214,9 @@ class MetadataRoomTest {
 
     private static ApiMessage user(String name) {
         return new AlterUserScramCredentialsRequestData()
-                .setUpsertions(
-                        List.of(new AlterUserScramCredentialsRequestData.ScramCredentialUpsertion().setName(name)));
+                .setUpsertions(List.of(new AlterUserScramCredentialsRequestData.ScramCredentialUpsertion()
+                        .setName(name)
+                        .setMechanism((byte) 1)));
     }
 
     private static ApiMessage token(String name) {

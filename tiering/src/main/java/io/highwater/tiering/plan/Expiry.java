@@ -76,26 +76,24 @@ public final class Expiry {
     }
 
     /**
-     * The segments of earlier leaders that are no part of the log, and have expired. After an unclean election they can lie
-     * above the log start for ever.
-     *
-     * @param firstEpoch of the log; -1 unless its epochs reach back to its start
+     * The segments of earlier leaders that are no part of the log, and are older than {@code retention.ms}. After an unclean
+     * election they can lie above the log start for ever. Only their age counts: if the leader has lost its log, they are
+     * the last copy.
      */
     public static List<RemoteLogSegmentMetadata> leftovers(
             List<RemoteLogSegmentMetadata> segments,
             RemoteLog log,
             LogSettings.Retention limits,
-            int firstEpoch,
             int leaderEpoch,
             long nowMs) {
         Set<RemoteLogSegmentId> used = log.spans().stream()
                 .map(span -> span.segment().remoteLogSegmentId())
                 .collect(Collectors.toSet());
         return segments.stream()
-                .filter(segment -> firstEpoch >= 0 && !used.contains(segment.remoteLogSegmentId()))
+                .filter(segment -> !used.contains(segment.remoteLogSegmentId()))
                 .filter(segment -> Lineage.lastEpochOf(segment) < leaderEpoch)
-                .filter(segment -> Lineage.lastEpochOf(segment) < firstEpoch
-                        || (limits.delete() && limits.ms() >= 0 && nowMs - segment.maxTimestampMs() > limits.ms()))
+                .filter(segment ->
+                        limits.delete() && limits.ms() >= 0 && nowMs - segment.maxTimestampMs() > limits.ms())
                 .toList();
     }
 }

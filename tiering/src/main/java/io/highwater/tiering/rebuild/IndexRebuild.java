@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -138,19 +140,29 @@ public final class IndexRebuild {
 
     private List<TopicIdPartition> tieredPartitions() throws ExecutionException, InterruptedException {
         List<ConfigResource> topics = admin.listTopics().names().get().stream()
+                .filter(name -> !name.equals(MetadataTopic.NAME))
                 .map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name))
                 .toList();
         List<String> tiered = new ArrayList<>();
-        admin.describeConfigs(topics).all().get().forEach((topic, settings) -> {
-            ConfigEntry enabled = settings.get(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG);
-            if (enabled != null && Boolean.parseBoolean(enabled.value())) {
-                tiered.add(topic.name());
+        for (var topic : admin.describeConfigs(topics).values().entrySet()) {
+            if (isTiered(topic.getKey().name(), topic.getValue())) {
+                tiered.add(topic.getKey().name());
             }
-        });
+        }
         return describe(tiered).stream()
                 .flatMap(topic -> topic.partitions().stream()
                         .map(partition -> new TopicIdPartition(topic.topicId(), partition.partition(), topic.name())))
                 .toList();
+    }
+
+    private boolean isTiered(String topic, Future<Config> settings) throws InterruptedException {
+        try {
+            ConfigEntry enabled = settings.get().get(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG);
+            return enabled != null && Boolean.parseBoolean(enabled.value());
+        } catch (ExecutionException e) {
+            fault(topic + ": not checked, because its settings cannot be read: " + e.getMessage());
+            return false;
+        }
     }
 
     private List<TopicDescription> describe(List<String> names) throws ExecutionException, InterruptedException {

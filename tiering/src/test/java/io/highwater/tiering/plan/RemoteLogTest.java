@@ -63,16 +63,19 @@ class RemoteLogTest {
     }
 
     @Test
-    void aSegmentOfALostHistoryGoesWhenItHasExpiredOrItsEpochHas() {
+    void aSegmentOfALostHistoryGoesOnlyByItsAge() {
         RemoteLogSegmentMetadata lost = finished(400, 500, Map.of(3, 400L));
         List<RemoteLogSegmentMetadata> all = List.of(first, lost, finished(500, 600, Map.of(6, 500L)));
         LogSettings.Retention second = new LogSettings.Retention(true, 1_000, -1, 0);
 
-        assertThat(Expiry.leftovers(all, of(first), second, 0, 5, 1_499)).isEmpty();
-        assertThat(Expiry.leftovers(all, of(first), second, 0, 5, 9_000)).containsExactly(lost);
-        assertThat(Expiry.leftovers(all, of(first), second, -1, 5, 9_000)).isEmpty();
-        assertThat(Expiry.leftovers(all, of(first), bytes(1), 3, 5, 9_000)).isEmpty();
-        assertThat(Expiry.leftovers(all, of(first), bytes(1), 5, 5, 9_000)).containsExactly(lost);
+        assertThat(Expiry.leftovers(all, of(first), second, 5, 1_499)).isEmpty();
+        assertThat(Expiry.leftovers(all, of(first), second, 5, 9_000)).containsExactly(lost);
+        assertThat(Expiry.leftovers(all, of(first), second, -1, 9_000))
+                .as("on a follower")
+                .isEmpty();
+        assertThat(Expiry.leftovers(all, of(), bytes(1), 7, 9_000))
+                .as("on a leader with an empty log")
+                .isEmpty();
     }
 
     @Test

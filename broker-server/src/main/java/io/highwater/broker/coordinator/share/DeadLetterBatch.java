@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.TimestampType;
@@ -79,7 +80,15 @@ final class DeadLetterBatch {
 
     private boolean add(DeadLetters range, long offset, SourceRecords originals) {
         Header[] headers = headers(range, offset);
-        Record original = copies ? originals.at(offset) : null;
+        Record original;
+        try {
+            original = copies ? originals.at(offset) : null;
+        } catch (ReplicaNotAvailableException notCached) {
+            if (count == 0) {
+                throw notCached;
+            }
+            return false; // the next batch waits for the remote store
+        }
         ByteBuffer key = original == null ? null : original.key();
         ByteBuffer value = original == null ? null : original.value();
         long bytes = (long) builder.estimatedSizeInBytes() + DefaultRecord.sizeInBytes(count, 0, key, value, headers);
