@@ -12,6 +12,9 @@ import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
+import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocolCollection;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
@@ -45,6 +48,14 @@ final class RepeatedNames {
             fetch.setGroups(once(fetch.groups(), group -> group.topics() == null ? group.groupId() : null));
         } else if (body instanceof DescribeShareGroupOffsetsRequestData describe) {
             describe.setGroups(once(describe.groups(), group -> group.topics() == null ? group.groupId() : null));
+        } else if (body instanceof JoinGroupRequestData join) {
+            // The coordinator would count the member once for each, find no common protocol, and answer nobody.
+            var protocols = once(List.copyOf(join.protocols()), JoinGroupRequestProtocol::name);
+            if (protocols.size() < join.protocols().size()) {
+                join.setProtocols(new JoinGroupRequestProtocolCollection(protocols.stream()
+                        .map(JoinGroupRequestProtocol::duplicate)
+                        .iterator()));
+            }
         } else if (body instanceof DescribeProducersRequestData describe) {
             Map<String, Set<Integer>> seen = new HashMap<>();
             for (var topic : describe.topics()) {

@@ -5,6 +5,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
@@ -17,6 +18,9 @@ import org.apache.kafka.image.publisher.MetadataPublisher;
  */
 final class MetadataRoom implements MetadataPublisher {
     private static final int PART_OF_HEAP = 8;
+
+    /** The controller compares each filter of a deletion with each ACL, and does nothing else meanwhile. */
+    private static final long MAX_ACL_COMPARISONS = 20_000_000;
 
     private final long maxBytes;
     private final Map<Kind, Long> reserved = new EnumMap<>(Kind.class);
@@ -48,6 +52,9 @@ final class MetadataRoom implements MetadataPublisher {
 
     /** @throws PolicyViolationException if there is no room for what the request adds */
     CompletionStage<? extends ApiMessage> admit(ControllerCall call, ControllerApi api) {
+        if (call.body() instanceof DeleteAclsRequestData delete) {
+            refuseLongSearch(delete.filters().size(), image.acls().acls().size());
+        }
         Map<Kind, Long> added = MetadataWeights.addedBy(call.body(), image);
         if (added.isEmpty()) {
             return api.answer(call);
@@ -58,6 +65,13 @@ final class MetadataRoom implements MetadataPublisher {
         } catch (RuntimeException | Error e) {
             release(added);
             throw e;
+        }
+    }
+
+    private static void refuseLongSearch(long filters, long acls) {
+        if (filters > 1 && filters * acls > MAX_ACL_COMPARISONS) {
+            throw new PolicyViolationException(filters + " filters on " + acls + " ACLs are over " + MAX_ACL_COMPARISONS
+                    + " comparisons; send fewer filters at once");
         }
     }
 

@@ -28,6 +28,9 @@ final class MetadataWeights {
 
     private static final int ENTRY_BYTES = 200;
 
+    /** Brokers compile each {@code match} of client metrics, twice during a change, and split its {@code metrics}. */
+    private static final int CLIENT_METRICS_FACTOR = 64;
+
     /** Settings up to this weight come with any new topic, as the limit on partitions bounds their number. */
     private static final int FREE_TOPIC_BYTES = 2_500;
 
@@ -66,7 +69,7 @@ final class MetadataWeights {
         Map<Kind, Long> sums = new EnumMap<>(Kind.class);
         image.configs()
                 .resourceData()
-                .forEach((resource, settings) -> add(sums, kindOf(resource), of(resource.name(), settings.data())));
+                .forEach((resource, settings) -> add(sums, kindOf(resource), of(resource, settings.data())));
         image.acls()
                 .acls()
                 .values()
@@ -173,7 +176,7 @@ final class MetadataWeights {
     private static void addGrowth(
             Map<Kind, Long> sums, ConfigResource resource, Map<String, String> after, MetadataImage image) {
         Map<String, String> before = image.configs().configMapForResource(resource);
-        add(sums, kindOf(resource), of(resource.name(), after) - of(resource.name(), before));
+        add(sums, kindOf(resource), of(resource, after) - of(resource, before));
     }
 
     private static void add(Map<Kind, Long> sums, Kind kind, long bytes) {
@@ -192,6 +195,13 @@ final class MetadataWeights {
             case GROUP -> Kind.GROUPS;
             default -> Kind.CLUSTER;
         };
+    }
+
+    private static long of(ConfigResource resource, Map<String, String> settings) {
+        long compiled = resource.type() == ConfigResource.Type.CLIENT_METRICS
+                ? CLIENT_METRICS_FACTOR * (ofText(settings.get("match")) + ofText(settings.get("metrics")) / 8)
+                : 0;
+        return of(resource.name(), settings) + compiled;
     }
 
     /** Each record of a setting has the name of its resource. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -19,6 +20,7 @@ import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.metadata.AccessControlEntryRecord;
 import org.apache.kafka.common.metadata.ClientQuotaRecord;
@@ -137,6 +139,29 @@ class MetadataRoomTest {
         assertThatThrownBy(() -> admit(user("new"))).isInstanceOf(PolicyViolationException.class);
 
         assertThat(List.of(user(LONG + 0), quota("a"))).allSatisfy(this::admit);
+    }
+
+    @Test
+    void aPatternOfClientMetricsCountsAsCompiled() {
+        store(((ConfigRecord) setting(Type.CLIENT_METRICS, "a"))
+                .setName("match")
+                .setValue("client_id=" + "[a]".repeat(2_000)));
+
+        assertThatThrownBy(() -> admit(change(Type.CLIENT_METRICS, "b", OpType.SET)))
+                .isInstanceOf(PolicyViolationException.class);
+    }
+
+    @Test
+    void aDeletionOfAclsHasALimitOfComparisons() {
+        for (int i = 0; i < 200; i++) {
+            store(new AccessControlEntryRecord().setId(Uuid.randomUuid()));
+        }
+        var filter = new DeleteAclsRequestData.DeleteAclsFilter();
+
+        assertThat(admit(new DeleteAclsRequestData().setFilters(Collections.nCopies(100_000, filter))))
+                .isNotNull();
+        assertThatThrownBy(() -> admit(new DeleteAclsRequestData().setFilters(Collections.nCopies(100_001, filter))))
+                .hasMessageContaining("send fewer filters");
     }
 
     private CompletableFuture<ApiMessage> admit(ApiMessage request) {

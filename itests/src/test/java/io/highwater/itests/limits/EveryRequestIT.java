@@ -31,7 +31,8 @@ class EveryRequestIT {
     /** These have once ended a node, or kept its threads busy for minutes. */
     private static final String ALWAYS =
             "(ShareFetch/forgotten_topics_data/partitions REPEATED v2|ShareFetch DISTINCT with long ids v2"
-                    + "|StreamsGroupDescribe/group_ids REPEATED v0|OffsetCommit/topics REPEATED with long ids v10|Metadata/topics DISTINCT v13|CreateTopics/topics/configs REPEATED v7).*broker as admin";
+                    + "|StreamsGroupDescribe/group_ids REPEATED v0|OffsetCommit/topics REPEATED with long ids v10|JoinGroup/protocols REPEATED v3"
+                    + "|Metadata/topics DISTINCT v13|CreateTopics/topics/configs REPEATED v7).*broker as admin";
 
     /** Some requests leave groups, offsets and ACLs. */
     private static final long MAX_LEFT_BYTES = 64L << 20;

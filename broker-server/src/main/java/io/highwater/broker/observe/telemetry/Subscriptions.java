@@ -15,16 +15,25 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The cluster's subscriptions to client metrics at one moment. Immutable. */
+/** The cluster's subscriptions to client metrics at one moment. Any thread. */
 final class Subscriptions {
     /** Also the longest interval that a client gets. */
     static final int DEFAULT_INTERVAL_MS = 300_000;
 
+    /** Of all different combinations of subscriptions that clients have got. */
+    private static final int MAX_PREFIXES = 200_000;
+
     private static final int MIN_INTERVAL_MS = 100;
+    private static final Subscription NONE = new Subscription(List.of(), DEFAULT_INTERVAL_MS);
     private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
 
     /** Of the class that Kafka uses: the order of the entries can change a {@link Subscription#idFor subscription id}. */
     private final Map<String, Entry> byName = new ConcurrentHashMap<>();
+
+    // What clients have got. Guarded by this.
+    private final Map<Subscription, Subscription> given = new HashMap<>();
+    private long givenPrefixes;
+    private boolean hasWarned;
 
     private record Entry(Set<String> prefixes, int intervalMs, Map<String, Pattern> match) {}
 
@@ -97,7 +106,27 @@ final class Subscriptions {
             }
         }
         boolean all = prefixes.contains(Subscription.ALL_METRICS);
-        return new Subscription(all ? List.of(Subscription.ALL_METRICS) : List.copyOf(prefixes), intervalMs);
+        return shared(new Subscription(all ? List.of(Subscription.ALL_METRICS) : List.copyOf(prefixes), intervalMs));
+    }
+
+    /** Clients with equal subscriptions share one. Beyond {@link #MAX_PREFIXES}, a client gets no metrics to push. */
+    private synchronized Subscription shared(Subscription wanted) {
+        Subscription known = given.get(wanted);
+        if (known != null) {
+            return known;
+        }
+        if (givenPrefixes + wanted.prefixes().size() > MAX_PREFIXES) {
+            if (!hasWarned) {
+                hasWarned = true;
+                LOG.warn(
+                        "some clients get no subscription: the different ones have over {} prefixes together",
+                        MAX_PREFIXES);
+            }
+            return NONE;
+        }
+        givenPrefixes += wanted.prefixes().size() + 1;
+        given.put(wanted, wanted);
+        return wanted;
     }
 
     private static boolean matches(Entry entry, Map<String, String> client) {
