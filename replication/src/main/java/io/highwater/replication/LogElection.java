@@ -79,6 +79,17 @@ public final class LogElection {
         return !log.isOutdatedBy(own);
     }
 
+    /** The first of these replicas whose log ends as the elected one does; the elected one if there is none. */
+    int firstEqualTo(LogExtent own, List<Integer> replicas) {
+        for (int id : replicas) {
+            LogExtent log = logs.getOrDefault(id, LogExtent.UNKNOWN);
+            if (log.lastEpoch() == own.lastEpoch() && log.logEndOffset() == own.logEndOffset()) {
+                return id;
+            }
+        }
+        return electedId;
+    }
+
     /** Whether each of these replicas has told where its log ends. */
     boolean hasAll(List<Integer> replicas) {
         for (int id : replicas) {

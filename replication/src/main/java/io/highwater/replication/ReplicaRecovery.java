@@ -256,7 +256,7 @@ public final class ReplicaRecovery {
             awaitsProposal = false;
             state = State.COMPARING;
         } else if (election != null && state == State.COMPARING && log.extent() != null && !awaitsProposal) {
-            compare(election, metadata, log.extent(), nowMs, actions);
+            compare(election, metadata, log.extent(), log.damageEndOffset() >= 0, nowMs, actions);
         }
         isLeading = metadata.isElected() && election == null;
         if (isLeading && metadata.isCurrent()) {
@@ -274,7 +274,12 @@ public final class ReplicaRecovery {
     }
 
     private void compare(
-            LogElection logs, ReplicaMetadata metadata, LogExtent own, long nowMs, List<RecoveryAction> actions) {
+            LogElection logs,
+            ReplicaMetadata metadata,
+            LogExtent own,
+            boolean isDamaged,
+            long nowMs,
+            List<RecoveryAction> actions) {
         if (metadata.inSync().size() > 1) { // the better log has been taken in
             state = State.HANDING_OVER;
             handOver(metadata, actions);
@@ -289,6 +294,9 @@ public final class ReplicaRecovery {
         }
         int chosen = logs.choose(own, metadata.others(), brokers, nowMs);
         List<Integer> missing = logs.missing(metadata.others(), brokers);
+        if (chosen == metadata.localId() && isDamaged) {
+            chosen = logs.firstEqualTo(own, metadata.electableOthers(metadata.others()));
+        }
         if (chosen == LogElection.UNDECIDED) {
             actions.add(new RecoveryAction(Kind.ASK_LOG_ENDS, missing));
         } else if (chosen == metadata.localId()) {

@@ -460,6 +460,20 @@ class ReplicaRecoveryTest {
         assertThat(next()).containsExactly(Kind.ANNOUNCE_LEAD, Kind.REPORT_DIRECTORY);
     }
 
+    @ParameterizedTest(name = "damaged: {0}, the others have handed over: {1}")
+    @CsvSource({"false,false,ANNOUNCE_LEAD", "true,false,TAKE_INTO_ISR", "true,true,ANNOUNCE_LEAD"})
+    void ofLogsThatSeemEqualADamagedOneGivesWay(boolean isDamaged, boolean haveHandedOver, Kind expected) {
+        damageEnd = isDamaged ? 400 : -1;
+        handedOver = haveHandedOver ? List.of(1, 3) : List.of();
+        open(true);
+        decide(2, List.of(2));
+
+        machine.onLogEnd(1, epoch, OWN);
+        machine.onLogEnd(3, epoch, OWN);
+
+        assertThat(next()).contains(expected);
+    }
+
     private void loseFilesAsLeaderOfTwo() {
         replicas = List.of(1, 2);
         leaderId = 2;

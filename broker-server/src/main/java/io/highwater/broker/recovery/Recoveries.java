@@ -124,8 +124,8 @@ public final class Recoveries {
         }
     }
 
-    /** Any thread. The start has found no log. It may have been lost together with its checkpoints, so it is in doubt. */
-    public void onCreatedAtStart(Partition partition) {
+    /** Any thread. The start has found no checkpoint of this log, so nothing would show that it has lost records. */
+    public void onUnknownAtStart(Partition partition) {
         replicaOf(idOf(partition)).tell(ReplicaRecovery::onLogRestarted);
     }
 

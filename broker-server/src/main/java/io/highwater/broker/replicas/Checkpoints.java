@@ -18,6 +18,11 @@ record Checkpoints(
                 directory.cleanerOffsets().readOrEmpty());
     }
 
+    /** Whether they have an entry for a log, even of 0. A clean stop writes two for each. */
+    boolean mention(TopicPartition partition) {
+        return recoveryPoints.containsKey(partition) || highWatermarks.containsKey(partition);
+    }
+
     ClosedLog of(TopicPartition partition, boolean clean) {
         return new ClosedLog(
                 recoveryPoints.getOrDefault(partition, 0L),

@@ -1,6 +1,7 @@
 package io.highwater.broker.replicas;
 
 import io.highwater.broker.partition.Partition;
+import io.highwater.broker.recovery.Recoveries;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
@@ -44,6 +45,7 @@ final class LogLoading {
     private static final long AT_ONCE_MS = 0;
 
     private final ReplicaStore store;
+    private final Recoveries recoveries;
     private final ReplicaDescriptions descriptions;
     private final int nodeId;
     private final ClusterImage image;
@@ -55,6 +57,7 @@ final class LogLoading {
     LogLoading(ReplicaServices shared, ReplicaStore store, ClusterImage image, LoadProgress progress) {
         this.progress = progress;
         this.store = store;
+        this.recoveries = shared.recoveries();
         this.descriptions = shared.descriptions();
         this.nodeId = shared.partitions().nodeId();
         this.image = image;
@@ -196,6 +199,9 @@ final class LogLoading {
             } catch (RuntimeException e) {
                 LOG.debug("{} was not opened", found.path(), e);
                 return null;
+            }
+            if (!checkpoints.mention(found.partition())) {
+                recoveries.onUnknownAtStart(partition);
             }
             store.host(partition);
 

@@ -239,7 +239,7 @@ final class ReplicaStore {
             directory.files().createPartitionDirectory(name, view.topicId());
             Partition created = open(directory, replica, ClosedLog.NOTHING, view.leaderEpoch(), RecoveryProgress.NONE);
             if (isStarting) {
-                recoveries.onCreatedAtStart(created);
+                recoveries.onUnknownAtStart(created);
             }
             host(created);
             return created;

@@ -12,11 +12,15 @@ public final class EpochRuns {
     /** Ascending by offset. */
     private final List<Run> runs = new ArrayList<>();
 
+    /** The base offset of the log's first segment; -1 unless these are from {@link #around}. */
+    private long localStartOffset = -1;
+
     /** Batches of one epoch, with no other good batch between them. */
     private static final class Run {
         final int epoch;
         final long firstOffset;
         long endOffset;
+        int batches;
 
         Run(int epoch, long firstOffset) {
             this.epoch = epoch;
@@ -46,12 +50,13 @@ public final class EpochRuns {
         for (int behind = at + 1; behind < bases.size() && !all.endsAs(history); behind++) {
             all = all.followedBy(source.of(bases.get(behind)));
         }
+        all.localStartOffset = bases.get(0);
         return all;
     }
 
     void add(StoredBatch batch) {
         if (batch.leaderEpoch() >= 0) {
-            add(batch.leaderEpoch(), batch.firstOffset(), batch.endOffset());
+            add(batch.leaderEpoch(), batch.firstOffset(), batch.endOffset(), 1);
         }
     }
 
@@ -82,7 +87,7 @@ public final class EpochRuns {
         List<LeaderEpoch> corrected = new ArrayList<>();
         long free = Long.MIN_VALUE;
         int previous = -1;
-        for (Run run : runs) {
+        for (Run run : runs.subList(overrulesRemoteEpochs(old, logStartOffset) ? 1 : 0, runs.size())) {
             long start = run.firstOffset;
             for (LeaderEpoch entry : old) {
                 if (entry.startOffset() >= free
@@ -107,6 +112,14 @@ public final class EpochRuns {
         history.replace(corrected, logStartOffset);
     }
 
+    /** One batch must not change the epochs of remote records: their segments would no longer belong to the log. */
+    private boolean overrulesRemoteEpochs(List<LeaderEpoch> history, long logStartOffset) {
+        return !runs.isEmpty()
+                && localStartOffset > logStartOffset
+                && runs.get(0).batches == 1
+                && LeaderEpochHistory.epochAt(history, localStartOffset - 1) > runs.get(0).epoch;
+    }
+
     private boolean beginsAs(List<LeaderEpoch> history) {
         return !runs.isEmpty() && LeaderEpochHistory.epochAt(history, runs.get(0).firstOffset) == runs.get(0).epoch;
     }
@@ -119,14 +132,15 @@ public final class EpochRuns {
     private EpochRuns followedBy(EpochRuns later) {
         EpochRuns both = new EpochRuns();
         Stream.concat(runs.stream(), later.runs.stream())
-                .forEach(run -> both.add(run.epoch, run.firstOffset, run.endOffset));
+                .forEach(run -> both.add(run.epoch, run.firstOffset, run.endOffset, run.batches));
         return both;
     }
 
-    private void add(int epoch, long firstOffset, long endOffset) {
+    private void add(int epoch, long firstOffset, long endOffset, int batches) {
         if (runs.isEmpty() || runs.get(runs.size() - 1).epoch != epoch) {
             runs.add(new Run(epoch, firstOffset));
         }
         runs.get(runs.size() - 1).endOffset = endOffset;
+        runs.get(runs.size() - 1).batches += batches;
     }
 }

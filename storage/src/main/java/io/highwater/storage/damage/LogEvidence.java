@@ -119,12 +119,13 @@ public final class LogEvidence {
             return endOffset;
         }
         long orphan = Math.max(newest(SegmentFiles.OFFSET_INDEX), newest(SegmentFiles.TIME_INDEX));
-        long[] ends = {
-            stored.recoveryPoint(), stored.highWatermark(), newestSnapshot, present.contains(orphan) ? 0 : orphan + 1
-        };
+        long orphanEnd = present.contains(orphan) ? 0 : orphan + 1;
+        long[] ends = {stored.recoveryPoint(), stored.highWatermark(), newestSnapshot, orphanEnd};
         Arrays.sort(ends);
         long confirmed = ends[ends.length - 2];
-        return confirmed > endOffset ? Math.max(confirmed, stored.recoveryPoint()) : endOffset;
+        // An index shows that its segment is lost, but not where that ended. No log may end inside a batch.
+        long end = confirmed == orphanEnd ? ends[ends.length - 1] : confirmed;
+        return confirmed > endOffset ? Math.max(end, stored.recoveryPoint()) : endOffset;
     }
 
     /** The end that the log should have reached by the word of one file. */

@@ -28,7 +28,8 @@ class DamageSweepTest {
     void casesThatOnceFailed() throws IOException {
         try (Sweep sweep = new Sweep()) {
             for (long number : List.of(
-                    2338L, 3481L, 10862L, 12681L, 20253L, 24099L, 24598L, 33870L, 123566L, 332622L, 339201L, 343710L)) {
+                    2338L, 3481L, 10862L, 12681L, 20253L, 24099L, 24598L, 33870L, 123566L, 332622L, 339201L, 343710L,
+                    350633L)) {
                 assertThat(sweep.apply(number)).isEmpty();
             }
         }

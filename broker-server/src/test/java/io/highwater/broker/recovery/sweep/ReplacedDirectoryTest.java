@@ -164,6 +164,84 @@ class ReplacedDirectoryTest {
         assertHeals();
     }
 
+    enum Loss {
+        ALL_BATCHES,
+        ALL_SEGMENTS,
+        LAST_SEGMENT,
+        LAST_BATCHES
+    }
+
+    static Stream<Arguments> lostEnds() {
+        List<Arguments> cases = new ArrayList<>();
+        for (Loss loss : Loss.values()) {
+            for (List<Integer> withoutCheckpoints : List.of(List.of(1), List.of(2), List.of(1, 2))) {
+                for (int harmed : List.of(1, 2)) {
+                    cases.add(Arguments.of(loss, harmed, withoutCheckpoints, LogKind.PLAIN));
+                    cases.add(Arguments.of(loss, harmed, withoutCheckpoints, LogKind.TRANSACTIONAL));
+                }
+            }
+        }
+        return cases.stream();
+    }
+
+    @ParameterizedTest(name = "{0} on {1}, no checkpoints on {2}, {3}")
+    @MethodSource("lostEnds")
+    void twoReplicasHealWithoutTheThirdIfOneIsWhole(
+            Loss loss, int harmed, List<Integer> withoutCheckpoints, LogKind topic) throws Exception {
+        if (topic == LogKind.PLAIN) {
+            writeInOneEpoch(topic); // so that the logs seem equal
+        } else {
+            writeInTwoLives(topic);
+        }
+        endAll(End.STOP);
+        lose(harmed, loss);
+        for (int id : withoutCheckpoints) {
+            for (Path file : filesIn(cluster.directoryOf(id), ".*-checkpoint")) {
+                Files.delete(file);
+            }
+        }
+
+        cluster.start(harmed, false);
+        cluster.run(1_000);
+        cluster.start(3 - harmed, false);
+
+        try {
+            cluster.await(
+                    "both are in sync and repaired",
+                    () -> cluster.isWritable()
+                            && cluster.partition(harmed).log().damage().list().isEmpty());
+        } catch (AssertionError e) {
+            throw new AssertionError(e.getMessage() + "\n" + cluster.story(), e);
+        }
+        new CommittedReader(cluster, workload, kind).assertAllIsRead();
+        cluster.start(3, false);
+        assertHeals();
+    }
+
+    private void lose(int id, Loss loss) throws IOException {
+        Path folder = cluster.directoryOf(id).resolve(FOLDER);
+        List<Path> logs = filesIn(folder, "\\d+\\.log");
+        Path last = logs.get(logs.size() - 1);
+        String lost = switch (loss) {
+            case ALL_BATCHES -> "\\d+\\.log";
+            case ALL_SEGMENTS -> "\\d+\\..*";
+            case LAST_SEGMENT -> last.getFileName().toString().replace(".log", "\\..*");
+            case LAST_BATCHES -> "";
+        };
+        Files.write(last, new byte[0]);
+        for (Path file : filesIn(folder, lost)) {
+            Files.delete(file);
+        }
+    }
+
+    private static List<Path> filesIn(Path directory, String pattern) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.getFileName().toString().matches(pattern))
+                    .sorted()
+                    .toList();
+        }
+    }
+
     @Test
     void aLostLogThatHasHandedOverIsStillKnownAfterARestart() throws Exception {
         writeInTwoLives(LogKind.PLAIN);
@@ -291,14 +369,7 @@ class ReplacedDirectoryTest {
 
     /** The directories are copied between two lives of the cluster. The second has two leader epochs. */
     private void writeInTwoLives(LogKind topic) throws Exception {
-        kind = topic;
-        workload = new Workload(kind);
-        cluster = new SimulatedCluster(root, new SimulatedController(kind.settings()), new SimulatedStore(), 0);
-        for (int id : NODES) {
-            cluster.format(id);
-            cluster.start(id, false);
-        }
-        workload.write(cluster, random, 15, 0);
+        writeInOneEpoch(topic);
         cluster.maintain();
         endAll(End.STOP);
         for (int id : NODES) {
@@ -312,6 +383,17 @@ class ReplacedDirectoryTest {
         }
         workload.endTransactions(cluster, random);
         cluster.await("all are whole", cluster::isWhole);
+    }
+
+    private void writeInOneEpoch(LogKind topic) throws Exception {
+        kind = topic;
+        workload = new Workload(kind);
+        cluster = new SimulatedCluster(root, new SimulatedController(kind.settings()), new SimulatedStore(), 0);
+        for (int id : NODES) {
+            cluster.format(id);
+            cluster.start(id, false);
+        }
+        workload.write(cluster, random, 15, 0);
     }
 
     private void endAll(End end) throws IOException {
