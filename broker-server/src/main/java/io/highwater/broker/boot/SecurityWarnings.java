@@ -174,7 +174,7 @@ public final class SecurityWarnings {
                             .generateCertificate(new ByteArrayInputStream(certificate.getBytes(ISO_8859_1))),
                     now,
                     findings);
-        } catch (IOException | CertificateException e) {
+        } catch (IOException | CertificateException | StackOverflowError e) {
             findings.add("the certificate of HTTP cannot be read: " + Reason.of(e));
         }
     }

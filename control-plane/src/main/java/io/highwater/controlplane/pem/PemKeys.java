@@ -96,6 +96,8 @@ final class PemKeys {
                     .getPublicKey();
         } catch (CertificateException | IllegalArgumentException e) {
             throw new ConfigException("the certificate is damaged: " + e.getMessage());
+        } catch (StackOverflowError e) { // the JDK's reader has no limit
+            throw new ConfigException("the certificate is damaged: it is nested too deeply");
         }
     }
 }

@@ -22,6 +22,15 @@ class PemTextTest {
     }
 
     @Test
+    void aCertificateThatNestsWithoutEndIsDamaged() {
+        String key = BEGIN + "\nMAMCAQE=\n-----END EC PRIVATE KEY-----";
+        // Sequences of open length, each inside the one before.
+        String chain = "-----BEGIN CERTIFICATE-----\n" + "MIAwgDCA".repeat(100_000) + "\n-----END CERTIFICATE-----";
+
+        assertThatThrownBy(() -> PemKeys.converted(key, chain, null)).hasMessageContaining("certificate is damaged");
+    }
+
+    @Test
     void soIsOneInTheChain() {
         String key = BEGIN + "\nMAMCAQE=\n-----END EC PRIVATE KEY-----";
         for (String before : List.of("", "-----BEGIN CERTIFICATE")) {
