@@ -2,10 +2,15 @@ package io.highwater.itests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.cli.CommandRun;
+import io.highwater.testkit.TestBroker;
 import io.highwater.tiering.store.SeaweedFs;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Tag;
@@ -44,6 +49,20 @@ class TieredInS3IT {
                             .singleElement()
                             .asString()
                             .contains("highwater-cluster-"));
+
+            TestBroker stopped = tiered.cluster().broker(1);
+            stopped.stop();
+            Path data;
+            try (Stream<Path> files = Files.walk(stopped.directory())) {
+                data = files.filter(file -> file.endsWith("tiered-store-in-use"))
+                        .findAny()
+                        .orElseThrow()
+                        .getParent();
+            }
+            List<String> words = new ArrayList<>(List.of("doctor", "--set", "log.dirs=" + data));
+            s3.brokerSettings("kafak").forEach((name, value) -> words.addAll(List.of("--set", name + "=" + value)));
+            assertThat(CommandRun.of(words.toArray(String[]::new)).out())
+                    .contains("not the store that the cluster has used");
         }
     }
 }
