@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigResource.Type;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
@@ -53,7 +53,11 @@ class MetadataRoomTest {
     }
 
     static Stream<Way> ways() {
-        Stream<Way> settings = Stream.of(Type.TOPIC, Type.GROUP, Type.CLIENT_METRICS, Type.BROKER)
+        Stream<Way> settings = Stream.of(
+                        ConfigResource.Type.TOPIC,
+                        ConfigResource.Type.GROUP,
+                        ConfigResource.Type.CLIENT_METRICS,
+                        ConfigResource.Type.BROKER)
                 .flatMap(type -> Stream.of(
                         new Way(type + " set", name -> change(type, name, OpType.SET), name -> setting(type, name)),
                         new Way(
@@ -64,7 +68,7 @@ class MetadataRoomTest {
         return Stream.concat(
                 settings,
                 Stream.of(
-                        new Way("new topic", MetadataRoomTest::topic, name -> setting(Type.TOPIC, name)),
+                        new Way("new topic", MetadataRoomTest::topic, name -> setting(ConfigResource.Type.TOPIC, name)),
                         new Way(
                                 "ACL",
                                 MetadataRoomTest::acl,
@@ -113,19 +117,19 @@ class MetadataRoomTest {
     @Test
     void fullKindsStopNoOtherNoDeletionNoEqualValueAndNoUsualTopic() {
         for (int i = 0; i < 20; i++) {
-            store(setting(Type.GROUP, LONG + i));
-            store(setting(Type.TOPIC, LONG + i));
+            store(setting(ConfigResource.Type.GROUP, LONG + i));
+            store(setting(ConfigResource.Type.TOPIC, LONG + i));
         }
-        assertThatThrownBy(() -> admit(change(Type.GROUP, "new", OpType.SET)))
+        assertThatThrownBy(() -> admit(change(ConfigResource.Type.GROUP, "new", OpType.SET)))
                 .hasMessageContaining("settings of groups");
 
         assertThat(List.of(
                         acl("orders"),
                         topic("orders"),
-                        change(Type.GROUP, LONG + 0, OpType.DELETE),
-                        change(Type.GROUP, LONG + 0, OpType.SET),
-                        replacement(Type.GROUP, LONG + 0)))
-                .allSatisfy(this::admit);
+                        change(ConfigResource.Type.GROUP, LONG + 0, OpType.DELETE),
+                        change(ConfigResource.Type.GROUP, LONG + 0, OpType.SET),
+                        replacement(ConfigResource.Type.GROUP, LONG + 0)))
+                .allMatch(request -> !admit(request).isDone());
     }
 
     @Test
@@ -138,16 +142,17 @@ class MetadataRoomTest {
                 .setEntity(List.of(new ClientQuotaRecord.EntityData().setEntityName("a"))));
         assertThatThrownBy(() -> admit(user("new"))).isInstanceOf(PolicyViolationException.class);
 
-        assertThat(List.of(user(LONG + 0), quota("a"))).allSatisfy(this::admit);
+        assertThat(List.of(user(LONG + 0), quota("a")))
+                .allMatch(request -> !admit(request).isDone());
     }
 
     @Test
     void aPatternOfClientMetricsCountsAsCompiled() {
-        store(((ConfigRecord) setting(Type.CLIENT_METRICS, "a"))
+        store(((ConfigRecord) setting(ConfigResource.Type.CLIENT_METRICS, "a"))
                 .setName("match")
                 .setValue("client_id=" + "[a]".repeat(2_000)));
 
-        assertThatThrownBy(() -> admit(change(Type.CLIENT_METRICS, "b", OpType.SET)))
+        assertThatThrownBy(() -> admit(change(ConfigResource.Type.CLIENT_METRICS, "b", OpType.SET)))
                 .isInstanceOf(PolicyViolationException.class);
     }
 
@@ -181,7 +186,7 @@ class MetadataRoomTest {
         room.onMetadataUpdate(delta, image, null);
     }
 
-    private static ApiMessage setting(Type type, String name) {
+    private static ApiMessage setting(ConfigResource.Type type, String name) {
         return new ConfigRecord()
                 .setResourceType(type.id())
                 .setResourceName(name)
@@ -189,7 +194,7 @@ class MetadataRoomTest {
                 .setValue("v");
     }
 
-    private static ApiMessage change(Type type, String name, OpType operation) {
+    private static ApiMessage change(ConfigResource.Type type, String name, OpType operation) {
         var resource = new IncrementalAlterConfigsRequestData.AlterConfigsResource()
                 .setResourceType(type.id())
                 .setResourceName(name);
@@ -203,7 +208,7 @@ class MetadataRoomTest {
         return request;
     }
 
-    private static ApiMessage replacement(Type type, String name) {
+    private static ApiMessage replacement(ConfigResource.Type type, String name) {
         var resource = new AlterConfigsRequestData.AlterConfigsResource()
                 .setResourceType(type.id())
                 .setResourceName(name);

@@ -34,7 +34,7 @@ record RebuildPlan(List<RemoteLogSegmentMetadata> restored, List<Gap> gaps) {
         indexed.forEach(segment -> states.put(segment.remoteLogSegmentId().id(), segment.state()));
         List<RemoteLogSegmentMetadata> restored = new ArrayList<>();
         List<Gap> gaps = new ArrayList<>();
-        long end = logStart;
+        long covered = logStart;
         for (RemoteLogSegmentMetadata segment : stored.stream()
                 .sorted(Comparator.comparingLong(RemoteLogSegmentMetadata::startOffset))
                 .toList()) {
@@ -47,11 +47,11 @@ record RebuildPlan(List<RemoteLogSegmentMetadata> restored, List<Gap> gaps) {
                 restored.add(segment);
             }
             if (isLacking || state == RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
-                addGap(gaps, end, Math.min(segment.startOffset(), localStart));
-                end = Math.max(end, segment.endOffset() + 1);
+                addGap(gaps, covered, Math.min(segment.startOffset(), localStart));
+                covered = Math.max(covered, segment.endOffset() + 1);
             }
         }
-        addGap(gaps, end, localStart);
+        addGap(gaps, covered, localStart);
         return new RebuildPlan(restored, gaps);
     }
 

@@ -52,6 +52,7 @@ final class ShareStateLoader {
     }
 
     /** The offset is stored before any delivery. Otherwise the next leader would choose a later one, and skip records. */
+    @SuppressWarnings("FutureReturnValueIgnored") // thenCompose uses the inner future
     private CompletableFuture<ShareState> begin(int stateEpoch) {
         return services.disk()
                 .submit(this::chooseStartOffset)
