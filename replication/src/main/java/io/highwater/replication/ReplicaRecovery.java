@@ -225,6 +225,9 @@ public final class ReplicaRecovery {
                 handOver(metadata, actions);
             } else if (lost != null) {
                 askForElection(metadata, true, actions);
+            } else if (hasOldLog && metadata.isHandedOver() && metadata.isInSync() && metadata.hasSource()) {
+                handOver(
+                        metadata, actions); // a late fetch of the old log has put it back, and writes would wait for it
             }
         } else {
             copyEpoch = metadata.leaderEpoch();

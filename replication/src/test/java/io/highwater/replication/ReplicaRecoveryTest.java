@@ -474,6 +474,15 @@ class ReplicaRecoveryTest {
         assertThat(next()).contains(expected);
     }
 
+    @Test
+    void aReplicaThatALateFetchPutsIntoTheIsrBetweenItsTwoLogsLeavesAgain() {
+        handedOver = List.of(2);
+        machine.onOldLog(true);
+
+        assertThat(nextWithoutLog()).containsExactly(Kind.HAND_OVER);
+        assertThat(nextWithoutLog()).isEmpty();
+    }
+
     private void loseFilesAsLeaderOfTwo() {
         replicas = List.of(1, 2);
         leaderId = 2;

@@ -124,7 +124,7 @@ public final class Recoveries {
         }
     }
 
-    /** Any thread. The start has found no checkpoint of this log, so nothing would show that it has lost records. */
+    /** Any thread. No checkpoint confirms the end of this log at the start, so it may have lost records. */
     public void onUnknownAtStart(Partition partition) {
         replicaOf(idOf(partition)).tell(ReplicaRecovery::onLogRestarted);
     }

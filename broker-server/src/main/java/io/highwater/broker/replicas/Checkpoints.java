@@ -18,9 +18,9 @@ record Checkpoints(
                 directory.cleanerOffsets().readOrEmpty());
     }
 
-    /** Whether they have an entry for a log, even of 0. A clean stop writes two for each. */
-    boolean mention(TopicPartition partition) {
-        return recoveryPoints.containsKey(partition) || highWatermarks.containsKey(partition);
+    /** Whether they are what a clean stop writes for a log that ends here. */
+    boolean confirmEnd(TopicPartition partition, long logEndOffset) {
+        return recoveryPoints.getOrDefault(partition, -1L) == logEndOffset;
     }
 
     ClosedLog of(TopicPartition partition, boolean clean) {

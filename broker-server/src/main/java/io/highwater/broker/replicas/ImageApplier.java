@@ -159,7 +159,9 @@ final class ImageApplier {
         OpeningRules.Opening opening =
                 OpeningRules.opening(descriptions.of(view), known == null ? OpeningRules.Found.NOTHING : known.found());
         if (opening == OpeningRules.Opening.AWAIT_DIRECTORY) {
-            placement.onDirectoryMissing(view);
+            if (!view.isHandedOver(services.nodeId()) || !descriptions.of(view).hasSource()) {
+                placement.onDirectoryMissing(view); // otherwise it only waits to leave the ISR
+            }
             store.unplaced().add(view.topicPartition());
             map.putOffline(view.topicPartition(), view.topicId(), "its log directory is missing");
             return;

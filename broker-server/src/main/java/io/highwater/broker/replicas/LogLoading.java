@@ -200,7 +200,7 @@ final class LogLoading {
                 LOG.debug("{} was not opened", found.path(), e);
                 return null;
             }
-            if (!checkpoints.mention(found.partition())) {
+            if (!checkpoints.confirmEnd(found.partition(), partition.logEndOffset())) {
                 recoveries.onUnknownAtStart(partition);
             }
             store.host(partition);

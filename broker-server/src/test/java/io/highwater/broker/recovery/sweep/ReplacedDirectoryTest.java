@@ -218,6 +218,27 @@ class ReplacedDirectoryTest {
         assertHeals();
     }
 
+    @ParameterizedTest(name = "the recovery points are {0}")
+    @ValueSource(strings = {"missing", "older"})
+    void anOlderLogWithAnOlderHighWatermarkIsCompared(String recoveryPoints) throws Exception {
+        writeInTwoLives(LogKind.PLAIN);
+        endAll(End.STOP);
+        harm(1, Mishap.OLDER);
+        Path directory = cluster.directoryOf(1);
+        Files.write(
+                directory.resolve("replication-offset-checkpoint"), older.get(1).get("replication-offset-checkpoint"));
+        Files.writeString(
+                directory.resolve("recovery-point-offset-checkpoint"),
+                recoveryPoints.equals("older") ? "0\n1\norders 0 3\n" : "");
+
+        for (int id : NODES) {
+            cluster.start(id, false);
+            cluster.run(1_000);
+        }
+
+        assertHeals();
+    }
+
     private void lose(int id, Loss loss) throws IOException {
         Path folder = cluster.directoryOf(id).resolve(FOLDER);
         List<Path> logs = filesIn(folder, "\\d+\\.log");
