@@ -1,6 +1,7 @@
 package io.highwater.broker.replicas;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.partition.AppendOutcome;
@@ -229,7 +230,7 @@ class FailedLogTest {
     }
 
     @Test
-    void aHalfMadeCopyDoesNotAskToBeElected() throws Exception {
+    void aHalfMadeCopyStandsInButLeadsOnlyIfTheLossIsAccepted() throws Exception {
         PartitionView following = view(2, 1, PartitionView.LOST_DIRECTORY, Uuid.randomUuid());
         loseFiles();
         node.change(following);
@@ -241,12 +242,19 @@ class FailedLogTest {
         node.change(withoutLeader(2, PartitionView.LOST_DIRECTORY, PartitionView.LOST_DIRECTORY));
 
         assertThat(hosted().logEndOffset()).isZero();
-        assertThat(node.assigned).isEmpty();
+        Uuid directory = node.directories().get(0).id();
+        assertThat(node.assigned).containsOnly(directory);
+
+        node.change(view(1, 3, directory, PartitionView.LOST_DIRECTORY));
+        node.clock.advance(3_600_000);
+        node.retryWithRoom();
+        assertThat(hosted().role().leading()).isFalse();
+        assertThat(files.resolve(".highwater-incomplete")).exists();
 
         node.configure("orders", Map.of("unclean.leader.election.enable", "true"));
         node.retryWithRoom();
 
-        assertThat(node.assigned).containsExactly(node.directories().get(0).id());
+        await().until(() -> hosted().role().leading());
     }
 
     private PartitionView withoutLeader(int epoch, Uuid... directories) {

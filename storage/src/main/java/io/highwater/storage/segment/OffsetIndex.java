@@ -38,10 +38,10 @@ final class OffsetIndex extends SparseIndex {
                 : null;
     }
 
-    /** Position in the last entry whose offset is at most {@code offset}; 0 if there is none. */
+    /** Position in the last entry whose offset is at most {@code offset}; 0 if there is none, or it is negative by damage. */
     int floorPosition(long offset) throws IOException {
         int slot = floorSlot(offset);
-        return slot < 0 ? 0 : position(file().bytes(), slot);
+        return slot < 0 ? 0 : Math.max(0, position(file().bytes(), slot));
     }
 
     /** The last entry whose offset is at most {@code offset}, for {@link #offsetOf} and {@link #positionOf}; else 0. */

@@ -144,7 +144,7 @@ final class SegmentTimestamps {
             return null;
         }
         ByteBuffer rest = positions.bytes(t).slice(position, t.endPosition() - position);
-        for (MutableRecordBatch batch : MemoryRecords.readableRecords(rest).batches()) {
+        for (MutableRecordBatch batch : BatchIterator.over(MemoryRecords.readableRecords(rest))) {
             TimestampedOffset found = TimestampedOffset.firstIn(batch, timestampMs, startOffset, maxRecordBytes);
             if (found != null) {
                 return found;

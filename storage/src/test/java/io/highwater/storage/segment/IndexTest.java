@@ -66,6 +66,17 @@ class IndexTest {
     }
 
     @Test
+    void aNegativePositionLeadsToTheStartOfTheSegment() throws IOException {
+        Path damaged = Files.write(
+                directory.resolve("a"),
+                ByteBuffer.allocate(8).putInt(7).putInt(-256).array());
+        OffsetIndex index = new OffsetIndex(() -> damaged, BASE);
+
+        assertThat(index.floorPosition(BASE + 7)).isZero();
+        index.file().close();
+    }
+
+    @Test
     void anExtendedIndexAcceptsEntriesAgain() throws IOException {
         OffsetIndex index = offsetIndex("a", 1024);
         index.append(BASE + 7, 300);
