@@ -35,6 +35,9 @@ public final class QuorumInquiry {
     /** Max time for an answer, with its connection and login. */
     private static final int ANSWER_MS = 3_000;
 
+    /** The same if silence lets a node format. Most absent controllers refuse the connection at once; a busy one is slow. */
+    private static final int MEMBER_ANSWER_MS = 15_000;
+
     /** Max time for the others to elect a leader. They may start together with this node. */
     private static final int MAX_ELECTION_MS = 30_000;
 
@@ -70,10 +73,12 @@ public final class QuorumInquiry {
 
     /** The address of a controller of any cluster that has seen an election, so that its quorum exists. */
     public Optional<String> findMember() {
-        return withClient(client -> fetch(client, others(), null, 0).stream()
-                .filter(answer -> answer.epoch() > 0)
-                .map(answer -> Hosts.withPort(answer.node.host(), answer.node.port()))
-                .findFirst());
+        return withClient(
+                MEMBER_ANSWER_MS,
+                client -> fetch(client, others(), null, 0, MEMBER_ANSWER_MS).stream()
+                        .filter(answer -> answer.epoch() > 0)
+                        .map(answer -> Hosts.withPort(answer.node.host(), answer.node.port()))
+                        .findFirst());
     }
 
     /**
@@ -84,7 +89,7 @@ public final class QuorumInquiry {
     public Optional<Leader> awaitLeader(@Nullable String clusterId) {
         long endNanos = System.nanoTime()
                 + TimeUnit.MILLISECONDS.toNanos(Math.min(MAX_ELECTION_MS, config.registrationTimeoutMs()));
-        return withClient(client -> {
+        return withClient(ANSWER_MS, client -> {
             Optional<Leader> leader = findLeader(client, clusterId);
             while (leader.isEmpty() && System.nanoTime() - endNanos < 0) {
                 Time.SYSTEM.sleep(PAUSE_MS);
@@ -96,14 +101,14 @@ public final class QuorumInquiry {
 
     /** A follower can name a leader that has been dead for long, so only the leader's own answer counts. */
     private Optional<Leader> findLeader(NodeClient client, @Nullable String clusterId) {
-        for (Answer rumour : fetch(client, others(), clusterId, 0)) {
+        for (Answer rumour : fetch(client, others(), clusterId, 0, ANSWER_MS)) {
             int id = rumour.log().currentLeader().leaderId();
             if (id < 0 || id == settings.nodeId()) {
                 continue;
             }
             var endpoint = rumour.response.nodeEndpoints().find(id);
             Node leader = endpoint == null ? rumour.node : new Node(id, endpoint.host(), endpoint.port());
-            for (Answer answer : fetch(client, List.of(leader), clusterId, rumour.epoch())) {
+            for (Answer answer : fetch(client, List.of(leader), clusterId, rumour.epoch(), ANSWER_MS)) {
                 if (answer.log().errorCode() == Errors.NONE.code()) {
                     return Optional.of(
                             new Leader(id, rumour.epoch(), answer.log().highWatermark()));
@@ -113,7 +118,8 @@ public final class QuorumInquiry {
         return Optional.empty();
     }
 
-    private static List<Answer> fetch(NodeClient client, List<Node> nodes, @Nullable String clusterId, int epoch) {
+    private static List<Answer> fetch(
+            NodeClient client, List<Node> nodes, @Nullable String clusterId, int epoch, int waitMs) {
         FetchRequestData request = RaftUtil.singletonFetchRequest(
                         Topic.CLUSTER_METADATA_TOPIC_PARTITION,
                         Uuid.METADATA_TOPIC_ID,
@@ -125,7 +131,7 @@ public final class QuorumInquiry {
                         .thenApply(response -> Optional.of(new Answer(node, (FetchResponseData) response.data())))
                         .exceptionally(unreachable -> Optional.empty())
                         .toCompletableFuture()
-                        .completeOnTimeout(Optional.empty(), ANSWER_MS, TimeUnit.MILLISECONDS))
+                        .completeOnTimeout(Optional.empty(), waitMs, TimeUnit.MILLISECONDS))
                 .toList();
         return asked.stream()
                 .flatMap(answer -> answer.join().stream())
@@ -150,14 +156,14 @@ public final class QuorumInquiry {
         return nodes;
     }
 
-    private <T> Optional<T> withClient(Function<NodeClient, Optional<T>> question) {
+    private <T> Optional<T> withClient(int answerMs, Function<NodeClient, Optional<T>> question) {
         if (!knowsOthers()) {
             return Optional.empty();
         }
         try (Metrics metrics = new Metrics();
                 NodeClient client = new NodeClients(
                                 settings, config, metrics, addresses, new Faults((sentence, cause) -> {}))
-                        .quietClient("inquiry", ANSWER_MS)) {
+                        .quietClient("inquiry", answerMs)) {
             return question.apply(client);
         } catch (KafkaException failed) {
             // A directory can be formatted before the node has its certificates.

@@ -34,7 +34,11 @@ enum BrokenRule {
     A_LOG_THAT_ENDS_EARLY_LEADS(
             193,
             new Edit(LogEvidence.class, "confirmed > endOffset ?", "false ?"),
-            new Edit("io.highwater.broker.replicas.ReplicaStore", "|| opened.log().endsEarly()", "")),
+            new Edit("io.highwater.broker.replicas.ReplicaStore", "|| opened.log().endsEarly()", ""),
+            new Edit(
+                    "io.highwater.broker.replicas.Checkpoints",
+                    "return recoveryPoints.getOrDefault(partition, -1L) == logEndOffset;",
+                    "return true;")),
     A_RECOVERY_CUTS_GOOD_BATCHES(671, new Edit(LogEvidence.class, "if (!hasBatchesBehind)", "if (true)")),
     A_LOG_WITHOUT_SNAPSHOTS_HAS_NO_TRANSACTIONS(
             543,
