@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
@@ -28,7 +29,7 @@ class AnswerTurnsTest {
         IntStream.range(0, 100).forEach(i -> ask("flood", i));
 
         ask("other", 0);
-        open.get("flood-0").end();
+        Objects.requireNonNull(open.get("flood-0")).end();
 
         assertThat(begun).containsExactly("flood-0", "flood-1", "other-0", "flood-99");
     }

@@ -66,7 +66,7 @@ final class NetworkFixture implements AutoCloseable {
     final AnswerTurns turns = new AnswerTurns();
 
     /** If set, each handler throws it. */
-    volatile Error handlerError;
+    volatile @Nullable Error handlerError;
 
     final SkippingClock clock = new SkippingClock();
     final Listener listener;

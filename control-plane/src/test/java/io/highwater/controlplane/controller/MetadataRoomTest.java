@@ -33,6 +33,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.MetadataProvenance;
+import org.apache.kafka.image.loader.SnapshotManifest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -183,7 +184,7 @@ class MetadataRoomTest {
         MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
         delta.replay(record);
         image = delta.apply(MetadataProvenance.EMPTY);
-        room.onMetadataUpdate(delta, image, null);
+        room.onMetadataUpdate(delta, image, new SnapshotManifest(MetadataProvenance.EMPTY, 0));
     }
 
     private static ApiMessage setting(ConfigResource.Type type, String name) {

@@ -11,6 +11,7 @@ import io.highwater.coordination.group.GroupCoordination;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -91,7 +92,8 @@ class WriteTxnMarkersHandlerTest {
     }
 
     private long logEndOffset() {
-        return node.partitions.lookup("orders", 0).partition().logEndOffset();
+        return Objects.requireNonNull(node.partitions.lookup("orders", 0).partition())
+                .logEndOffset();
     }
 
     private static TxnMarkerEntry marker(long producerId, int epoch) {
