@@ -55,6 +55,13 @@ class CancelledReassignmentIT {
                         .hasMessageContaining("Broker 2 has deleted its replica");
             }
             cluster.await(TOPIC, 0, inSyncReplicas(1, 3));
+            // The leader knows of that before the controller's own metadata do.
+            MixedCluster.eventually()
+                    .untilAsserted(() -> assertThat(Clients.described(Clients.admin(cluster), TOPIC)
+                                    .get(0)
+                                    .isr())
+                            .hasSize(2));
+            cluster.awaitSameMetadata();
             alter(cluster, 1, 2);
             cluster.await(TOPIC, 0, inSyncReplicas(1, 2));
             cluster.broker(1).stop();
