@@ -77,6 +77,7 @@ final class Vandal {
             Arrays.fill(bytes, batch.position, batch.position + batch.sizeBytes, (byte) 0);
         } else {
             int at = fault.field().position + random.nextInt(fault.field().sizeBytes);
+            at = Math.min(at, bytes.length - 1 - batch.position); // the last batch may have no records
             int bit = 1 << random.nextInt(fault.field().name().endsWith("LOW") ? 3 : 8);
             bytes[batch.position + at] ^= (byte) bit;
             what += ", bit " + bit + " of byte " + at;
