@@ -226,8 +226,8 @@ public final class ReplicaRecovery {
             } else if (lost != null) {
                 askForElection(metadata, true, actions);
             } else if (hasOldLog && metadata.isHandedOver() && metadata.isInSync() && metadata.hasSource()) {
-                handOver(
-                        metadata, actions); // a late fetch of the old log has put it back, and writes would wait for it
+                // A late fetch of the old log has put it back, and writes would wait for it.
+                handOver(metadata, actions);
             }
         } else {
             copyEpoch = metadata.leaderEpoch();

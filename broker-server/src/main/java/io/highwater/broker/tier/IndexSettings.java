@@ -16,7 +16,7 @@ import org.apache.kafka.common.requests.ApiError;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives the index its {@link TieredIndex#SAFE_SETTINGS}, whoever has created it. One thread, which may wait. */
+/** Gives the index its {@link TieredIndex#SAFE_SETTINGS}, also if a client created it. One thread, which may wait. */
 final class IndexSettings {
     private static final Logger LOG = LoggerFactory.getLogger(IndexSettings.class);
     private static final ConfigResource INDEX = new ConfigResource(ConfigResource.Type.TOPIC, TieredIndex.TOPIC);
