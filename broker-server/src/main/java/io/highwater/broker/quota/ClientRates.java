@@ -32,20 +32,18 @@ public final class ClientRates {
     /** Null while no client has a quota. */
     private volatile @Nullable Active active;
 
+    private volatile ClientQuotas quotas = ClientQuotas.NONE;
     private volatile @Nullable QuotaCallback callback;
+    /** Made with the first quota. Guarded by this. */
+    private @Nullable Cache<Key, Use> uses;
 
     /** No client has a quota yet. */
     public ClientRates(QuotaWindows windows) {
         this.windows = windows;
     }
 
-    /** The quotas that hold, and what is known about those who have one. */
-    record Active(ClientQuotas quotas, QuotaWindows windows, Cache<Key, Use> uses) {
-        /** The quota for a client, or null. */
-        @Nullable
-        Share share(QuotaKind kind, String user, String clientId) {
-            return share(kind, quotas.of(kind, user, clientId));
-        }
+    /** Stands for one version of the quotas. Idle connections keep theirs, so it must not refer to all of them. */
+    record Active(QuotaWindows windows, Cache<Key, Use> uses) {
 
         @Nullable
         Share share(QuotaKind kind, @Nullable QuotaLimit limit) {
@@ -104,22 +102,28 @@ public final class ClientRates {
     }
 
     /** Uses these quotas from now on. */
-    public synchronized void follow(ClientQuotas quotas) {
-        Active before = active;
-        if (callback == null && !quotas.limitClients()) {
+    public synchronized void follow(ClientQuotas next) {
+        quotas = next;
+        if (callback == null && !next.limitClients()) {
             active = null;
-        } else {
-            active = new Active(
-                    quotas,
-                    windows,
-                    before != null
-                            ? before.uses
-                            : Caffeine.newBuilder()
-                                    .maximumWeight(MOST_CLIENTS)
-                                    .weigher((Key key, Use use) -> key.owner.weight())
-                                    .expireAfterAccess(MAX_IDLE.plusSeconds(windows.burstSeconds()))
-                                    .build());
+            if (uses != null) {
+                uses.invalidateAll();
+            }
+            return;
         }
+        if (uses == null) {
+            uses = Caffeine.newBuilder()
+                    .maximumWeight(MOST_CLIENTS)
+                    .weigher((Key key, Use use) -> key.owner.weight())
+                    .expireAfterAccess(MAX_IDLE.plusSeconds(windows.burstSeconds()))
+                    .build();
+        }
+        active = new Active(windows, uses);
+    }
+
+    /** At least as new as the last {@link #active}. */
+    ClientQuotas quotas() {
+        return quotas;
     }
 
     /** Null while no client has a quota. Hot. */

@@ -5,6 +5,7 @@ import io.highwater.broker.quota.ClientRates.Share;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.ClientRequest;
+import io.highwater.controlplane.quota.ClientQuotas;
 import io.highwater.controlplane.quota.QuotaKind;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -169,9 +170,10 @@ public final class ConnectionQuota {
             return;
         }
         String name = request.caller().principal().getName();
-        produce = now.share(QuotaKind.PRODUCE, name, clientId);
-        fetch = now.share(QuotaKind.FETCH, name, clientId);
-        time = now.share(QuotaKind.REQUEST, name, clientId);
+        ClientQuotas quotas = rates.quotas();
+        produce = now.share(QuotaKind.PRODUCE, quotas.of(QuotaKind.PRODUCE, name, clientId));
+        fetch = now.share(QuotaKind.FETCH, quotas.of(QuotaKind.FETCH, name, clientId));
+        time = now.share(QuotaKind.REQUEST, quotas.of(QuotaKind.REQUEST, name, clientId));
     }
 
     private boolean awaitsCallback() {

@@ -11,6 +11,7 @@ import io.highwater.controlplane.access.ClientRequest;
 import io.highwater.controlplane.quota.ClientQuotas;
 import io.highwater.controlplane.quota.QuotaKind;
 import io.highwater.controlplane.quota.QuotaOwner;
+import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Collections;
@@ -63,6 +64,25 @@ class ConnectionQuotaTest {
         assertThat(produce(first, "alice", 1_000_000, 0)).isEqualTo(-1);
 
         assertThat(rates.used()).isEmpty();
+    }
+
+    @Test
+    void anIdleConnectionKeepsNoQuotasThatWereReplaced() {
+        WeakReference<ClientQuotas> old = new WeakReference<>(followed(Map.of("producer_byte_rate", 1_000.0)));
+        produce(first, "alice", 1, 0);
+
+        var unused = followed(Map.of("producer_byte_rate", 2_000.0));
+
+        await().untilAsserted(() -> {
+            System.gc();
+            assertThat(old.get()).isNull();
+        });
+    }
+
+    private ClientQuotas followed(Map<String, Double> ofAlice) {
+        ClientQuotas quotas = quotas(ofAlice);
+        rates.follow(quotas);
+        return quotas;
     }
 
     @Test
