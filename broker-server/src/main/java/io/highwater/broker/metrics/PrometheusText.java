@@ -16,6 +16,7 @@ final class PrometheusText extends SeriesWriter {
     private static final double WHOLE_BELOW = 1e15;
 
     private final Sink sink;
+    private final LabelValues labelValues = new LabelValues();
     private final byte[] buffer = new byte[BUFFER_BYTES];
     private final byte[] digits = new byte[DIGITS_OF_LONG];
     private int used;
@@ -111,7 +112,7 @@ final class PrometheusText extends SeriesWriter {
                 put(',', j > 0)
                         .ascii(name)
                         .ascii("=\"")
-                        .text(labels[i + 1], true)
+                        .text(labelValues.of(labels[i + 1]), true)
                         .put('"');
             }
         }

@@ -24,6 +24,24 @@ class SeriesWriterTest {
     }
 
     @Test
+    void veryLongLabelValuesAreShortenedAndStillDiffer() {
+        String longest = "x".repeat(1_000);
+        String start = "x".repeat(32_000);
+
+        // The two endings have the same hash code in Java.
+        List<String> lines = written(out -> out.gauge("g", "h")
+                        .sample(1, "group", longest)
+                        .sample(1, "group", start + "Aa")
+                        .sample(1, "group", start + "BB"))
+                .lines()
+                .skip(2)
+                .toList();
+
+        assertThat(lines.get(0)).isEqualTo("g{group=\"" + longest + "\"} 1");
+        assertThat(lines.subList(1, 3)).doesNotHaveDuplicates().allMatch(line -> line.length() < 200);
+    }
+
+    @Test
     void numbersAreAsPrometheusReadsThem() {
         assertThat(written(out -> out.gauge("g", "h")
                         .sample(Long.MIN_VALUE)
