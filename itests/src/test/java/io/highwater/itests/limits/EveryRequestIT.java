@@ -5,10 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.highwater.itests.limits.RequestWalk.Step;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.Random;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -27,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class EveryRequestIT {
     private static final int SEEDED_STEPS = 20;
+    private static final int MAX_FAILURES = 20;
 
     /** These have once ended a node, or kept its threads busy for minutes. */
     private static final String ALWAYS =
@@ -39,24 +43,40 @@ class EveryRequestIT {
 
     @Test
     void noRequestHurtsTheNodeOrAnotherClient(@TempDir Path directory) throws Exception {
-        try (BusyNode node = new BusyNode(directory)) {
-            node.start();
-            long heapBytes = node.heapBytes();
-            RequestWalk walk = new RequestWalk(node);
-            List<Step> steps = choose(allSteps(node));
-            assertThat(steps).isNotEmpty();
-
-            for (int i = 0; i < steps.size(); i++) {
-                System.out.printf("%d of %d: %s: ", i + 1, steps.size(), steps.get(i));
-                System.out.println(walk.take(steps.get(i)));
+        Deque<Step> left = new ArrayDeque<>();
+        List<AssertionError> failures = new ArrayList<>();
+        do {
+            // A failure may have ended the node, so the remaining steps get a new one.
+            try (BusyNode node = new BusyNode(Files.createDirectory(directory.resolve("node-" + failures.size())))) {
+                node.start();
+                if (failures.isEmpty()) {
+                    left.addAll(choose(allSteps(node)));
+                    assertThat(left).isNotEmpty();
+                }
+                try {
+                    walk(node, left);
+                } catch (AssertionError e) {
+                    System.out.println("FAILED: " + e.getMessage());
+                    failures.add(e);
+                }
             }
+        } while (!left.isEmpty() && failures.size() < MAX_FAILURES);
 
-            await().atMost(Duration.ofMinutes(2))
-                    .untilAsserted(() -> assertThat(node.heapBytes()).isLessThan(heapBytes + MAX_LEFT_BYTES));
-            System.out.printf(
-                    "heap: %d MiB before, %d MiB after; log: %d KiB%n",
-                    heapBytes >> 20, node.heapBytes() >> 20, node.logBytes() >> 10);
+        assertThat(failures).isEmpty();
+    }
+
+    private static void walk(BusyNode node, Deque<Step> left) throws Exception {
+        long heapBytes = node.heapBytes();
+        RequestWalk walk = new RequestWalk(node);
+        while (!left.isEmpty()) {
+            System.out.printf("%d to go: %s: ", left.size(), left.getFirst());
+            System.out.println(walk.take(left.removeFirst()));
         }
+        await().atMost(Duration.ofMinutes(2))
+                .untilAsserted(() -> assertThat(node.heapBytes()).isLessThan(heapBytes + MAX_LEFT_BYTES));
+        System.out.printf(
+                "heap: %d MiB before, %d MiB after; log: %d KiB%n",
+                heapBytes >> 20, node.heapBytes() >> 20, node.logBytes() >> 10);
     }
 
     private static List<Step> allSteps(BusyNode node) throws IOException {
