@@ -4,6 +4,7 @@ import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
 import io.vertx.core.Future;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Node;
@@ -27,6 +28,14 @@ public record Client(
         Authorizer authorizer,
         Future<Void> closed,
         UnaryOperator<Node> advertisedAddress) {
+
+    /** All connections of one user from one address. Limits for one client hold for them together. */
+    public record Owner(String principal, InetAddress address) {}
+
+    /** Who it counts as for limits. */
+    public Owner owner() {
+        return new Owner(caller.principal().getName(), address.getAddress());
+    }
 
     /** This client, after it has logged in. */
     public Client as(Caller known) {

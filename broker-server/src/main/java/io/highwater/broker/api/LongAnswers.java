@@ -3,6 +3,11 @@ package io.highwater.broker.api;
 import io.highwater.wire.frame.PreEncodedMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -14,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates and encodes large responses, such as the settings of all topics, on its own threads. On an event loop, all
- * other connections would have to wait. A connection has one such request at a time. Any thread.
+ * other connections would have to wait. Clients take turns. Any thread.
  */
 public final class LongAnswers implements AutoCloseable {
-    /** The maximum number of waiting requests. A connection that sends another one is closed. */
+    /** The maximum number of waiting requests of one client. A connection that sends another one is closed. */
     static final int MAX_WAITING = 1_000;
 
     /** More than one, so that short responses rarely wait for long ones. */
@@ -25,8 +30,8 @@ public final class LongAnswers implements AutoCloseable {
 
     private final ExecutorService workers;
 
-    /** The number of waiting requests of all connections. */
-    private final AtomicInteger waitingCount = new AtomicInteger();
+    /** The client whose turn is next comes first. No queue is empty. */
+    private final Map<Client.Owner, Queue<Runnable>> waiting = new LinkedHashMap<>();
 
     /** Starts threads when they are needed. */
     public LongAnswers() {
@@ -52,20 +57,33 @@ public final class LongAnswers implements AutoCloseable {
             request.authorizerThreads().execute(() -> complete(promise, request, answer));
             return promise.future();
         }
-        if (waitingCount.incrementAndGet() > MAX_WAITING) {
-            waitingCount.decrementAndGet();
+        if (!add(request.client().owner(), () -> complete(promise, request, answer))) {
             return Future.failedFuture(new UnanswerableException(
-                    Errors.THROTTLING_QUOTA_EXCEEDED, MAX_WAITING + " large answers are waiting to be made"));
+                    Errors.THROTTLING_QUOTA_EXCEEDED,
+                    MAX_WAITING + " large answers for this user and address are waiting to be made"));
         }
         try {
-            workers.execute(() -> {
-                waitingCount.decrementAndGet();
-                complete(promise, request, answer);
-            });
+            workers.execute(() -> next().run());
         } catch (RejectedExecutionException closed) {
             promise.tryFail(closed);
         }
         return promise.future();
+    }
+
+    private synchronized boolean add(Client.Owner owner, Runnable work) {
+        Queue<Runnable> its = waiting.computeIfAbsent(owner, none -> new ArrayDeque<>());
+        return its.size() < MAX_WAITING && its.add(work);
+    }
+
+    /** Called once for each {@link #add}. */
+    private synchronized Runnable next() {
+        Client.Owner owner = waiting.keySet().iterator().next();
+        Queue<Runnable> its = Objects.requireNonNull(waiting.remove(owner));
+        Runnable work = its.remove();
+        if (!its.isEmpty()) {
+            waiting.put(owner, its);
+        }
+        return work;
     }
 
     private static void complete(

@@ -1,5 +1,6 @@
 package io.highwater.broker.net;
 
+import io.highwater.broker.api.Client;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumSet;
@@ -21,7 +22,7 @@ public final class AnswerTurns {
 
     private static final Set<ApiKeys> APIS = describingApis();
 
-    private final Map<CostAccount.Owner, Line> lines = new HashMap<>();
+    private final Map<Client.Owner, Line> lines = new HashMap<>();
 
     /** The clients that wait although they are below {@link #PER_CLIENT}, the longest first. */
     private final Set<Line> due = new LinkedHashSet<>();
@@ -29,11 +30,11 @@ public final class AnswerTurns {
     private int running;
 
     private static final class Line {
-        final CostAccount.Owner owner;
+        final Client.Owner owner;
         final Deque<Turn> waiting = new ArrayDeque<>();
         int running;
 
-        Line(CostAccount.Owner owner) {
+        Line(Client.Owner owner) {
             this.owner = owner;
         }
     }
@@ -71,7 +72,7 @@ public final class AnswerTurns {
     }
 
     /** @param begin called once, on any thread, perhaps before this returns; not if the turn has ended before */
-    Turn ask(CostAccount.Owner owner, Runnable begin) {
+    Turn ask(Client.Owner owner, Runnable begin) {
         Turn turn;
         Turn next;
         synchronized (this) {

@@ -111,7 +111,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.nodeCosts = network.nodeCosts();
         this.costs = network.costs();
         this.turn = new ConnectionTurn(network.turns());
-        this.writer = new ResponseWriter(metrics, network.memory().unreadResponses(), this::closeUnread, clock);
+        this.writer = new ResponseWriter(
+                metrics, network.memory().unreadResponses(), () -> client().owner(), this::closeUnread, clock);
         this.quota = new ConnectionQuota(network.clientRates(), clock);
         this.decoder = new FrameDecoder(network.sockets().maxRequestBytes(), this::admit);
         this.timeouts = new TimeoutChecks(this, decoder, memory, network.sockets(), clock);
@@ -283,7 +284,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     private Future<@Nullable ApiMessage> routeInTurn(ApiRequest request, Executor thread) {
         Promise<@Nullable ApiMessage> response = Promise.promise();
-        turn.await(CostAccount.Owner.of(client), context().executor(), () -> {
+        turn.await(client.owner(), context().executor(), () -> {
             if (closed) {
                 response.complete(null);
             } else {

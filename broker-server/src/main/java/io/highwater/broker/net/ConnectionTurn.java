@@ -1,5 +1,6 @@
 package io.highwater.broker.net;
 
+import io.highwater.broker.api.Client;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -30,7 +31,7 @@ final class ConnectionTurn {
     }
 
     /** Runs {@code handle} on the loop: when it is the request's turn, or at {@link #cancel}. */
-    void await(CostAccount.Owner owner, EventExecutor loop, Runnable handle) {
+    void await(Client.Owner owner, EventExecutor loop, Runnable handle) {
         end();
         waiting = handle;
         turn = turns.ask(owner, () -> {

@@ -1,8 +1,7 @@
 package io.highwater.broker.net;
 
-import io.highwater.broker.api.Client;
+import io.highwater.broker.api.Client.Owner;
 import io.highwater.wire.frame.LimitException;
-import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -25,14 +24,6 @@ public final class CostAccount {
 
     /** Written under the lock. */
     private volatile long usedBytes;
-
-    /** All connections of one user from one address. */
-    record Owner(String principal, InetAddress address) {
-        static Owner of(Client client) {
-            return new Owner(
-                    client.caller().principal().getName(), client.address().getAddress());
-        }
-    }
 
     CostAccount(long limitBytes) {
         this.limitBytes = limitBytes;

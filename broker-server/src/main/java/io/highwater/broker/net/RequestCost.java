@@ -80,7 +80,7 @@ final class RequestCost implements RequestRoom {
         }
     }
 
-    private CostAccount.Owner owner() {
-        return CostAccount.Owner.of(client);
+    private Client.Owner owner() {
+        return client.owner();
     }
 }

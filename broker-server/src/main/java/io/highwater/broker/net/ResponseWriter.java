@@ -1,5 +1,6 @@
 package io.highwater.broker.net;
 
+import io.highwater.broker.api.Client;
 import io.highwater.broker.metrics.NetworkMetrics;
 import io.highwater.broker.time.Clock;
 import io.highwater.wire.frame.EncodedResponse;
@@ -12,6 +13,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import io.netty.util.ReferenceCounted;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -29,6 +31,7 @@ final class ResponseWriter {
     private final Clock clock;
     private final NetworkMetrics metrics;
     private final UnreadResponses unreadResponses;
+    private final Supplier<Client.Owner> owner;
 
     /** Identifies the connection in {@link #unreadResponses}, so it must always be the same object. */
     private final Runnable closeUnread;
@@ -41,10 +44,16 @@ final class ResponseWriter {
     private long unreadBytes;
 
     /** @param closeUnread closes the connection, because others need the memory of its responses. Any thread */
-    ResponseWriter(NetworkMetrics metrics, UnreadResponses unreadResponses, Runnable closeUnread, Clock clock) {
+    ResponseWriter(
+            NetworkMetrics metrics,
+            UnreadResponses unreadResponses,
+            Supplier<Client.Owner> owner,
+            Runnable closeUnread,
+            Clock clock) {
         this.clock = clock;
         this.metrics = metrics;
         this.unreadResponses = unreadResponses;
+        this.owner = owner;
         this.closeUnread = closeUnread;
     }
 
@@ -100,7 +109,7 @@ final class ResponseWriter {
         int last = encoded.parts().size() - 1;
         unreadBytes += encoded.fieldBytes();
         if (!ctx.channel().isWritable()) { // no change of writability would count it
-            unreadResponses.add(closeUnread, encoded.fieldBytes());
+            unreadResponses.add(owner.get(), closeUnread, encoded.fieldBytes());
         }
         for (int i = 0; i <= last; i++) {
             ReferenceCounted part = encoded.parts().get(i);
@@ -115,7 +124,7 @@ final class ResponseWriter {
         if (channel.isWritable()) {
             unreadResponses.remove(closeUnread);
         } else {
-            unreadResponses.add(closeUnread, unreadBytes(channel));
+            unreadResponses.add(owner.get(), closeUnread, unreadBytes(channel));
         }
     }
 

@@ -1,21 +1,27 @@
 package io.highwater.broker.net;
 
+import io.highwater.broker.api.Client;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Limits the memory of responses that clients do not read. Above the limit, the connections that stopped reading first
- * are closed, except the last one. Records of fetches do not count, because they are in files. Any thread.
+ * Limits the memory of responses that clients do not read. Above the limit, the client that has most of it loses the
+ * connection that stopped reading first. The last connection stays. Records of fetches do not count, because they are in
+ * files. Any thread.
  */
 final class UnreadResponses {
-    private final long limitBytes;
 
+    private final long limitBytes;
     /** In the order in which they stopped reading. */
-    private final Map<Runnable, Long> unread = new LinkedHashMap<>();
+    private final Map<Runnable, Unread> unread = new LinkedHashMap<>();
 
     private long bytes;
+
+    private record Unread(Client.Owner owner, long sizeBytes) {}
 
     UnreadResponses(long limitBytes) {
         this.limitBytes = limitBytes;
@@ -26,14 +32,15 @@ final class UnreadResponses {
      *
      * @param close closes the connection and identifies it here; called at most once, on any thread
      */
-    void add(Runnable close, long sizeBytes) {
+    void add(Client.Owner owner, Runnable close, long sizeBytes) {
         List<Runnable> slowest = new ArrayList<>();
         synchronized (this) {
             bytes += sizeBytes;
-            unread.merge(close, sizeBytes, Long::sum);
+            unread.merge(
+                    close, new Unread(owner, sizeBytes), (old, more) -> new Unread(owner, old.sizeBytes + sizeBytes));
             while (bytes > limitBytes && unread.size() > 1) {
-                Runnable first = unread.keySet().iterator().next();
-                forget(first);
+                Runnable first = firstOfLargestClient();
+                remove(first);
                 slowest.add(first);
             }
         }
@@ -42,13 +49,20 @@ final class UnreadResponses {
 
     /** The client has read almost everything, or has disconnected. */
     synchronized void remove(Runnable close) {
-        forget(close);
+        Unread its = unread.remove(close);
+        if (its != null) {
+            bytes -= its.sizeBytes;
+        }
     }
 
-    private void forget(Runnable close) {
-        Long sizeBytes = unread.remove(close);
-        if (sizeBytes != null) {
-            bytes -= sizeBytes;
-        }
+    private Runnable firstOfLargestClient() {
+        Map<Client.Owner, Long> byOwner = new HashMap<>();
+        unread.values().forEach(each -> byOwner.merge(each.owner, each.sizeBytes, Long::sum));
+        long most = Collections.max(byOwner.values());
+        return unread.entrySet().stream()
+                .filter(each -> byOwner.getOrDefault(each.getValue().owner, 0L) == most)
+                .findFirst()
+                .orElseThrow()
+                .getKey();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.controlplane.access.Authorizer;
+import io.highwater.controlplane.access.Caller;
 import io.highwater.wire.frame.PreEncodedMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -16,6 +17,8 @@ import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -89,6 +92,23 @@ class LongAnswersTest {
     }
 
     @Test
+    void aClientWithManyConnectionsNeitherDelaysAnotherNorTakesItsPlace() throws InterruptedException {
+        answers.make(request("a"), this::waitForGate);
+        answers.make(request("b"), this::waitForGate);
+        begun.await();
+        CountDownLatch otherIsMade = new CountDownLatch(1);
+        for (int i = 0; i < LongAnswers.MAX_WAITING; i++) {
+            answers.make(request("waiting-" + i), () -> waitFor(otherIsMade));
+        }
+
+        Future<@Nullable ApiMessage> other = answers.make(requestOf("other"), HeartbeatResponseData::new);
+        gate.countDown();
+
+        await().until(other::isComplete);
+        assertThat(other.succeeded()).isTrue();
+    }
+
+    @Test
     void nothingIsMadeForAConnectionThatHasEnded() {
         List<String> made = new CopyOnWriteArrayList<>();
         closed.complete();
@@ -105,8 +125,12 @@ class LongAnswersTest {
 
     private ApiMessage waitForGate() {
         begun.countDown();
+        return waitFor(gate);
+    }
+
+    private static ApiMessage waitFor(CountDownLatch latch) {
         try {
-            gate.await();
+            latch.await();
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         }
@@ -114,7 +138,17 @@ class LongAnswersTest {
     }
 
     private ApiRequest request(String connection) {
-        Client client = Requests.client(connection, "PLAINTEXT", Authorizer.ALLOWS_EVERYTHING, closed.future());
+        return request(Requests.client(connection, "PLAINTEXT", Authorizer.ALLOWS_EVERYTHING, closed.future()));
+    }
+
+    private ApiRequest requestOf(String user) {
+        Client anonymous = request(user).client();
+        var principal = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user);
+        return request(anonymous.as(
+                new Caller(principal, anonymous.address().getAddress(), "PLAINTEXT", SecurityProtocol.PLAINTEXT)));
+    }
+
+    private static ApiRequest request(Client client) {
         RequestHeaderData header = new RequestHeaderData().setRequestApiVersion((short) 4);
         return new ApiRequest(
                 ApiKeys.HEARTBEAT, header, ApiKeys.HEARTBEAT.messageType.newRequest(), 0, client, 0, () -> {});

@@ -3,6 +3,7 @@ package io.highwater.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.api.Client;
 import io.highwater.broker.net.NetworkFixture.Call;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -59,7 +60,7 @@ class AnswerTurnsTest {
     @Test
     void aRequestWaitsForItsTurnAndIsNotHandledIfItsClientLeaves() throws Exception {
         try (NetworkFixture network = new NetworkFixture()) {
-            var self = new CostAccount.Owner("ANONYMOUS", InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
+            var self = new Client.Owner("ANONYMOUS", InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
             AnswerTurns.Turn first = network.turns.ask(self, () -> {});
             network.turns.ask(self, () -> {});
             WireClient staying = network.connect();
@@ -89,6 +90,6 @@ class AnswerTurnsTest {
 
     private void ask(String user, int number) {
         String name = user + "-" + number;
-        open.put(name, turns.ask(new CostAccount.Owner(user, InetAddress.getLoopbackAddress()), () -> begun.add(name)));
+        open.put(name, turns.ask(new Client.Owner(user, InetAddress.getLoopbackAddress()), () -> begun.add(name)));
     }
 }

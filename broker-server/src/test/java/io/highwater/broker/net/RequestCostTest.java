@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.api.Client;
 import io.highwater.broker.net.NetworkFixture.Call;
 import io.highwater.wire.frame.LimitException;
 import java.io.IOException;
@@ -50,7 +51,7 @@ class RequestCostTest {
 
     @Test
     void itsOrdinaryRequestsStillPass() throws Exception {
-        var self = new CostAccount.Owner("ANONYMOUS", InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
+        var self = new Client.Owner("ANONYMOUS", InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
         long half = NetworkFixture.COST_LIMIT_BYTES / 2;
         network.costs.take(self, half, half);
 
@@ -64,7 +65,7 @@ class RequestCostTest {
 
     @Test
     void aFollowerIsServedWhileClientsOfItsAddressHaveAllTheirRoom() throws Exception {
-        var self = new CostAccount.Owner("ANONYMOUS", InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
+        var self = new Client.Owner("ANONYMOUS", InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
         long most = NetworkFixture.COST_LIMIT_BYTES / 4 * 3;
         network.costs.take(self, most, 1);
         var fetch = new FetchRequestData();
@@ -102,7 +103,7 @@ class RequestCostTest {
     void eachFurtherClientGetsHalfOfWhatIsLeft() throws Exception {
         CostAccount account = new CostAccount(64 << 20);
         for (int i = 0, room = 32 << 20; i < 4; i++, room /= 2) {
-            var owner = new CostAccount.Owner("user-" + i, InetAddress.getLoopbackAddress());
+            var owner = new Client.Owner("user-" + i, InetAddress.getLoopbackAddress());
 
             account.take(owner, room, room);
 

@@ -55,8 +55,8 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
      */
     static final long LONGEST_WAIT_MS = 5_000;
 
-    /** For more topics, {@link LongAnswers} creates the response. */
-    private static final int FEW_TOPICS = 500;
+    /** For more topics or partitions, {@link LongAnswers} creates the response. */
+    private static final int FEW = 500;
 
     private static final int NULL_MEANS_ALL_FROM = 1;
     private static final int LISTENER_ERRORS_FROM = 6;
@@ -101,18 +101,34 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
     }
 
     private Future<@Nullable ApiMessage> whenServing(ApiRequest request, MetadataRequestData body) {
-        boolean all = wantsAll(request.version(), body);
-        int topics = all
-                ? services.controlPlane().image().topicNames().size()
-                : body.topics().size();
-        if (topics > FEW_TOPICS) {
-            return services.longAnswers().make(request, () -> answer(request, body));
-        }
-        List<String> opening = all ? List.of() : opening(request, body.topics());
+        boolean mayWait = !wantsAll(request.version(), body) && body.topics().size() <= FEW;
+        List<String> opening = mayWait ? opening(request, body.topics()) : List.of();
         return opening.isEmpty()
-                ? Future.succeededFuture(answer(request, body))
-                : after(leaderWait.untilServing(opening, LONGEST_WAIT_MS), request, () -> answer(request, body))
-                        .map(response -> response);
+                ? respond(request, body)
+                : after(leaderWait.untilServing(opening, LONGEST_WAIT_MS), request, () -> respond(request, body))
+                        .compose(response -> response);
+    }
+
+    private Future<@Nullable ApiMessage> respond(ApiRequest request, MetadataRequestData body) {
+        return isLarge(request.version(), body)
+                ? services.longAnswers().make(request, () -> answer(request, body))
+                : Future.succeededFuture(answer(request, body));
+    }
+
+    private boolean isLarge(short version, MetadataRequestData body) {
+        ClusterImage image = services.controlPlane().image();
+        if (wantsAll(version, body)) {
+            return image.topicNames().size() > FEW || image.partitionCount() > FEW;
+        }
+        long partitions = 0;
+        for (MetadataRequestTopic asked : body.topics()) {
+            TopicView topic = image.topic(asked.name(), asked.topicId());
+            partitions += topic == null ? 1 : topic.partitions().size();
+            if (partitions > FEW) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The topics with leaders on this broker that do not accept records yet. */

@@ -13,7 +13,9 @@ import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.access.AuthorizedOperations;
 import io.highwater.coordination.group.GroupCoordination;
+import io.highwater.wire.frame.PreEncodedMessage;
 import io.vertx.core.Future;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -64,6 +66,22 @@ class MetadataHandlerTest {
         assertThat(answer.topics())
                 .extracting(MetadataResponseTopic::name)
                 .containsExactlyInAnyOrder("orders", "headless", "elsewhere");
+    }
+
+    @Test
+    void aResponseWithManyPartitionsIsNotMadeOnTheEventLoop() {
+        controlPlane.image = ClusterImage.builder()
+                .broker(TestCluster.broker(1, false, "PLAINTEXT"))
+                .topic(TestCluster.topic("wide", 1_000, 1))
+                .build();
+
+        for (MetadataRequestData body : List.of(named("wide"), new MetadataRequestData().setTopics(null))) {
+            var response = handler(Map.of()).handle(Requests.request(ApiKeys.METADATA, 13, body), body);
+
+            assertThat(response.toCompletionStage())
+                    .succeedsWithin(Duration.ofMinutes(1))
+                    .isInstanceOf(PreEncodedMessage.class);
+        }
     }
 
     @Test
