@@ -5,6 +5,7 @@ import java.util.List;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.BeginQuorumEpochRequestData;
+import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.EndQuorumEpochRequestData;
 import org.apache.kafka.common.message.FetchSnapshotRequestData;
 import org.apache.kafka.common.message.UpdateRaftVoterRequestData;
@@ -23,6 +24,9 @@ final class QuorumRequestChecks {
      * request with the highest possible epoch would make further elections impossible.
      */
     static final int MAX_EPOCH_STEP = 1_000_000;
+
+    /** The library answers each unknown partition with a sentence, many times the size of the question. */
+    private static final int MAX_DESCRIBED = 100;
 
     private final int nodeId;
     private final ListenerName listener;
@@ -71,6 +75,13 @@ final class QuorumRequestChecks {
             end.topics().stream()
                     .flatMap(topic -> topic.partitions().stream())
                     .forEach(partition -> leader(partition.leaderId(), partition.leaderEpoch(), endpoints));
+        } else if (request instanceof DescribeQuorumRequestData describe
+                && describe.topics().stream()
+                                .mapToLong(topic -> topic.partitions().size())
+                                .sum()
+                        > MAX_DESCRIBED) {
+            throw new InvalidRequestException(
+                    "the quorum has one partition, and a request may name at most " + MAX_DESCRIBED);
         } else if (request instanceof FetchSnapshotRequestData snapshot && snapshot.maxBytes() < 0) {
             throw new InvalidRequestException("a part of a snapshot cannot have " + snapshot.maxBytes() + " bytes");
         }
