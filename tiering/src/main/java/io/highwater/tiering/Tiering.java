@@ -16,6 +16,7 @@ import io.highwater.tiering.read.RemoteDamageException;
 import io.highwater.tiering.read.RemoteFetch;
 import io.highwater.tiering.read.RemoteReader;
 import io.highwater.tiering.read.RemoteRecords;
+import io.highwater.tiering.read.RemoteTimestamps;
 import io.highwater.tiering.read.TieredLog;
 import io.highwater.tiering.store.StorePlugins;
 import java.time.Instant;
@@ -51,7 +52,7 @@ public final class Tiering implements AutoCloseable {
     private final HangWatch hangs;
     private final ThreadPoolExecutor readers;
     private final RemoteReader reader;
-    private final ByteQuota fetchQuota;
+    private final RemoteTimestamps timestamps = new RemoteTimestamps();
     private final Workers rebuilds;
 
     Tiering(
@@ -69,8 +70,11 @@ public final class Tiering implements AutoCloseable {
         readers = Workers.pool(
                 "tiering-read", atStart.readerThreads(), new LinkedBlockingQueue<>(atStart.maxWaitingReads()));
         reader = new RemoteReader(
-                store, readers, atStart.cacheBytes(), () -> TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong()));
-        fetchQuota = new ByteQuota(() -> settings.get().fetchBytesPerSecond(), nanos);
+                store,
+                readers,
+                new ByteQuota(() -> settings.get().fetchBytesPerSecond(), nanos),
+                atStart.cacheBytes(),
+                () -> TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong()));
         rebuilds = new Workers("tiering-rebuild", atStart.metadataThreads());
     }
 
@@ -113,11 +117,7 @@ public final class Tiering implements AutoCloseable {
      */
     public CompletableFuture<Optional<RemoteRecords>> read(
             TopicIdPartition partition, PartitionLog log, RemoteFetch fetch) {
-        if (!fetchQuota.tryUse(0)) {
-            return CompletableFuture.completedFuture(Optional.empty());
-        }
-        return watched(partition, fetch.offset(), reader.read(tiered(partition, log), fetch))
-                .thenApply(read -> read.flatMap(this::withinQuota));
+        return watched(partition, fetch.offset(), reader.read(tiered(partition, log), fetch));
     }
 
     /**
@@ -132,6 +132,12 @@ public final class Tiering implements AutoCloseable {
                         reader.find(tiered(partition, log), timestampMs, endOffset)
                                 .orTimeout(timeoutMs, TimeUnit.MILLISECONDS))
                 .thenApply(found -> found.orElseThrow(() -> new ReplicaNotAvailableException("ask again")));
+    }
+
+    /** See {@link RemoteTimestamps#at}. */
+    public long timestampAt(TopicIdPartition partition, PartitionLog log, long offset) {
+        RemoteFetch fetch = new RemoteFetch(offset, log.localStartOffset(), 1, false, true);
+        return timestamps.at(partition, offset, () -> reader.read(tiered(partition, log), fetch));
     }
 
     /**
@@ -254,14 +260,6 @@ public final class Tiering implements AutoCloseable {
         Thread thread = Workers.threads("tiering-stop").newThread(mayHang);
         thread.start();
         return thread;
-    }
-
-    private Optional<RemoteRecords> withinQuota(RemoteRecords records) {
-        if (fetchQuota.tryUse(records.batches().remaining())) {
-            return Optional.of(records);
-        }
-        records.release().run();
-        return Optional.empty();
     }
 
     private List<ThreadPoolExecutor> pools() {

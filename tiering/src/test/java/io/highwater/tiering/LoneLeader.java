@@ -26,7 +26,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
 /** The only replica of a tiered partition, with a real log. Each segment has one record. */
-final class LoneLeader implements TieredReplica, BackgroundTasks, AutoCloseable {
+public final class LoneLeader implements TieredReplica, BackgroundTasks, AutoCloseable {
     /** The timestamp of all records. */
     static final long WRITTEN_MS = 1_700_000_000_000L;
 
@@ -37,7 +37,7 @@ final class LoneLeader implements TieredReplica, BackgroundTasks, AutoCloseable 
     private volatile long committedOffset;
 
     /** Unless the settings say otherwise, it keeps all records, and none on its disk that have a copy. */
-    LoneLeader(Path directory, Map<String, String> settings) throws IOException {
+    public LoneLeader(Path directory, Map<String, String> settings) throws IOException {
         Map<String, String> all = new HashMap<>(Map.of(
                 "remote.storage.enable", "true",
                 "retention.ms", "-1",
@@ -64,7 +64,7 @@ final class LoneLeader implements TieredReplica, BackgroundTasks, AutoCloseable 
     }
 
     /** Appends, seals and commits that many segments. */
-    synchronized void write(int segments) throws IOException {
+    public synchronized void write(int segments) throws IOException {
         for (int i = 0; i < segments; i++) {
             var records = new BatchValidator().validate(batch(), log.settings(), AppendOrigin.CLIENT, WRITTEN_MS);
             assertThat(log.append(records, AppendOrigin.CLIENT, 0, WRITTEN_MS).error())

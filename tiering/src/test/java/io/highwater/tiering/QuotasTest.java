@@ -59,15 +59,16 @@ class QuotasTest {
     }
 
     @Test
-    void aReaderAboveTheQuotaGetsNothingAndCausesNoCall(@TempDir Path directory) throws Exception {
+    void aReaderAboveTheQuotaGetsOnlyWhatIsDownloadedAlready(@TempDir Path directory) throws Exception {
         try (RunningTiering broker = new RunningTiering(directory)) {
             broker.fetchBytesPerSecond = 1;
             broker.writeToStore(2);
             assertThat(broker.bytesAt(1)).isEqualTo(SEGMENT_BYTES);
             long calls = broker.tiering.total().requests(Activity.FETCH);
 
-            broker.advance(Duration.ofSeconds(SEGMENT_BYTES - 2));
-            assertThat(broker.bytesAt(1)).isZero();
+            broker.advance(Duration.ofSeconds(30));
+            assertThat(broker.bytesAt(1)).isEqualTo(SEGMENT_BYTES);
+            broker.advance(Duration.ofSeconds(SEGMENT_BYTES - 32));
             assertThat(broker.bytesAt(0)).isZero();
             assertThat(broker.tiering.total().requests(Activity.FETCH)).isEqualTo(calls);
 

@@ -58,7 +58,7 @@ final class RunningTiering implements TieringHost, AutoCloseable {
     }
 
     CompletableFuture<Optional<RemoteRecords>> read(long offset) {
-        return tiering.read(leader.id(), leader.log(), new RemoteFetch(offset, offset + 1, 1 << 20, false));
+        return tiering.read(leader.id(), leader.log(), new RemoteFetch(offset, offset + 1, 1 << 20, false, false));
     }
 
     /** The bytes that a read gives; 0 if the reader has to ask again. */

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +19,10 @@ public interface RemoteLogs extends RoleListener {
     /**
      * Records of the store, and the aborted transactions among them if the reader has asked for those.
      *
+     * @param onTaken to be told, at most once and before the release, how many of the first bytes the reader has got
      * @param release to be called when the batches are needed no more
      */
-    record Records(ByteBuffer batches, @Nullable List<AbortedTxn> aborted, Runnable release) {}
+    record Records(ByteBuffer batches, @Nullable List<AbortedTxn> aborted, IntConsumer onTaken, Runnable release) {}
 
     /** Why a broker without a store keeps its replicas of a tiered topic offline, and what to do. */
     static String storeIsMissingFor(String topic) {
@@ -38,9 +40,13 @@ public interface RemoteLogs extends RoleListener {
     @Override
     default void onRoleChanged(Partition partition) {}
 
-    /** Batches below {@code upperBound}. Empty if the reader has to ask again; fails if the store does. */
+    /**
+     * Batches below {@code upperBound}. Empty if the reader has to ask again; fails if the store does.
+     *
+     * @param isOptional whether the reader waits for another partition too, so that a download can be put off
+     */
     default CompletableFuture<Optional<Records>> read(
-            TopicIdPartition id, PartitionLog log, FetchSpec spec, long upperBound) {
+            TopicIdPartition id, PartitionLog log, FetchSpec spec, long upperBound, boolean isOptional) {
         return CompletableFuture.completedFuture(Optional.empty());
     }
 
@@ -52,6 +58,11 @@ public interface RemoteLogs extends RoleListener {
     default CompletableFuture<OffsetOutcome> find(
             TopicIdPartition id, PartitionLog log, long timestampMs, long endOffset, int timeoutMs) {
         return CompletableFuture.completedFuture(OffsetOutcome.NOTHING);
+    }
+
+    /** The timestamp of the remote batch with an offset; -1 until a later call finds it downloaded. */
+    default long timestampAt(TopicIdPartition id, PartitionLog log, long offset) {
+        return -1;
     }
 
     /** The end of the newest segment that was copied, even if it is deleted by now; 0 if none is known. */

@@ -37,11 +37,11 @@ public final class RemotePart {
         this.remote = remote;
     }
 
-    /** Begins a read whose outcome {@link FetchOutcome#isRemote}. */
-    public RemoteRead read(FetchSpec spec) {
+    /** Begins a read whose outcome {@link FetchOutcome#isRemote}. See {@link RemoteLogs#read}. */
+    public RemoteRead read(FetchSpec spec, boolean isOptional) {
         // A follower may lack the marker that ends a remote transaction.
         long upperBound = Math.min(log.localStartOffset(), reads.bound(spec.isolation()));
-        return new RemoteRead(spec.fetchOffset(), reads, remote.read(id, log, spec, upperBound));
+        return new RemoteRead(spec.fetchOffset(), reads, remote.read(id, log, spec, upperBound, isOptional));
     }
 
     /**
@@ -55,17 +55,37 @@ public final class RemotePart {
         if (offset < log.logStartOffset() || offset >= localStart) {
             return null;
         }
-        FetchSpec spec = new FetchSpec(offset, maxBytes, true, -1, -1, Isolation.HIGH_WATERMARK, true, null);
-        CompletableFuture<Optional<MemoryRecords>> copy = remote.read(id, log, spec, localStart)
-                .thenApply(read -> read.map(RemotePart::copyOf))
-                .exceptionally(reported -> Optional.empty());
-        return copy.getNow(Optional.empty())
+        return copy(offset, maxBytes, localStart)
+                .exceptionally(reported -> Optional.empty())
+                .getNow(Optional.empty())
                 .orElseThrow(() ->
                         new ReplicaNotAvailableException("offset " + offset + " is awaited from the remote store"));
     }
 
+    /**
+     * A copy of batches of the store, also of those that the disk has too. Empty if the reader has to ask again; fails if
+     * the store does.
+     */
+    public CompletableFuture<Optional<MemoryRecords>> copy(long offset, int maxBytes, long upperBound) {
+        FetchSpec spec = new FetchSpec(offset, maxBytes, true, -1, -1, Isolation.HIGH_WATERMARK, true, null);
+        return remote.read(id, log, spec, upperBound, false).thenApply(read -> read.map(RemotePart::copyOf));
+    }
+
+    /**
+     * As {@link PartitionReads#timestampAt}, also for a remote offset. That never waits: its timestamp is -1 until a later
+     * call finds it downloaded.
+     */
+    public long timestampAt(long offset) {
+        long localStart = log.localStartOffset();
+        if (offset < log.logStartOffset() || offset >= localStart) {
+            return reads.timestampAt(offset);
+        }
+        return remote.timestampAt(id, log, offset);
+    }
+
     private static MemoryRecords copyOf(RemoteLogs.Records records) {
         try {
+            records.onTaken().accept(records.batches().remaining());
             return MemoryRecords.readableRecords(
                     ByteBuffer.allocate(records.batches().remaining())
                             .put(records.batches().duplicate())

@@ -16,6 +16,8 @@ public final class RemoteRead {
 
     /** The reader until it closes this, and the slices that are not released. */
     private final AtomicInteger users = new AtomicInteger(1);
+    /** Of the last outcome, unless the reader has said otherwise. */
+    private volatile int takenBytes;
 
     RemoteRead(long offset, PartitionReads reads, CompletableFuture<Optional<RemoteLogs.Records>> result) {
         this.offset = offset;
@@ -62,6 +64,7 @@ public final class RemoteRead {
         int firstBytes = batches.hasRemaining() ? BatchHeader.sizeInBytes(batches, 0) : 0;
         int maxBytes = spec.minOneBatch() ? Math.max(firstBytes, spec.maxBytes()) : spec.maxBytes();
         int sizeBytes = firstBytes > maxBytes ? 0 : Math.min(batches.remaining(), maxBytes);
+        takenBytes = sizeBytes;
         if (sizeBytes == 0) {
             return reads.withWatermarks(Errors.NONE, LogSlice.empty(offset, -1, -1), records.aborted());
         }
@@ -70,8 +73,16 @@ public final class RemoteRead {
                 Errors.NONE, LogSlice.of(offset, batches.slice(0, sizeBytes), this::leave), records.aborted());
     }
 
+    /** The reader uses only so many of the first bytes of the last outcome, and comes back for the rest. */
+    public void onTaken(int sizeBytes) {
+        takenBytes = sizeBytes;
+    }
+
     /** Once, after the last {@link #outcome}. Their slices stay valid until they are released. */
     public void close() {
+        if (takenBytes > 0) {
+            result.join().orElseThrow().onTaken().accept(takenBytes);
+        }
         leave();
     }
 

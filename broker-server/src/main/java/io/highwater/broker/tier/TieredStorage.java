@@ -126,12 +126,16 @@ public final class TieredStorage implements RemoteLogs {
 
     @Override
     public CompletableFuture<Optional<Records>> read(
-            TopicIdPartition id, PartitionLog log, FetchSpec spec, long upperBound) {
+            TopicIdPartition id, PartitionLog log, FetchSpec spec, long upperBound, boolean isOptional) {
         RemoteFetch fetch = new RemoteFetch(
-                spec.fetchOffset(), upperBound, spec.maxBytes(), spec.isolation() == Isolation.LAST_STABLE_OFFSET);
+                spec.fetchOffset(),
+                upperBound,
+                spec.maxBytes(),
+                spec.isolation() == Isolation.LAST_STABLE_OFFSET,
+                isOptional);
         return tiering.read(id, log, fetch)
-                .thenApply(read ->
-                        read.map(records -> new Records(records.batches(), records.aborted(), records.release())));
+                .thenApply(read -> read.map(records ->
+                        new Records(records.batches(), records.aborted(), records.onTaken(), records.release())));
     }
 
     @Override
@@ -146,6 +150,11 @@ public final class TieredStorage implements RemoteLogs {
                         failure.getCause() instanceof TimeoutException
                                 ? Errors.REQUEST_TIMED_OUT
                                 : Errors.forException(failure)));
+    }
+
+    @Override
+    public long timestampAt(TopicIdPartition id, PartitionLog log, long offset) {
+        return tiering.timestampAt(id, log, offset);
     }
 
     @Override

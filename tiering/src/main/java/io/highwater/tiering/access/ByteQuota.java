@@ -28,7 +28,12 @@ public final class ByteQuota {
         if (debtBytes > 0) {
             return false;
         }
-        debtBytes += (double) bytes;
+        use(bytes);
         return true;
+    }
+
+    /** Counts bytes whose size was not known before. */
+    public synchronized void use(long bytes) {
+        debtBytes += (double) bytes;
     }
 }

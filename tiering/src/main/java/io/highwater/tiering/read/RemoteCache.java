@@ -1,21 +1,26 @@
 package io.highwater.tiering.read;
 
 import java.io.IOException;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was read from the store, and what is being read. The least recently used goes first: a cache that favours the
- * frequently used would drop what was read ahead. A value is freed when it has gone and no {@link Lease} has it. Any thread.
+ * What was read from the store, and what is being read. A value that a reader has yet to take is <em>awaited</em>, and goes
+ * only after all others; otherwise the least recently used goes first. A value is freed when it has gone and no
+ * {@link Lease} has it. Any thread.
  */
 final class RemoteCache {
     /** A failed read is not repeated sooner. */
@@ -27,7 +32,9 @@ final class RemoteCache {
     /** A read that takes longer gets no more waiters: they would pile up for as long as the store hangs. */
     static final long LATE_MS = 30_000;
 
-    /** A read that takes longer is made again, in case only this call hangs. */
+    /** A value that nobody has asked for in this time is no longer awaited, if its room is needed. */
+    static final long ABANDONED_MS = 20_000;
+    /** A read that takes longer is made again, with twice the time, in case only this call hangs. */
     static final long LOST_MS = 120_000;
 
     /** Counted for each entry, besides its value. */
@@ -36,11 +43,15 @@ final class RemoteCache {
     private final long maxBytes;
     private final Executor readers;
     private final LongSupplier monotonicMs;
-    private final Map<Object, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+    /** In the order of their last use. */
+    private final Map<Object, Entry> entries = new LinkedHashMap<>();
+
     private long sizeBytes;
 
-    /** Of the entries that were read ahead, and have not been asked for. */
-    private long aheadBytes;
+    /** In the order of their last use. */
+    private final Set<Entry> awaited = new LinkedHashSet<>();
+
+    private long awaitedBytes;
 
     /** Something that the cache can hold. */
     interface Value {
@@ -56,7 +67,7 @@ final class RemoteCache {
     }
 
     /** Keeps a value from being freed. */
-    static final class Lease<V extends Value> {
+    final class Lease<V extends Value> {
         private final Entry entry;
         private final Class<V> type;
         private final AtomicBoolean released = new AtomicBoolean();
@@ -70,6 +81,13 @@ final class RemoteCache {
             return entry.value.thenApply(type::cast);
         }
 
+        /** A reader has taken some of it, and will come back if there is a rest. */
+        void onTaken(boolean hasRest) {
+            synchronized (RemoteCache.this) {
+                setAwaited(entry, hasRest ? entry.sizeBytes : 0);
+            }
+        }
+
         /** May be called more than once. */
         void release() {
             if (!released.getAndSet(true)) {
@@ -81,9 +99,12 @@ final class RemoteCache {
     private static final class Entry {
         final CompletableFuture<Value> value = new CompletableFuture<>();
         long sizeBytes = ENTRY_BYTES;
-        long aheadBytes;
+        long awaitedBytes;
+        boolean isCached;
+        long lostAfterMs = LOST_MS;
         long addedMs;
         long usedMs;
+        boolean isLoaded;
         long loadedMs;
 
         /** The cache, while it has the entry, and the leases. */
@@ -106,9 +127,14 @@ final class RemoteCache {
     /** Never waits. Fails with {@link RejectedExecutionException} if too many reads are waiting, or this one is late. */
     synchronized <V extends Value> Lease<V> lease(Object key, Class<V> type, Loader<V> loader) {
         Entry entry = usable(key);
-        entry = entry == null ? load(key, loader) : entry;
-        aheadBytes -= entry.aheadBytes;
-        entry.aheadBytes = 0;
+        if (entry == null) {
+            entry = load(key, loader);
+        } else if (isLoadingFor(entry, entry.lostAfterMs)) {
+            Entry lost = entry;
+            remove(key);
+            entry = load(key, loader);
+            entry.lostAfterMs = 2 * lost.lostAfterMs;
+        }
         if (isLoadingFor(entry, LATE_MS)) {
             entry = new Entry();
             entry.value.completeExceptionally(
@@ -138,26 +164,57 @@ final class RemoteCache {
             if (!entries.containsKey(key)) {
                 Entry entry = add(key);
                 entry.value.complete(value);
-                onLoaded(key, entry, value.sizeBytes());
+                onLoaded(entry, value.sizeBytes());
             }
         }
         return value;
     }
 
-    /** Loads a value that a reader will want soon; false if half of the cache has such values already. */
-    synchronized boolean readAhead(Object key, long expectedBytes, Loader<?> loader) {
-        if (entries.containsKey(key)) {
+    /** Whether {@link #lease} would begin no new read. */
+    synchronized boolean has(Object key) {
+        Entry entry = entries.get(key);
+        return entry != null && !isRetryDue(entry);
+    }
+
+    /**
+     * Begins a read whose value is awaited, unless it is there already.
+     *
+     * @param share of the cache that all awaited values may then have; 1 for any
+     * @param quota is asked last, for a read that would begin
+     * @return whether it is there or has begun
+     */
+    synchronized boolean request(
+            Object key, long expectedBytes, double share, BooleanSupplier quota, Loader<?> loader) {
+        if (usable(key) != null) {
             return true;
         }
-        if (aheadBytes + expectedBytes > maxBytes / 2) {
+        if ((share < 1 && !hasRoom(expectedBytes, (long) (share * (double) maxBytes))) || !quota.getAsBoolean()) {
             return false;
         }
         Entry entry = load(key, loader);
-        if (entries.containsKey(key)) {
-            entry.aheadBytes = expectedBytes;
-            aheadBytes += expectedBytes;
+        setAwaited(entry, expectedBytes);
+        return entry.isCached;
+    }
+
+    private boolean hasRoom(long moreBytes, long limitBytes) {
+        long nowMs = monotonicMs.getAsLong();
+        while (awaitedBytes + moreBytes > limitBytes) {
+            if (awaited.isEmpty() || nowMs - awaited.iterator().next().usedMs < ABANDONED_MS) {
+                return false;
+            }
+            setAwaited(awaited.iterator().next(), 0);
         }
         return true;
+    }
+
+    private synchronized void setAwaited(Entry entry, long bytes) {
+        awaited.remove(entry);
+        awaitedBytes -= entry.awaitedBytes;
+        entry.awaitedBytes = entry.isCached ? bytes : 0;
+        awaitedBytes += entry.awaitedBytes;
+        if (entry.awaitedBytes > 0) {
+            awaited.add(entry);
+        }
     }
 
     synchronized void dropIdle() {
@@ -170,20 +227,22 @@ final class RemoteCache {
     }
 
     private @Nullable Entry usable(Object key) {
-        long nowMs = monotonicMs.getAsLong();
         Entry entry = entries.get(key);
-        if (entry != null && entry.value.isCompletedExceptionally() && nowMs - entry.loadedMs >= RETRY_MS) {
-            remove(key);
-            return null;
-        }
-        if (entry != null && isLoadingFor(entry, LOST_MS)) {
+        if (entry != null && isRetryDue(entry)) {
             remove(key);
             return null;
         }
         if (entry != null) {
-            entry.usedMs = nowMs;
+            entry.usedMs = monotonicMs.getAsLong();
+            entries.remove(key);
+            entries.put(key, entry);
+            setAwaited(entry, entry.awaitedBytes);
         }
         return entry;
+    }
+
+    private boolean isRetryDue(Entry entry) {
+        return entry.value.isCompletedExceptionally() && monotonicMs.getAsLong() - entry.loadedMs >= RETRY_MS;
     }
 
     private boolean isLoadingFor(Entry entry, long ms) {
@@ -194,6 +253,7 @@ final class RemoteCache {
         Entry entry = new Entry();
         entry.addedMs = monotonicMs.getAsLong();
         entry.usedMs = entry.addedMs;
+        entry.isCached = true;
         entries.put(key, entry);
         sizeBytes += entry.sizeBytes;
         return entry;
@@ -205,10 +265,10 @@ final class RemoteCache {
             readers.execute(() -> {
                 try {
                     Value value = loader.load();
-                    onLoaded(key, entry, value.sizeBytes());
+                    onLoaded(entry, value.sizeBytes());
                     entry.value.complete(value);
                 } catch (IOException | RuntimeException | OutOfMemoryError e) {
-                    onLoaded(key, entry, 0);
+                    onLoaded(entry, 0);
                     entry.value.completeExceptionally(e);
                 }
             });
@@ -219,12 +279,29 @@ final class RemoteCache {
         return entry;
     }
 
-    private synchronized void onLoaded(Object key, Entry entry, long valueBytes) {
+    private synchronized void onLoaded(Entry entry, long valueBytes) {
+        entry.isLoaded = true;
         entry.loadedMs = monotonicMs.getAsLong();
-        if (entries.get(key) == entry) {
-            entry.sizeBytes += valueBytes;
-            sizeBytes += valueBytes;
-            dropWhile(oldest -> sizeBytes > maxBytes && oldest != entry);
+        if (!entry.isCached) {
+            return;
+        }
+        entry.sizeBytes += valueBytes;
+        sizeBytes += valueBytes;
+        if (valueBytes == 0) {
+            setAwaited(entry, 0);
+        }
+        dropWhileFull(other -> other != entry && other.awaitedBytes == 0 && other.isLoaded);
+        dropWhileFull(other -> other != entry && other.isLoaded);
+    }
+
+    private void dropWhileFull(Predicate<Entry> mayGo) {
+        for (Iterator<Entry> oldestFirst = entries.values().iterator();
+                sizeBytes > maxBytes && oldestFirst.hasNext(); ) {
+            Entry entry = oldestFirst.next();
+            if (mayGo.test(entry)) {
+                oldestFirst.remove();
+                onRemoved(entry);
+            }
         }
     }
 
@@ -239,9 +316,13 @@ final class RemoteCache {
     }
 
     private void remove(Object key) {
-        Entry entry = Objects.requireNonNull(entries.remove(key));
+        onRemoved(Objects.requireNonNull(entries.remove(key)));
+    }
+
+    private void onRemoved(Entry entry) {
+        entry.isCached = false;
         sizeBytes -= entry.sizeBytes;
-        aheadBytes -= entry.aheadBytes;
+        setAwaited(entry, 0);
         entry.leave();
     }
 }

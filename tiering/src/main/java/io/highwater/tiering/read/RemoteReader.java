@@ -1,10 +1,13 @@
 package io.highwater.tiering.read;
 
 import io.highwater.storage.segment.AbortedTxn;
+import io.highwater.storage.segment.BatchHeader;
 import io.highwater.storage.segment.TimestampedOffset;
 import io.highwater.tiering.access.Activity;
+import io.highwater.tiering.access.ByteQuota;
 import io.highwater.tiering.access.RemoteStore;
 import io.highwater.tiering.plan.Span;
+import io.highwater.tiering.read.RangeDownloads.Demand;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -14,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.TimestampType;
@@ -24,20 +28,19 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType
 
 /** Reads for consumers. No call waits, and what is in the cache is returned at once. Any thread. */
 public final class RemoteReader {
-    /** Ranges that are read ahead of a consumer. */
-    private static final int AHEAD = 4;
+    /** Indexes have this part of the cache for themselves, so that records never push them out. */
+    private static final int INDEX_PART = 8;
 
-    /** Smaller ranges cost S3 more CPU and time. With a small cache they are smaller all the same. */
-    private static final int MAX_RANGE_BYTES = (4 << 20) - Long.BYTES;
-
-    private static final int MIN_RANGE_BYTES = 256 << 10;
-    private static final int RANGES_IN_CACHE = 32;
+    private static final RejectedExecutionException NO_ROOM =
+            new RejectedExecutionException("the cache or the quota has no room for another read now");
 
     private final RemoteStore store;
     private final ThreadPoolExecutor readers;
-    private final RemoteCache cache;
-    private final RangeBuffers buffers;
-    private final int rangeBytes;
+    private final ByteQuota quota;
+    private final RemoteCache indexes;
+    private final RemoteCache ranges;
+    private final RangeDownloads downloads;
+    private final ReaderSpeeds speeds;
 
     /** What is cached: of a segment, or of its range at a position. */
     private record Key(Uuid segmentId, Class<?> type, int position) {
@@ -48,14 +51,21 @@ public final class RemoteReader {
         }
     }
 
-    /** @param readers with a bounded queue */
-    public RemoteReader(RemoteStore store, ThreadPoolExecutor readers, long cacheBytes, LongSupplier monotonicMs) {
+    /**
+     * Reads nothing yet.
+     *
+     * @param readers with a bounded queue
+     * @param quota for what is downloaded
+     */
+    public RemoteReader(
+            RemoteStore store, ThreadPoolExecutor readers, ByteQuota quota, long cacheBytes, LongSupplier monotonicMs) {
         this.store = store;
         this.readers = readers;
-        this.rangeBytes = (int) Math.max(MIN_RANGE_BYTES, Math.min(MAX_RANGE_BYTES, cacheBytes / RANGES_IN_CACHE));
-        this.cache = new RemoteCache(cacheBytes, readers, monotonicMs);
-        // A quarter more, for the ranges that are being read and those that are still being sent.
-        this.buffers = new RangeBuffers(rangeBytes + Long.BYTES, cacheBytes + cacheBytes / 4);
+        this.quota = quota;
+        indexes = new RemoteCache(cacheBytes / INDEX_PART, readers, monotonicMs);
+        ranges = new RemoteCache(cacheBytes - cacheBytes / INDEX_PART, readers, monotonicMs);
+        downloads = new RangeDownloads(store, readers, quota, ranges, cacheBytes);
+        speeds = new ReaderSpeeds(monotonicMs);
     }
 
     /**
@@ -81,8 +91,7 @@ public final class RemoteReader {
             readers.execute(() -> {
                 try {
                     if (!found.isDone()) { // else the caller has given up
-                        found.complete(
-                                new TimestampSearch(store, buffers, log, timestampMs, rangeBytes).below(endOffset));
+                        found.complete(downloads.search(log, timestampMs).below(endOffset));
                     }
                 } catch (IOException | RuntimeException | OutOfMemoryError e) {
                     found.completeExceptionally(e);
@@ -96,28 +105,37 @@ public final class RemoteReader {
 
     /** Frees what nobody has asked for in a while. */
     public void dropIdle() {
-        cache.dropIdle();
+        indexes.dropIdle();
+        ranges.dropIdle();
     }
 
     /** Bytes in the cache. */
     public long cachedBytes() {
-        return cache.sizeBytes();
+        return indexes.sizeBytes() + ranges.sizeBytes();
     }
 
     private CompletableFuture<RemoteRecords> read(
             TieredLog log, RemoteFetch fetch, Span span, RangeIndex index, int position) {
         RemoteLogSegmentMetadata segment = span.segment();
+        Demand demand = new Demand(fetch.maxBytes(), speeds.recentBytes(segment.topicIdPartition(), fetch.offset()));
         RemoteCache.Lease<Range> lease =
-                cache.lease(new Key(segment, Range.class, position), Range.class, loader(segment, index, position));
+                downloads.lease(segment, index, position, fetch.maxBytes(), fetch.isOptional());
+        if (lease == null) {
+            return CompletableFuture.failedFuture(NO_ROOM);
+        }
         CompletableFuture<RemoteRecords> read = lease.value().thenCompose(range -> {
             if (index.overlaps(range)) {
-                return CompletableFuture.failedFuture(new RemoteDamageException(RemoteStore.nameOf(segment)
-                        + " is damaged behind byte " + position + ": a batch begins at offset " + range.startOffset()));
+                lease.onTaken(false);
+                return CompletableFuture.failedFuture(
+                        new RemoteDamageException(RemoteStore.nameOf(segment) + " is damaged behind byte "
+                                + range.position() + ": a batch begins at offset " + range.startOffset()));
             }
+            index.onRead(range);
             if (range.endOffset() > fetch.offset()) {
-                readAhead(log, span, index, range.endPosition());
-                return records(log, fetch, span, range, lease::release);
+                readAhead(log, span, index, range.endPosition(), demand);
+                return records(log, fetch, span, range, lease);
             }
+            lease.onTaken(false);
             int next = range.endPosition();
             lease.release();
             if (next < segment.segmentSizeInBytes()) {
@@ -154,26 +172,37 @@ public final class RemoteReader {
                     false,
                     false);
         }
-        return new RemoteRecords(batch.flip(), fetch.withAborted() ? List.of() : null, () -> {});
+        return new RemoteRecords(batch.flip(), fetch.withAborted() ? List.of() : null, bytes -> {}, () -> {});
     }
 
     private CompletableFuture<RemoteRecords> records(
-            TieredLog log, RemoteFetch fetch, Span span, Range range, Runnable release) {
+            TieredLog log, RemoteFetch fetch, Span span, Range range, RemoteCache.Lease<Range> lease) {
         long end = Math.min(fetch.upperBound(), Math.min(range.endOffset(), span.endOffset()));
         ByteBuffer batches = range.slice(fetch.offset(), end, fetch.maxBytes());
+        IntConsumer onTaken = bytes -> {
+            long next = fetch.offset();
+            for (int at = 0;
+                    at < batches.limit() && at + BatchHeader.sizeInBytes(batches, at) <= bytes;
+                    at += BatchHeader.sizeInBytes(batches, at)) {
+                next = BatchHeader.lastOffset(batches, at) + 1;
+            }
+            lease.onTaken(next < end);
+            speeds.onTaken(span.segment().topicIdPartition(), fetch.offset(), next, bytes);
+        };
         if (!fetch.withAborted()) {
-            return CompletableFuture.completedFuture(new RemoteRecords(batches, null, release));
+            return CompletableFuture.completedFuture(new RemoteRecords(batches, null, onTaken, lease::release));
         }
         // The bounds are part of the key: they change when an earlier segment is deleted, or a transaction ends.
         long start = Math.max(range.startOffset(), span.startOffset());
         Object key = List.of(new Key(span.segment(), Aborts.class, range.position()), start, end);
-        return cache.get(key, Aborts.class, () -> aborts(log, start, end))
+        return indexes.get(key, Aborts.class, () -> aborts(log, start, end))
                 .thenApply(aborts -> new RemoteRecords(
                         batches,
                         aborts.list().stream()
                                 .filter(txn -> txn.lastOffset() >= fetch.offset())
                                 .toList(),
-                        release));
+                        onTaken,
+                        lease::release));
     }
 
     /** They are below the last stable offset, so the result does not change. */
@@ -181,7 +210,7 @@ public final class RemoteReader {
         List<AbortedTxn> found = new ArrayList<>();
         for (Span span : log.remote().withAbortsFrom(start)) {
             Key key = new Key(span.segment(), Aborts.class, Key.WHOLE);
-            if (cache.getNow(key, Aborts.class, () -> Aborts.read(store, span.segment()))
+            if (indexes.getNow(key, Aborts.class, () -> Aborts.read(store, span.segment()))
                     .collect(span, start, end, found)) {
                 return new Aborts(found);
             }
@@ -199,46 +228,25 @@ public final class RemoteReader {
         return new Aborts(found);
     }
 
-    private void readAhead(TieredLog log, Span span, RangeIndex index, int from) {
-        int left = readAhead(span.segment(), index, from, AHEAD);
+    private void readAhead(TieredLog log, Span span, RangeIndex index, int from, Demand demand) {
+        long left = downloads.readAhead(span.segment(), index, from, demand, downloads.bytesAhead(demand));
         Span next = left > 0 && span.endOffset() < log.local().localStartOffset() ? log.spanAt(span.endOffset()) : null;
-        if (next != null) {
+        if (next != null && next.segment().segmentSizeInBytes() > 0) {
             var unused = indexOf(next.segment())
-                    .thenAccept(its -> readAhead(next.segment(), its, its.positionBefore(next.startOffset()), left));
+                    .thenAccept(its -> downloads.readAhead(
+                            next.segment(), its, its.positionBefore(next.startOffset()), demand, left));
         }
-    }
-
-    /** Returns how many ranges were left at the end of the segment. */
-    private int readAhead(RemoteLogSegmentMetadata segment, RangeIndex index, int from, int ranges) {
-        int left = ranges;
-        for (int position = from; position < segment.segmentSizeInBytes(); position = index.endOf(position)) {
-            // Half of the queue is for reads that somebody waits for.
-            boolean hasRoom = readers.getQueue().size() < readers.getQueue().remainingCapacity();
-            if (left-- == 0
-                    || !hasRoom
-                    || !cache.readAhead(
-                            new Key(segment, Range.class, position),
-                            buffers.capacityFor(index.sizeAt(position)),
-                            loader(segment, index, position))
-                    || index.endOf(position) < 0) {
-                return 0;
-            }
-        }
-        return left;
     }
 
     private CompletableFuture<RangeIndex> indexOf(RemoteLogSegmentMetadata segment) {
-        return cache.get(
-                new Key(segment, RangeIndex.class, Key.WHOLE),
-                RangeIndex.class,
-                () -> new RangeIndex(segment, store.index(Activity.FETCH, segment, IndexType.OFFSET), rangeBytes));
-    }
-
-    private RemoteCache.Loader<Range> loader(RemoteLogSegmentMetadata segment, RangeIndex index, int position) {
-        return () -> {
-            Range range = Range.read(store, buffers, segment, position, index.sizeAt(position));
-            index.onRead(range);
-            return range;
-        };
+        Key key = new Key(segment, RangeIndex.class, Key.WHOLE);
+        if (!indexes.has(key) && !quota.tryUse(0)) {
+            return CompletableFuture.failedFuture(NO_ROOM);
+        }
+        return indexes.get(key, RangeIndex.class, () -> {
+            ByteBuffer offsetIndex = store.index(Activity.FETCH, segment, IndexType.OFFSET);
+            quota.use(offsetIndex.remaining());
+            return new RangeIndex(segment, offsetIndex);
+        });
     }
 }

@@ -3,6 +3,7 @@ package io.highwater.tiering.read;
 import io.highwater.storage.segment.AbortedTxn;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param batches whole ones
  * @param aborted the transactions to skip; null unless they were asked for
+ * @param onTaken to be told, at most once and before the release, how many of the first bytes the reader has got
  * @param release to be called when the batches are needed no more; their memory is then used again
  */
-public record RemoteRecords(ByteBuffer batches, @Nullable List<AbortedTxn> aborted, Runnable release) {}
+public record RemoteRecords(
+        ByteBuffer batches, @Nullable List<AbortedTxn> aborted, IntConsumer onTaken, Runnable release) {}

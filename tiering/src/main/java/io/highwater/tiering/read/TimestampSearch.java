@@ -35,10 +35,15 @@ record TimestampSearch(RemoteStore store, RangeBuffers buffers, TieredLog log, l
 
     private @Nullable TimestampedOffset within(Span span, long startOffset) throws IOException {
         RemoteLogSegmentMetadata segment = span.segment();
-        RangeIndex index = new RangeIndex(segment, store.index(Activity.FETCH, segment, IndexType.OFFSET), rangeBytes);
+        RangeIndex index = new RangeIndex(segment, store.index(Activity.FETCH, segment, IndexType.OFFSET));
         int position = index.positionBefore(Math.max(startOffset, lastEarlierOffset(segment)));
         while (position < segment.segmentSizeInBytes()) {
-            Range range = Range.read(store, buffers, segment, position, index.sizeAt(position));
+            Range range = Range.read(
+                    store,
+                    buffers,
+                    segment,
+                    position,
+                    index.rangeAt(position, rangeBytes, none -> false).sizeBytes());
             try {
                 ByteBuffer batches = range.slice(startOffset, span.endOffset(), Integer.MAX_VALUE);
                 for (RecordBatch batch : MemoryRecords.readableRecords(batches).batches()) {

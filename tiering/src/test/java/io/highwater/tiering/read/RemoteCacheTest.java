@@ -58,7 +58,7 @@ class RemoteCacheTest {
         assertThat(freed).containsExactly("leased");
 
         waiting.clear();
-        cache.readAhead(3, 1, () -> new Named("dropped while loading", 1, freed));
+        cache.request(3, 1, 1, () -> true, () -> new Named("dropped while loading", 1, freed));
         nowMs += RemoteCache.IDLE_MS;
         cache.dropIdle();
         waiting.remove().run();
@@ -66,13 +66,35 @@ class RemoteCacheTest {
     }
 
     @Test
-    void readingAheadTakesAtMostHalfUntilSomebodyAsks() {
-        assertThat(cache.readAhead(1, 40_000, () -> new Bytes(40_000))).isTrue();
-        assertThat(cache.readAhead(2, 40_000, () -> new Bytes(40_000))).isFalse();
+    void awaitedValuesTakeOnlyTheirShareUntilTheyAreTakenOrAbandoned() {
+        assertThat(requestHalf(1)).isTrue();
         waiting.remove().run();
+        var lease = cache.lease(1, Bytes.class, () -> new Bytes(0));
+        lease.onTaken(true);
+        assertThat(requestHalf(2)).isFalse();
 
-        assertThat(cache.get(1, Bytes.class, () -> new Bytes(0))).isCompletedWithValue(new Bytes(40_000));
-        assertThat(cache.readAhead(2, 40_000, () -> new Bytes(40_000))).isTrue();
+        lease.onTaken(false);
+        assertThat(requestHalf(2)).isTrue();
+        assertThat(requestHalf(3)).isFalse();
+
+        nowMs += RemoteCache.ABANDONED_MS;
+        assertThat(requestHalf(3)).isTrue();
+    }
+
+    @Test
+    void anAwaitedValueOutlastsNewerOnes() {
+        assertThat(requestHalf(0)).isTrue();
+
+        for (int key = 1; key < 10; key++) {
+            var unused = cache.get(key, Bytes.class, () -> new Bytes(40_000));
+        }
+        waiting.forEach(Runnable::run);
+
+        assertThat(IntStream.range(0, 10).filter(cache::has)).containsExactly(0, 9);
+    }
+
+    private boolean requestHalf(int key) {
+        return cache.request(key, 40_000, 0.5, () -> true, () -> new Bytes(40_000));
     }
 
     @Test

@@ -30,7 +30,7 @@ final class RemoteReads {
     FetchOutcome read(int at, RemotePart partition, FetchSpec spec) {
         RemoteRead read = reads.get(at);
         if (read == null && (spec.maxBytes() > 0 || spec.minOneBatch()) && hasRoom()) {
-            read = partition.read(spec);
+            read = partition.read(spec, !holding.isEmpty());
             reads.put(at, read);
             holding.add(read);
         } else if (read == null) {

@@ -100,6 +100,7 @@ final class ShareFetchOperation {
     private boolean acquire(boolean mayBlock) {
         SecurityProtocol protocol = request.caller().securityProtocol();
         boolean plaintext = protocol == SecurityProtocol.PLAINTEXT || protocol == SecurityProtocol.SASL_PLAINTEXT;
+        boolean awaitsStore = false;
         for (SharePartitionRead read : reads) {
             if (records >= wanted.maxRecords() || (bytes > 0 && bytes >= maxBytes)) {
                 break;
@@ -109,6 +110,7 @@ final class ShareFetchOperation {
             }
             AcquireRequest rest = new AcquireRequest(
                     wanted.member(), (int) (wanted.maxRecords() - records), wanted.batchSize(), wanted.wholeBatches());
+            read.setOptional(awaitsStore || records > 0);
             try {
                 if (!read.acquire(rest, maxBytes - bytes, bytes == 0, plaintext, mayBlock)) {
                     return false;
@@ -126,6 +128,7 @@ final class ShareFetchOperation {
             }
             records += read.acquired().stream().mapToLong(AcquiredRange::size).sum();
             bytes += read.records().sizeInBytes();
+            awaitsStore |= read.awaitsStore();
         }
         return true;
     }

@@ -40,6 +40,11 @@ final class SharePartitionRead {
     /** A read from tiered storage that had no records yet. */
     private @Nullable RemoteRead awaited;
 
+    /** Whether it has them by now. Then it ends with the current attempt to acquire. */
+    private boolean hasRemoteRecords;
+    /** Whether the fetch waits for the store for another partition too. */
+    private boolean isOptional;
+
     private List<AcquiredRange> acquired = List.of();
     private BaseRecords records = MemoryRecords.EMPTY;
 
@@ -89,6 +94,7 @@ final class SharePartitionRead {
         LogSlice slice = outcome.slice();
         if (slice.isEmpty()) {
             onNothingRead(outcome);
+            endRemoteRead(0);
             return true;
         }
         try {
@@ -101,10 +107,28 @@ final class SharePartitionRead {
             take(wanted, outcome, plaintext);
             return true;
         } finally {
+            endRemoteRead(records.sizeInBytes());
             if (acquired.isEmpty()) {
                 slice.release();
             }
         }
+    }
+
+    private void endRemoteRead(int takenBytes) {
+        if (awaited != null && (hasRemoteRecords || takenBytes > 0)) {
+            awaited.onTaken(takenBytes);
+            stopAwaiting();
+        }
+    }
+
+    /** Whether it waits for a download. */
+    boolean awaitsStore() {
+        return awaited != null && !awaited.isInVain();
+    }
+
+    /** The fetch waits for the store for another partition, so that a download for this one can be put off. */
+    void setOptional(boolean optional) {
+        isOptional = optional;
     }
 
     private FetchOutcome fetch(Partition partition, FetchSpec spec) {
@@ -115,14 +139,10 @@ final class SharePartitionRead {
         if (!local.isRemote()) {
             return local;
         }
-        RemoteRead read = awaited != null ? awaited : partition.remote().read(spec);
+        RemoteRead read = awaited != null ? awaited : partition.remote().read(spec, isOptional);
         awaited = read;
-        boolean hasRecords = read.hasRecords();
-        FetchOutcome outcome = read.outcome(spec);
-        if (hasRecords) {
-            stopAwaiting();
-        }
-        return outcome;
+        hasRemoteRecords = read.hasRecords();
+        return read.outcome(spec);
     }
 
     /** Gives up the read from tiered storage, if there is one. To be called when the fetch ends. */

@@ -210,7 +210,7 @@ public final class BrokerStatus {
                         each.offset(),
                         highWatermark,
                         dated
-                                ? partition.reads().timestampAt(Math.max(each.offset(), partition.logStartOffset()))
+                                ? partition.remote().timestampAt(Math.max(each.offset(), partition.logStartOffset()))
                                 : -1));
             }
         }

@@ -120,7 +120,7 @@ public final class GroupLagSource implements GroupMetrics.View {
         return offset(
                 committed,
                 partition.highWatermark(),
-                () -> partition.reads().timestampAt(Math.max(committed.offset(), partition.logStartOffset())));
+                () -> partition.remote().timestampAt(Math.max(committed.offset(), partition.logStartOffset())));
     }
 
     private Offset offset(Committed committed, long highWatermark, LongSupplier timestampMs) {

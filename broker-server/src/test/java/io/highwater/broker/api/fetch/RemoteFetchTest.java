@@ -41,6 +41,7 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Records;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -63,14 +64,15 @@ class RemoteFetchTest {
     private record Read(
             long upperBound, CompletableFuture<Optional<RemoteLogs.Records>> result, AtomicInteger releases) {
         void deliver() {
-            result.complete(Optional.of(new RemoteLogs.Records(OLD.buffer(), null, releases::incrementAndGet)));
+            result.complete(
+                    Optional.of(new RemoteLogs.Records(OLD.buffer(), null, bytes -> {}, releases::incrementAndGet)));
         }
     }
 
     private final class Store implements RemoteLogs {
         @Override
         public CompletableFuture<Optional<Records>> read(
-                TopicIdPartition id, PartitionLog log, FetchSpec spec, long upperBound) {
+                TopicIdPartition id, PartitionLog log, FetchSpec spec, long upperBound, boolean isOptional) {
             Read read = new Read(upperBound, new CompletableFuture<>(), new AtomicInteger());
             reads.add(read);
             if (isCached) {

@@ -1,0 +1,44 @@
+package io.highwater.tiering.read;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.highwater.storage.segment.BatchHeader;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicIdPartition;
+
+/**
+ * The timestamps of remote offsets at which groups stand, for their lag in seconds. A group that stands still costs one
+ * small download; one that moves finds its batch among those that it has just read. No call waits. Any thread.
+ */
+public final class RemoteTimestamps {
+    private static final int MAX_OFFSETS = 10_000;
+    private static final long UNKNOWN = -1;
+
+    private final Cache<Place, Long> known = Caffeine.newBuilder()
+            .maximumSize(MAX_OFFSETS)
+            .executor(Runnable::run)
+            .build();
+
+    private record Place(TopicIdPartition partition, long offset) {}
+
+    /**
+     * The first timestamp of the batch with an offset; -1 until a later call finds it downloaded.
+     *
+     * @param read begins a read of that batch
+     */
+    public long at(TopicIdPartition partition, long offset, Supplier<CompletableFuture<RemoteRecords>> read) {
+        Place place = new Place(partition, offset);
+        if (known.getIfPresent(place) == null) {
+            // A failure is left to the consumers' reads, which report it.
+            var unused = read.get().thenAccept(records -> {
+                ByteBuffer batches = records.batches();
+                known.put(place, batches.hasRemaining() ? BatchHeader.firstTimestamp(batches, 0) : UNKNOWN);
+                records.release().run();
+            });
+        }
+        return Objects.requireNonNullElse(known.getIfPresent(place), UNKNOWN);
+    }
+}
