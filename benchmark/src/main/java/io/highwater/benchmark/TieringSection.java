@@ -5,6 +5,7 @@ import io.highwater.benchmark.load.NewReplicaLoad;
 import io.highwater.benchmark.load.RemoteHistory;
 import io.highwater.benchmark.load.RemoteReadLoad;
 import io.highwater.benchmark.load.S3ReadLoad;
+import io.highwater.benchmark.load.WideReadLoad;
 import io.highwater.benchmark.measure.Alternation;
 import io.highwater.benchmark.report.FigureRow;
 import java.util.List;
@@ -26,7 +27,7 @@ record TieringSection(double length, double size) {
                 "remote read",
                 new Alternation(1, 10 * length, 1, 15 * length),
                 cluster -> new RemoteReadLoad(cluster, segmentsPerTurn));
-        return new Section(NAME, 2, false, false, List.of(read, history(1), history(10)));
+        return new Section(NAME, 2, false, false, List.of(read, wide(1, 16), wide(8, 4), history(1), history(10)));
     }
 
     Section s3() {
@@ -36,6 +37,14 @@ record TieringSection(double length, double size) {
                 new Alternation(1, 20 * length, 1, 15 * length),
                 cluster -> new S3ReadLoad(cluster, segments(256)));
         return new Section(S3, 1, false, false, List.of(read));
+    }
+
+    private Scenario wide(int consumers, int partitionMib) {
+        return new Scenario(
+                "wide-" + consumers,
+                consumers + " × " + WideReadLoad.PARTITIONS + " partitions",
+                new Alternation(1, 10 * length, 2, 15 * length),
+                cluster -> new WideReadLoad(cluster, consumers, partitionMib * size));
     }
 
     private Scenario history(int gib) {

@@ -3,6 +3,7 @@ package io.highwater.itests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.testkit.HighwaterTestCluster;
+import io.highwater.tiering.store.StoreClaim;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -63,9 +64,19 @@ record TieredCluster(HighwaterTestCluster cluster, Path store) implements AutoCl
 
     /** Of partition 0. */
     long offset(String topic, OffsetSpec spec) throws Exception {
-        TopicPartition first = new TopicPartition(topic, 0);
-        return admin().listOffsets(Map.of(first, spec))
-                .partitionResult(first)
+        return offset(new TopicPartition(topic, 0), spec);
+    }
+
+    /** Waits until no transaction is open, and the leader has all records only in the store. */
+    void awaitAllRemote(TopicPartition partition) {
+        MixedCluster.eventually()
+                .ignoreExceptions()
+                .until(() -> offset(partition, OffsetSpec.earliestLocal()) == offset(partition, OffsetSpec.latest()));
+    }
+
+    private long offset(TopicPartition partition, OffsetSpec spec) throws Exception {
+        return admin().listOffsets(Map.of(partition, spec))
+                .partitionResult(partition)
                 .get()
                 .offset();
     }
@@ -94,13 +105,15 @@ record TieredCluster(HighwaterTestCluster cluster, Path store) implements AutoCl
         });
     }
 
-    /** All files in the store, unfinished ones too. Brokers may rename or delete some meanwhile. */
+    /** All files in the store but the claims, unfinished ones too. Brokers may rename or delete some meanwhile. */
     List<Path> objects() throws IOException {
         List<Path> files = new ArrayList<>();
         Files.walkFileTree(store, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                files.add(file);
+                if (!file.toString().contains(StoreClaim.SUFFIX)) {
+                    files.add(file);
+                }
                 return FileVisitResult.CONTINUE;
             }
 

@@ -268,7 +268,10 @@ class TieredStorageIT {
         List<String> local = write(one, "off", 200, 300);
         assertThat(Clients.readValues(one.servers(), "off")).hasSize(300);
 
+        one.takeStoreAway();
         one.set("off", Map.of("remote.storage.enable", "false", "remote.log.delete.on.disable", "true"));
+        one.set("off", Map.of("remote.log.delete.on.disable", "false"));
+        one.bringStoreBack();
 
         one.awaitObjects(objects -> assertThat(of("off", objects)).isEmpty());
         assertThat(Clients.readValues(one.servers(), "off")).isEqualTo(local);

@@ -1,32 +1,61 @@
 package io.highwater.tiering;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.highwater.tiering.access.Activity;
 import io.highwater.tiering.access.RemoteStore;
 import io.highwater.tiering.access.RemoteStore.Call;
 import java.io.IOException;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 
-/** Reports calls to the store that do not return. A dead mount, or a plug-in, may never give an error. One thread. */
+/**
+ * Reports calls to the store that do not return, and then ends them. A dead mount, or a plug-in, may never give an error.
+ * One thread.
+ */
 final class HangWatch {
-    /** A call is reported after this time, and a second for each {@link #MIN_BYTES_PER_SECOND}. It is not ended. */
+    /** A call is reported after this time, and a second for each {@link #MIN_BYTES_PER_SECOND}. After twice that it is ended. */
     static final long MAX_SECONDS = 30;
 
     private static final long MIN_BYTES_PER_SECOND = 1 << 20;
 
+    private static final int MAX_REMEMBERED = 10_000;
+    private static final int MAX_DOUBLINGS = 10;
+
     private final Problems problems;
     private final LongSupplier nanos;
+    private final Consumer<Call> end;
+    /** How often each work was ended. It gets twice the time at each attempt, so that a slow store makes progress. */
+    private final Cache<Work, Integer> endings = Caffeine.newBuilder()
+            .maximumSize(MAX_REMEMBERED)
+            .executor(Runnable::run)
+            .build();
+
     private IdentityHashMap<Call, Seen> calls = new IdentityHashMap<>();
 
-    private record Seen(long firstNanos, boolean isReported) {}
+    private record Seen(long firstNanos, boolean isReported, boolean isEnded) {}
 
-    HangWatch(Problems problems, LongSupplier nanos) {
+    private record Work(Activity activity, RemoteLogSegmentId segment) {}
+
+    /** @param end must not wait */
+    HangWatch(Problems problems, LongSupplier nanos, Consumer<Call> end) {
         this.problems = problems;
         this.nanos = nanos;
+        this.end = end;
+    }
+
+    /** The number of calls that were ended, and have kept their threads all the same. */
+    int stuck(Activity activity) {
+        return (int) calls.entrySet().stream()
+                .filter(call -> call.getValue().isEnded && call.getKey().activity() == activity)
+                .count();
     }
 
     /** @param hosted the problems of other partitions are forgotten in each round, so they are reported only once */
@@ -34,10 +63,11 @@ final class HangWatch {
         long now = nanos.getAsLong();
         IdentityHashMap<Call, Seen> next = new IdentityHashMap<>();
         for (Call call : running) {
-            Seen seen = calls.getOrDefault(call, new Seen(now, false));
+            Seen seen = calls.getOrDefault(call, new Seen(now, false, false));
             TopicIdPartition partition = call.segment().topicIdPartition();
             long seconds = TimeUnit.NANOSECONDS.toSeconds(now - seen.firstNanos);
-            boolean hangs = seconds >= MAX_SECONDS + call.recordBytes() / MIN_BYTES_PER_SECOND;
+            long maxSeconds = MAX_SECONDS + call.recordBytes() / MIN_BYTES_PER_SECOND;
+            boolean hangs = seconds >= maxSeconds;
             if (hangs && (!seen.isReported || hosted.contains(partition))) {
                 String cause =
                         RemoteStore.nameOf(call.segment()) + ": the store has not answered for " + seconds + " s";
@@ -48,7 +78,7 @@ final class HangWatch {
                         new IOException(cause),
                         call.activity() == Activity.FETCH ? call : null);
             }
-            next.put(call, new Seen(seen.firstNanos, hangs));
+            next.put(call, new Seen(seen.firstNanos, hangs, seen.isEnded || endIfDue(call, seconds, maxSeconds)));
         }
         calls.forEach((call, seen) -> {
             if (seen.isReported && !next.containsKey(call)) {
@@ -56,5 +86,16 @@ final class HangWatch {
             }
         });
         calls = next;
+    }
+
+    private boolean endIfDue(Call call, long seconds, long maxSeconds) {
+        Work work = new Work(call.activity(), call.segment().remoteLogSegmentId());
+        int before = Objects.requireNonNullElse(endings.getIfPresent(work), 0);
+        if (seconds < (2 * maxSeconds) << before) {
+            return false;
+        }
+        endings.put(work, Math.min(before + 1, MAX_DOUBLINGS));
+        end.accept(call);
+        return true;
     }
 }

@@ -4,24 +4,32 @@ import io.highwater.storage.epoch.LeaderEpoch;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.log.SegmentExport;
 import io.highwater.storage.segment.SegmentVersion;
+import io.highwater.tiering.access.RemoteStore;
 import io.highwater.tiering.metadata.MetadataPartition;
 import io.highwater.tiering.metadata.StoredSegments;
 import io.highwater.tiering.plan.CopyCandidate;
 import io.highwater.tiering.plan.Expiry;
 import io.highwater.tiering.plan.Lineage;
 import io.highwater.tiering.plan.RemoteLog;
+import io.highwater.tiering.plan.Span;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The remote part of one replica's log: follows the metadata and, on a leader, copies and expires segments. Each of the
  * three runs on one thread at a time.
  */
 final class ReplicaTier {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaTier.class);
+
     private final MetadataPartition metadata;
+    private final BooleanSupplier ownsStore;
     private volatile TieredReplica replica;
     private volatile View view = View.NONE;
 
@@ -35,7 +43,9 @@ final class ReplicaTier {
         static final View NONE = new View(RemoteLog.EMPTY, StoredSegments.NONE, -1);
     }
 
-    ReplicaTier(TieredReplica replica, MetadataPartition metadata) {
+    /** @param ownsStore see {@link Ownership#isHeld} */
+    ReplicaTier(TieredReplica replica, MetadataPartition metadata, BooleanSupplier ownsStore) {
+        this.ownsStore = ownsStore;
         this.replica = replica;
         this.metadata = metadata;
     }
@@ -77,6 +87,7 @@ final class ReplicaTier {
         // Readers must find a segment in the store before it leaves the disk.
         RemoteLog remote = RemoteLog.of(stored.segments(), lineage, logStart);
         view = new View(remote, stored, logStart);
+        log.tiering().keepCopied(!ownsStore.getAsBoolean());
         replica.onCopied(remote.endFrom(log.localStartOffset()), epochs);
         return remote;
     }
@@ -111,6 +122,28 @@ final class ReplicaTier {
                     metadata + " names no segment with the offsets " + gap + " to "
                             + (Math.min(remote.startFrom(gap), localStart) - 1)
                             + ". The store may still have them: highwater rebuild-index restores what it has, and names what it lacks");
+        }
+    }
+
+    /**
+     * On a leader whose metadata are older than the store: raises the log start past the first segments, as far as the
+     * retention of the original has deleted them.
+     */
+    void skipDeleted(RemoteStore store) throws IOException {
+        int leaderEpoch = replica.ledEpoch();
+        PartitionLog log = replica.log();
+        long start = log.logStartOffset();
+        for (Span span = remote().at(start);
+                leaderEpoch >= 0 && start < log.localStartOffset() && span != null && store.lacks(span.segment());
+                span = remote().at(start)) {
+            start = Math.min(span.endOffset(), log.localStartOffset());
+        }
+        if (start > log.logStartOffset()) {
+            LOG.warn(
+                    "[{}] The log now starts at offset {}: earlier segments have left the store since this broker's files were copied",
+                    replica.id().topicPartition(),
+                    start);
+            replica.raiseLogStart(start, leaderEpoch);
         }
     }
 

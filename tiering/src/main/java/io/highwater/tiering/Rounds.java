@@ -5,6 +5,7 @@ import io.highwater.tiering.access.ByteQuota;
 import io.highwater.tiering.access.RemoteStore;
 import io.highwater.tiering.metadata.MetadataPartition;
 import io.highwater.tiering.metadata.MetadataTopic;
+import io.highwater.tiering.store.StoreClaim;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,6 +42,7 @@ final class Rounds {
     private final Supplier<TieringSettings> settings;
     private final Problems problems;
     private final ByteQuota copyQuota;
+    private final Ownership ownership;
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, Workers.threads("tiering"));
     private final Workers followers;
     private final Workers copiers;
@@ -58,6 +60,7 @@ final class Rounds {
             TieringHost host,
             MetadataTopic topic,
             RemoteStore store,
+            @Nullable StoreClaim claim,
             Supplier<TieringSettings> settings,
             Problems problems,
             LongSupplier nanos) {
@@ -67,6 +70,8 @@ final class Rounds {
         this.settings = settings;
         this.problems = problems;
         copyQuota = new ByteQuota(() -> settings.get().copyBytesPerSecond(), nanos);
+        ownership = new Ownership(
+                claim, settings.get().intervalMs(), nanos, () -> tiers.keySet().forEach(this::hurry));
         followers = new Workers("tiering-metadata", settings.get().metadataThreads());
         copiers = new Workers("tiering-copy", settings.get().copyThreads());
         deleters = new Workers("tiering-delete", settings.get().deleteThreads());
@@ -108,14 +113,23 @@ final class Rounds {
         return tiers;
     }
 
-    void resize() {
+    /** Runs a task on the thread of the rounds, unless they have ended. */
+    void between(Runnable task) {
+        try {
+            timer.execute(task);
+        } catch (RejectedExecutionException closed) {
+            // Nothing is left to resize.
+        }
+    }
+
+    void resize(int spareCopiers, int spareDeleters) {
         Workers.resize(followers.pool(), settings.get().metadataThreads());
-        Workers.resize(copiers.pool(), settings.get().copyThreads());
-        Workers.resize(deleters.pool(), settings.get().deleteThreads());
+        Workers.resize(copiers.pool(), settings.get().copyThreads() + spareCopiers);
+        Workers.resize(deleters.pool(), settings.get().deleteThreads() + spareDeleters);
     }
 
     List<ThreadPoolExecutor> pools() {
-        return List.of(timer, followers.pool(), copiers.pool(), deleters.pool());
+        return List.of(timer, followers.pool(), copiers.pool(), deleters.pool(), ownership.pool());
     }
 
     private void round(boolean isFull) {
@@ -125,6 +139,9 @@ final class Rounds {
         store.countTopics(replicas.stream().map(each -> each.id().topic()).collect(Collectors.toSet()));
         try {
             MetadataTopic.Description now = describe(replicas);
+            if (now != null && isFull) {
+                ownership.onRound();
+            }
             Map<Integer, List<ReplicaTier>> byLog = now == null ? Map.of() : assign(replicas, now);
             byLog.forEach((index, its) -> {
                 if (isFull
@@ -170,7 +187,7 @@ final class Rounds {
             int index = partitioner.metadataPartition(replica.id());
             ReplicaTier tier = tiers.get(replica.id());
             if (tier == null || tier.metadata() != logAt(index)) {
-                tier = new ReplicaTier(replica, logAt(index));
+                tier = new ReplicaTier(replica, logAt(index), ownership::isHeld);
                 tiers.put(replica.id(), tier);
             }
             tier.setReplica(replica);
@@ -208,7 +225,10 @@ final class Rounds {
             its.forEach(tier -> work(tier, writer));
             if (sweeps) {
                 deleters.repeat(log, () -> {
-                    new Sweep(host, writer, problems).run();
+                    new Sweep(host, writer, problems).run(() -> {
+                        ownership.onSegments();
+                        return ownership.mayDelete();
+                    });
                     return false;
                 });
             }
@@ -222,19 +242,34 @@ final class Rounds {
             tier.expire(writer.wallMs().getAsLong());
             return false;
         });
-        copiers.repeat(id, () -> problems.attempt(id, Activity.COPY, () -> tier.copyNext(writer, this::awaitQuota)));
-        deleters.repeat(
-                id,
-                () -> problems.attempt(id, Activity.DELETE, () -> {
-                    for (RemoteLogSegmentMetadata segment : tier.garbage()) {
-                        writer.delete(segment);
-                    }
-                    for (RemoteLogSegmentMetadata segment :
-                            tier.leftovers(writer.wallMs().getAsLong())) {
-                        writer.deleteLeftover(segment);
-                    }
-                    return false;
-                }));
+        copiers.repeat(id, () -> problems.attempt(id, Activity.COPY, () -> copy(tier, writer)));
+        deleters.repeat(id, () -> problems.attempt(id, Activity.DELETE, () -> delete(tier, writer)));
+    }
+
+    private boolean copy(ReplicaTier tier, SegmentWriter writer) throws IOException {
+        boolean hasCopied = !ownership.isRefused() && tier.copyNext(writer, this::awaitQuota);
+        if (!tier.remote().spans().isEmpty() || !tier.garbage().isEmpty()) {
+            ownership.onSegments();
+        }
+        if (!hasCopied) {
+            var unused = ownership.mayDelete(); // reports why segments stay on the disk, also on followers
+        }
+        return hasCopied;
+    }
+
+    private boolean delete(ReplicaTier tier, SegmentWriter writer) throws IOException {
+        if (ownership.isRefused()) {
+            tier.skipDeleted(store);
+        } else if (ownership.isHeld()) {
+            for (RemoteLogSegmentMetadata segment : tier.garbage()) {
+                writer.delete(segment);
+            }
+            for (RemoteLogSegmentMetadata segment :
+                    tier.leftovers(writer.wallMs().getAsLong())) {
+                writer.deleteLeftover(segment);
+            }
+        }
+        return false;
     }
 
     /** False if the broker stops meanwhile. */

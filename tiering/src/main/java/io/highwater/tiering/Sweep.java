@@ -19,10 +19,11 @@ record Sweep(TieringHost host, SegmentWriter writer, Problems problems) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Sweep.class);
 
-    void run() {
+    /** @param mayDelete see {@link Ownership#mayDelete} */
+    void run(Problems.Step mayDelete) {
         for (TopicIdPartition partition : writer.metadata().partitions()) {
             if (host.isGivenUp(partition)) {
-                problems.attempt(partition, Activity.DELETE, () -> deleteAll(partition));
+                problems.attempt(partition, Activity.DELETE, () -> mayDelete.run() && deleteAll(partition));
             }
         }
         try {
@@ -43,6 +44,24 @@ record Sweep(TieringHost host, SegmentWriter writer, Problems problems) {
             writer.delete(segment);
         }
         LOG.info("[{}] Has deleted {} remote segments", partition.topicPartition(), segments.size());
+        if (host.isDeleted(partition)) {
+            purge(partition);
+        }
         return false;
+    }
+
+    /** A restored backup or a rebuilt index can leave objects that the metadata do not name. */
+    private void purge(TopicIdPartition partition) {
+        try {
+            int objects = writer.store().purge(partition);
+            if (objects > 0) {
+                LOG.info("[{}] Has deleted {} more objects of the deleted topic", partition.topicPartition(), objects);
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    "[{}] Objects of the deleted topic may stay in the store: {}",
+                    partition.topicPartition(),
+                    e.getMessage());
+        }
     }
 }

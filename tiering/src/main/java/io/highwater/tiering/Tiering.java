@@ -18,7 +18,11 @@ import io.highwater.tiering.read.RemoteReader;
 import io.highwater.tiering.read.RemoteRecords;
 import io.highwater.tiering.read.RemoteTimestamps;
 import io.highwater.tiering.read.TieredLog;
+import io.highwater.tiering.store.BuiltInStorage;
+import io.highwater.tiering.store.MissingObjectException;
+import io.highwater.tiering.store.StoreClaim;
 import io.highwater.tiering.store.StorePlugins;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +39,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
+import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +49,9 @@ import org.slf4j.LoggerFactory;
 public final class Tiering implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Tiering.class);
     private static final long STOP_MS = 5_000;
+    private static final int MAX_CAUSES = 10;
+    /** In each pool, for calls that not even an interrupt ends. */
+    private static final int MAX_SPARE_THREADS = 50;
 
     private final Supplier<TieringSettings> settings;
     private final RemoteStore store;
@@ -57,6 +65,7 @@ public final class Tiering implements AutoCloseable {
 
     Tiering(
             RemoteStorageManager manager,
+            @Nullable StoreClaim claim,
             TieringHost host,
             MetadataTopic topic,
             Supplier<TieringSettings> settings,
@@ -65,8 +74,8 @@ public final class Tiering implements AutoCloseable {
         this.settings = settings;
         store = new RemoteStore(manager);
         problems = new Problems(host);
-        rounds = new Rounds(host, topic, store, settings, problems, nanos);
-        hangs = new HangWatch(problems, nanos);
+        rounds = new Rounds(host, topic, store, claim, settings, problems, nanos);
+        hangs = new HangWatch(problems, nanos, this::end);
         readers = Workers.pool(
                 "tiering-read", atStart.readerThreads(), new LinkedBlockingQueue<>(atStart.maxWaitingReads()));
         reader = new RemoteReader(
@@ -82,12 +91,16 @@ public final class Tiering implements AutoCloseable {
     public static Tiering open(
             Map<String, String> brokerSettings,
             String clusterId,
+            List<Path> logDirectories,
             TieringHost host,
             MetadataTopic topic,
             Supplier<TieringSettings> settings) {
         RemoteStorageManager manager = StorePlugins.open(
                 brokerSettings, settings.get().nodeId(), new IndexedHistory(clusterId, new PastCopies(topic)));
-        return new Tiering(manager, host, topic, settings, System::nanoTime);
+        StoreClaim claim = manager instanceof BuiltInStorage builtIn
+                ? builtIn.claim(clusterId, settings.get().nodeId(), logDirectories)
+                : null;
+        return new Tiering(manager, claim, host, topic, settings, System::nanoTime);
     }
 
     /** Begins the rounds of copies and deletions. */
@@ -95,6 +108,7 @@ public final class Tiering implements AutoCloseable {
         rounds.start(() -> {
             reader.dropIdle();
             hangs.check(store.running(), rounds.tiers().keySet());
+            resize();
         });
     }
 
@@ -103,11 +117,27 @@ public final class Tiering implements AutoCloseable {
         rounds.hurry(partition);
     }
 
+    /** The pools follow the settings, and replace threads that hang in the store. In a round. */
+    private void resize() {
+        TieringSettings now = settings.get();
+        rounds.resize(spare(Activity.COPY), spare(Activity.DELETE));
+        Workers.resize(readers, now.readerThreads() + spare(Activity.FETCH));
+        Workers.resize(rebuilds.pool(), now.metadataThreads() + spare(Activity.REBUILD));
+    }
+
+    private int spare(Activity activity) {
+        return Math.min(MAX_SPARE_THREADS, hangs.stuck(activity));
+    }
+
+    private void end(RemoteStore.Call call) {
+        if (!store.endsHungCalls()) {
+            runAside(call::end);
+        }
+    }
+
     /** The settings have changed. */
     public void onSettingsChanged() {
-        rounds.resize();
-        Workers.resize(readers, settings.get().readerThreads());
-        Workers.resize(rebuilds.pool(), settings.get().metadataThreads());
+        rounds.between(this::resize);
     }
 
     /**
@@ -118,6 +148,19 @@ public final class Tiering implements AutoCloseable {
     public CompletableFuture<Optional<RemoteRecords>> read(
             TopicIdPartition partition, PartitionLog log, RemoteFetch fetch) {
         return watched(partition, fetch.offset(), reader.read(tiered(partition, log), fetch));
+    }
+
+    /** Whether a read has failed because the store has answered with damaged bytes, or without the object. */
+    public static boolean isLasting(Throwable failure) {
+        Throwable cause = failure;
+        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++, cause = cause.getCause()) {
+            if (cause instanceof RemoteDamageException
+                    || cause instanceof RemoteResourceNotFoundException
+                    || cause instanceof MissingObjectException) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

@@ -10,8 +10,11 @@ public interface TieringHost {
     /** The replicas here whose topics are tiered. */
     List<TieredReplica> replicas();
 
-    /** Whether the topic is deleted, or its remote segments are to be, as far as this broker knows. */
+    /** Whether the topic is deleted or no longer tiered, as far as this broker knows. */
     boolean isGivenUp(TopicIdPartition partition);
+
+    /** Whether it is deleted. */
+    boolean isDeleted(TopicIdPartition partition);
 
     /** Waits until this broker knows all that the controller knew when this was called. */
     void awaitClusterMetadata() throws IOException;

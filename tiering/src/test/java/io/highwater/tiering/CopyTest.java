@@ -123,7 +123,7 @@ class CopyTest {
         open(Map.of("retention.bytes", Integer.toString(2 * SEGMENT_BYTES), "local.retention.bytes", "-2"), 2);
         round();
         leader.onCopied(LogTiering.UNKNOWN, leader.log().epochs());
-        tier = new ReplicaTier(leader, metadata);
+        tier = new ReplicaTier(leader, metadata, () -> true);
 
         round();
         assertThat(leader.log().logStartOffset()).isZero();
@@ -177,7 +177,7 @@ class CopyTest {
     private void open(Map<String, String> settings, int segments) throws IOException {
         leader = new LoneLeader(directory.resolve("t-0"), settings);
         store = new WatchedStore(directory.resolve("store"));
-        tier = new ReplicaTier(leader, metadata);
+        tier = new ReplicaTier(leader, metadata, () -> true);
         leader.write(segments);
     }
 

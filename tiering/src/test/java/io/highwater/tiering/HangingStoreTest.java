@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -149,6 +150,46 @@ class HangingStoreTest {
         assertThat(broker.events).hasSize(1);
         back.complete(true);
         await(() -> lost.isDone() && broker.tiering.failing(Activity.FETCH) == 0);
+    }
+
+    @Test
+    void aCallThatHangsIsEndedAndItsNextAttemptGetsTwiceTheTime() throws Exception {
+        broker.store.beforeCall = () -> {
+            hanging.incrementAndGet();
+            try {
+                back.get();
+            } catch (InterruptedException | ExecutionException e) {
+                throw new IllegalStateException("ended", e);
+            }
+        };
+        broker.leader.write(1);
+        awaitHanging();
+
+        broker.advance(TOO_LONG.multipliedBy(2));
+        await(() -> hanging.get() == 2);
+        broker.awaitRound();
+        broker.advance(TOO_LONG.multipliedBy(3));
+        broker.awaitRound();
+        assertThat(hanging).hasValue(2);
+        broker.advance(TOO_LONG);
+        await(() -> hanging.get() == 3);
+
+        back.complete(true);
+        await(() -> broker.leader.retain() == 1);
+    }
+
+    @Test
+    void aThreadThatNotEvenAnInterruptFreesIsReplaced() throws Exception {
+        broker.writeToStore(2);
+        hang();
+        var lost = broker.read(0);
+        awaitHanging();
+        broker.store.beforeCall = () -> {};
+
+        broker.advance(TOO_LONG.multipliedBy(2));
+
+        await(() -> broker.bytesAt(1) == SEGMENT_BYTES);
+        assertThat(lost).isNotDone();
     }
 
     @Test

@@ -38,7 +38,7 @@ final class RunningTiering implements TieringHost, AutoCloseable {
     RunningTiering(Path directory) throws IOException {
         leader = new LoneLeader(directory.resolve("t-0"), Map.of());
         store = new WatchedStore(directory.resolve("store"));
-        tiering = new Tiering(store, this, new MemoryTopic(), this::settings, this::nanos);
+        tiering = new Tiering(store, null, this, new MemoryTopic(), this::settings, this::nanos);
         advance(Duration.ofSeconds(1)); // fills the quotas
         tiering.start();
     }
@@ -87,6 +87,11 @@ final class RunningTiering implements TieringHost, AutoCloseable {
 
     @Override
     public boolean isGivenUp(TopicIdPartition partition) {
+        return false;
+    }
+
+    @Override
+    public boolean isDeleted(TopicIdPartition partition) {
         return false;
     }
 

@@ -6,6 +6,9 @@ import io.highwater.controlplane.access.Rejection;
 import java.util.Collection;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -36,12 +39,32 @@ public final class PartitionsPerRequest {
      */
     public <Q extends ApiMessage, T> AccessRule<Q> limit(
             Function<Q, ? extends @Nullable Collection<T>> topics, Function<T, ? extends Collection<?>> partitions) {
-        return (request, body) -> {
-            UnanswerableException tooMany = refusal(count(topics.apply(body), partitions), 1);
-            return tooMany == null
-                    ? null
-                    : new Rejection(tooMany.error(), String.valueOf(tooMany.getMessage()), null, null);
-        };
+        return (request, body) -> rejection(count(topics.apply(body), partitions));
+    }
+
+    private @Nullable Rejection rejection(int named) {
+        UnanswerableException tooMany = refusal(named, 1);
+        return tooMany == null
+                ? null
+                : new Rejection(tooMany.error(), String.valueOf(tooMany.getMessage()), null, null);
+    }
+
+    /** The rule for the controller's requests about partitions, on both kinds of listener. It lets others pass. */
+    public <Q extends ApiMessage> AccessRule<Q> ofController() {
+        return (request, body) -> rejection(namedIn(body));
+    }
+
+    private static int namedIn(ApiMessage body) {
+        if (body instanceof ElectLeadersRequestData elect) {
+            return count(elect.topicPartitions(), ElectLeadersRequestData.TopicPartitions::partitions);
+        } else if (body instanceof AlterPartitionReassignmentsRequestData alter) {
+            return count(alter.topics(), AlterPartitionReassignmentsRequestData.ReassignableTopic::partitions);
+        } else if (body instanceof ListPartitionReassignmentsRequestData list) {
+            return count(
+                    list.topics(),
+                    ListPartitionReassignmentsRequestData.ListPartitionReassignmentsTopics::partitionIndexes);
+        }
+        return 0;
     }
 
     /**

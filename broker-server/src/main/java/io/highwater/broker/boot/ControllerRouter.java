@@ -2,6 +2,7 @@ package io.highwater.broker.boot;
 
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.BrokerVersions;
+import io.highwater.broker.api.PartitionsPerRequest;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.UnknownTopicIds;
 import io.highwater.broker.api.configs.ConfigsApis;
@@ -9,6 +10,7 @@ import io.highwater.broker.api.configs.ConfigsServices;
 import io.highwater.broker.fencing.EarlyFencing;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.access.Access;
+import io.highwater.controlplane.access.AccessRule;
 import io.highwater.wire.api.ApiSupport;
 import io.highwater.wire.api.ListenerRole;
 import io.vertx.core.Future;
@@ -35,17 +37,18 @@ final class ControllerRouter {
         for (ApiKeys api : ApiSupport.known(ListenerRole.CONTROLLER)) {
             if (api != ApiKeys.API_VERSIONS && !ConfigsApis.OF_SETTINGS.contains(api)) {
                 // The controller checks the rights.
-                router.handle(
-                        api,
-                        api.messageType.newRequest().getClass(),
-                        UnknownTopicIds.limit(controlPlane::image),
-                        (request, body) -> {
-                            Future<@Nullable ApiMessage> answer = answer(controlPlane, request);
-                            return fencing == null ? answer : seenBy(fencing, request, answer);
-                        });
+                router.handle(api, api.messageType.newRequest().getClass(), limits(controlPlane), (request, body) -> {
+                    Future<@Nullable ApiMessage> answer = answer(controlPlane, request);
+                    return fencing == null ? answer : seenBy(fencing, request, answer);
+                });
             }
         }
         return router.build(versions);
+    }
+
+    private static <Q extends ApiMessage> AccessRule<Q> limits(ControlPlane controlPlane) {
+        return UnknownTopicIds.<Q>limit(controlPlane::image)
+                .and(new PartitionsPerRequest(controlPlane::image).ofController());
     }
 
     private static Future<@Nullable ApiMessage> seenBy(

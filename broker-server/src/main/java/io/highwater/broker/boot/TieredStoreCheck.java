@@ -4,11 +4,13 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.partition.RemoteLogs;
 import io.highwater.controlplane.format.StoredTieredTopics;
 import io.highwater.tiering.store.StoreProbe;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Tries the store of tiered storage. Unlike {@link StartChecks}, it finds what would not stop a start. */
 public final class TieredStoreCheck {
@@ -35,7 +37,7 @@ public final class TieredStoreCheck {
     /** Returns what is wrong, as one sentence. */
     public static Optional<String> run(BrokerConfig config) {
         Map<String, String> settings = new HashMap<>(config.fromFile());
-        settings.put("log.dirs", config.logDirs().get(0).toString());
+        settings.put("log.dirs", config.logDirs().stream().map(Path::toString).collect(Collectors.joining(",")));
         return StoreProbe.run(settings, config.nodeId(), LIMIT);
     }
 }

@@ -15,8 +15,14 @@ final class TierNames {
     private static final String METADATA_PREFIX = "remote.log.metadata.manager.impl.prefix";
     private static final String BUILT_IN_STORE = "io.highwater.tiering.store.BuiltInStorage";
 
-    private static final List<String> OF_S3 =
-            List.of("storage.aws.access.key.id", "storage.aws.secret.access.key", "storage.s3.api.call.timeout");
+    private static final List<String> OF_S3 = List.of(
+            "storage.aws.access.key.id",
+            "storage.aws.secret.access.key",
+            "storage.aws.secret.session.token",
+            "storage.s3.api.call.timeout",
+            "storage.s3.path.style.access.enabled",
+            "storage.s3.storage.class",
+            "storage.s3.sse.kms.key.id");
     private static final List<String> OF_STORES =
             Stream.concat(Stream.of("address", "usage.file"), OF_S3.stream()).toList();
 

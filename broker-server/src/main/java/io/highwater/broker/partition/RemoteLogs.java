@@ -41,7 +41,8 @@ public interface RemoteLogs extends RoleListener {
     default void onRoleChanged(Partition partition) {}
 
     /**
-     * Batches below {@code upperBound}. Empty if the reader has to ask again; fails if the store does.
+     * Batches below {@code upperBound}. Empty if the reader has to ask again; fails if the store does, with a
+     * {@link CorruptRecordException} if it answers that these batches are damaged or missing.
      *
      * @param isOptional whether the reader waits for another partition too, so that a download can be put off
      */

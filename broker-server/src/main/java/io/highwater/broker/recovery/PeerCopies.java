@@ -10,6 +10,7 @@ import io.highwater.storage.repair.BatchSource;
 import io.highwater.storage.repair.Hole;
 import io.highwater.storage.repair.RepairAbortedException;
 import java.io.IOException;
+import java.lang.annotation.Target;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -124,7 +125,7 @@ final class PeerCopies implements BatchSource {
             PeerLog.Read unfit = copySameSize(reader, hole, new Discarding());
             if (unfit == null) {
                 if (copySameSize(reader, hole, target) != null) {
-                    throw new RepairAbortedException("the log of broker " + peer.brokerId() + " has changed meanwhile");
+                    throw new RepairAbortedException("the log of " + peer.name() + " has changed meanwhile");
                 }
                 sources.add(peer.brokerId());
                 return;
@@ -235,8 +236,10 @@ final class PeerCopies implements BatchSource {
     }
 
     private void note(PeerLog peer, PeerLog.Read read) {
-        shortfalls.add(read.shortfall());
-        reasons.add("broker " + peer.brokerId() + " " + read.reason());
+        // What does not fit from a replica can come with a copy of its whole log. The store offers no such copy.
+        boolean isUseless = peer.brokerId() == StoreLog.ID && read.shortfall() == RepairRules.Shortfall.UNFIT;
+        shortfalls.add(isUseless ? RepairRules.Shortfall.LACKS : read.shortfall());
+        reasons.add(peer.name() + " " + read.reason());
     }
 
     /** The start of a hole, up to the first batch that any source has. Before a loss. */
@@ -249,7 +252,7 @@ final class PeerCopies implements BatchSource {
             next = found.offset();
             doubts.add(found.certainty());
             if (found.certainty() == Certainty.SAMPLED) {
-                reasons.add("broker " + search.peer().brokerId()
+                reasons.add(search.peer().name()
                         + " does not tell where its damage ends, and was asked for only " + BatchSearch.MAX_BLIND_PROBES
                         + " single offsets");
             } else if (found.certainty() != Certainty.SURE) {

@@ -19,6 +19,11 @@ public interface PeerLog {
 
     int brokerId();
 
+    /** For messages. */
+    default String name() {
+        return "broker " + brokerId();
+    }
+
     /** Whether its broker is known to have been running when the attempt began. */
     default boolean wasActive() {
         return false;

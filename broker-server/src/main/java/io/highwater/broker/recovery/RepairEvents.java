@@ -6,6 +6,7 @@ import io.highwater.broker.partition.PartitionEvents;
 import io.highwater.storage.repair.Hole;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -27,7 +28,7 @@ public final class RepairEvents {
         String text = "Repaired segment " + baseOffset
                 + (copies.sources().isEmpty()
                         ? " from its own records"
-                        : ": offsets " + copies.filled() + " from brokers " + copies.sources())
+                        : ": offsets " + copies.filled() + " from " + inWords(copies.sources()))
                 + (copies.usedAside() ? " and from files that were kept aside" : "")
                 + (copies.givenUp().isEmpty()
                         ? ""
@@ -56,6 +57,14 @@ public final class RepairEvents {
                 segments::sum,
                 givenUp::sum,
                 () -> lostOffsets.values().stream().mapToLong(Long::longValue).sum());
+    }
+
+    private static String inWords(Set<Integer> sources) {
+        List<Integer> brokers = sources.stream().filter(id -> id != StoreLog.ID).toList();
+        if (brokers.isEmpty()) {
+            return "the remote store";
+        }
+        return "brokers " + brokers + (sources.contains(StoreLog.ID) ? " and the remote store" : "");
     }
 
     private static long offsetsIn(List<Hole> holes) {

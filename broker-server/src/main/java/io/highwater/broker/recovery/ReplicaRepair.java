@@ -16,6 +16,7 @@ import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.repair.Hole;
 import io.highwater.storage.repair.RepairAbortedException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -85,7 +86,11 @@ final class ReplicaRepair {
                 : AsideBatches.of(aside, new TopicIdPartition(partition.topicId(), partition.topicPartition()));
         Predicate<Hole> isAccepted = losses.now();
         Predicate<Hole> mayBeSkipped = hole -> skipsUnwritten && isUnwritten(hole);
-        segments.forEach(segment -> repair(segment, () -> new PeerCopies(log, peers, kept, isAccepted, mayBeSkipped)));
+        List<PeerLog> all = new ArrayList<>(peers);
+        if (log.settings().tiering().enabled()) {
+            all.add(new StoreLog(partition));
+        }
+        segments.forEach(segment -> repair(segment, () -> new PeerCopies(log, all, kept, isAccepted, mayBeSkipped)));
         if (peers.isEmpty() && !missing.isEmpty()) {
             reasons.add("there is no other replica");
         }

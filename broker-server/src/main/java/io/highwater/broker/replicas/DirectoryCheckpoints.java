@@ -65,6 +65,19 @@ final class DirectoryCheckpoints {
         writeRecoveryPoints(false);
     }
 
+    /**
+     * Writes the recovery points if a log that flushes each record has grown. A start after a power loss then knows that
+     * those records were on the disk, and reports their loss instead of cutting them off.
+     */
+    synchronized void writeFlushedLogs() throws IOException {
+        Map<TopicPartition, Long> stored = written.getOrDefault(files.recoveryPoints(), Map.of());
+        if (partitions.stream()
+                .anyMatch(partition -> partition.log().settings().flush().messages() == 1
+                        && partition.log().recoveryPoint() > stored.getOrDefault(partition.topicPartition(), 0L))) {
+            writeRecoveryPoints();
+        }
+    }
+
     void writeHighWatermarks() throws IOException {
         writeHighWatermarks(false);
     }

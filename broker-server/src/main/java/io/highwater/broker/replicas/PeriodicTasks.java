@@ -54,7 +54,10 @@ final class PeriodicTasks {
         every(
                 config.getLong("replica.high.watermark.checkpoint.interval.ms"),
                 "high watermark checkpoint",
-                () -> directories(directory -> directory.checkpoints().writeHighWatermarks()));
+                () -> directories(directory -> {
+                    directory.checkpoints().writeHighWatermarks();
+                    directory.checkpoints().writeFlushedLogs();
+                }));
         every(
                 config.getInt("log.flush.offset.checkpoint.interval.ms"),
                 "recovery point checkpoint",

@@ -51,8 +51,13 @@ record BrokerHost(Supplier<Partitions> partitions, ControlPlane controlPlane, Jo
             return true;
         }
         Map<String, String> settings = image.config(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
-        return !isTrue(settings, TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)
-                && isTrue(settings, TopicConfig.REMOTE_LOG_DELETE_ON_DISABLE_CONFIG);
+        // The controller allows that only with remote.log.delete.on.disable, which may have been reset since.
+        return !isTrue(settings, TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG);
+    }
+
+    @Override
+    public boolean isDeleted(TopicIdPartition partition) {
+        return controlPlane.image().topic(partition.topicId()) == null;
     }
 
     @Override

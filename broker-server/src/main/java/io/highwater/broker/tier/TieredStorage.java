@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Records;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,12 @@ public final class TieredStorage implements RemoteLogs {
         writes = new Calls(peers.apply("tiering-writes"));
         topic = new MetadataTopicClient(atStart.nodeId(), controlPlane, topicSettings, reads, writes);
         tiering = Tiering.open(
-                atStart.raw(), clusterId, new BrokerHost(partitions, controlPlane, journal), topic, () -> settings);
+                atStart.raw(),
+                clusterId,
+                atStart.logDirs(),
+                new BrokerHost(partitions, controlPlane, journal),
+                topic,
+                () -> settings);
         config.onChange(now -> {
             settings = TierSettings.of(now);
             tiering.onSettingsChanged();
@@ -135,7 +141,11 @@ public final class TieredStorage implements RemoteLogs {
                 isOptional);
         return tiering.read(id, log, fetch)
                 .thenApply(read -> read.map(records ->
-                        new Records(records.batches(), records.aborted(), records.onTaken(), records.release())));
+                        new Records(records.batches(), records.aborted(), records.onTaken(), records.release())))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        Tiering.isLasting(failure)
+                                ? new CorruptRecordException(failure.getMessage(), failure)
+                                : failure));
     }
 
     @Override

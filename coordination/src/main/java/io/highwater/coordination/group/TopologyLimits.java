@@ -25,6 +25,9 @@ public final class TopologyLimits {
     /** The coordinator passes over all subtopologies until each repartition topic has a size. */
     private static final long MAX_SIZING_STEPS = 20_000_000;
 
+    /** The coordinator compares the topology of each member with the group's, in a time that grows with this square. */
+    private static final long MAX_SQUARED_TOPICS = 10_000_000;
+
     private TopologyLimits() {}
 
     /**
@@ -42,6 +45,10 @@ public final class TopologyLimits {
         }
         if (!parts.stream().allMatch(TopologyLimits::hasItsCopartitionedTopics)) {
             return "A copartition group has an index that is no topic of its subtopology.";
+        }
+        if (parts.stream().mapToLong(TopologyLimits::squaredTopics).sum() > MAX_SQUARED_TOPICS) {
+            return "The subtopologies have too many topics: the squares of their numbers may add up to "
+                    + MAX_SQUARED_TOPICS + ".";
         }
         Set<String> seen = new HashSet<>();
         if (parts.stream()
@@ -72,6 +79,14 @@ public final class TopologyLimits {
                                 part.repartitionSourceTopics().stream().mapToInt(TopicInfo::partitions))
                         .reduce(0, Math::max))
                 .sum();
+    }
+
+    private static long squaredTopics(Subtopology part) {
+        long topics = sources(part).count()
+                + part.sourceTopicRegex().size()
+                + part.repartitionSinkTopics().size()
+                + part.stateChangelogTopics().size();
+        return topics * topics;
     }
 
     private static double sizingSteps(List<Subtopology> parts) {

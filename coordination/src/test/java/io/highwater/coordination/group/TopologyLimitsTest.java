@@ -29,6 +29,13 @@ class TopologyLimitsTest {
         assertThat(flaw(2, 0, i -> reading().setRepartitionSourceTopics(List.of(hugeRepartition))))
                 .contains("4294967294 tasks");
         assertThat(flaw(2_000, 1, i -> reading("a", "b", "c"))).contains("repeats its source topics more than 5000");
+        assertThat(flaw(
+                        1,
+                        1,
+                        i -> reading(IntStream.range(0, 3_200)
+                                .mapToObj(n -> "in" + n)
+                                .toArray(String[]::new))))
+                .contains("too many topics");
         assertThat(flaw(4_000, 1, TopologyLimitsTest::link)).contains("more than 20000000 steps");
         assertThat(flaw(1, 1, i -> reading("in").setCopartitionGroups(List.of(secondTopic))))
                 .contains("no topic of its subtopology");

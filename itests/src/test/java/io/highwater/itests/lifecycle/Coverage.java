@@ -41,6 +41,11 @@ final class Coverage {
         }
     }
 
+    /** Whether the running history has had it. */
+    boolean isCurrent(Event event) {
+        return current.contains(event);
+    }
+
     Set<Event> seen() {
         return histories.keySet();
     }

@@ -151,11 +151,23 @@ class LifecycleIT {
         assertThat(coverage.seen()).contains(Coverage.Event.REMOTE_RECORD_READ);
     }
 
+    @Test
+    @Tag("long")
+    void tieredStorageKeepsItsRecordsWhateverElseHappens() {
+        runAsGenerated(LongStream.of(1), TieredHistories::generate);
+
+        assertThat(coverage.seen()).contains(Coverage.Event.REMOTE_RECORD_READ, Coverage.Event.RECORD_COMPACTED);
+    }
+
     private static int brokers(long seed, int seedsPerCluster) {
         return BROKERS > 0 ? BROKERS : seed % seedsPerCluster == 0 ? 3 : 1;
     }
 
     private void run(LongStream seedsOfABuild, LongFunction<History> generator) {
+        runAsGenerated(seedsOfABuild, seed -> TIERED.withOutagesIn(generator.apply(seed)));
+    }
+
+    private void runAsGenerated(LongStream seedsOfABuild, LongFunction<History> generator) {
         long startNanos = System.nanoTime();
         LongStream seeds = SEED >= 0 ? LongStream.of(SEED) : seedsOfABuild;
         if (!DURATION.isZero()) {
@@ -164,7 +176,7 @@ class LifecycleIT {
                     seed -> System.nanoTime() - startNanos < DURATION.toNanos() && failures.size() < MAX_FAILURES,
                     seed -> seed + 1);
         }
-        seeds.forEach(seed -> runSeed(seed, TIERED.withOutagesIn(generator.apply(seed))));
+        seeds.forEach(seed -> runSeed(seed, generator.apply(seed)));
         System.out.printf("%d histories failed; histories with each event: %s%n", failures.size(), coverage);
         if (!failures.isEmpty()) {
             fail(String.join("\n\n", failures));

@@ -1,5 +1,6 @@
 package io.highwater.itests.lifecycle;
 
+import io.highwater.tiering.store.StoreClaim;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -47,10 +48,12 @@ final class RemoteStore {
         }
     }
 
-    /** Also those of unfinished uploads. */
+    /** Also those of unfinished uploads, but not the claims. */
     List<Path> objects() throws IOException {
         try (Stream<Path> all = Files.walk(files)) {
-            return all.filter(Files::isRegularFile).toList();
+            return all.filter(Files::isRegularFile)
+                    .filter(file -> !file.toString().contains(StoreClaim.SUFFIX))
+                    .toList();
         }
     }
 }

@@ -29,7 +29,7 @@ record TieredTopics(Set<String> names) {
             Integer.toString(History.STATE_PARTITIONS));
 
     /** Records leave the disk as soon as they can. Compacted topics cannot be tiered. */
-    private static final Map<String, String> OF_TOPICS = Map.of(
+    static final Map<String, String> OF_TOPICS = Map.of(
             TOPIC_SWITCH, "true", "cleanup.policy", "delete", "local.retention.bytes", "1", "local.retention.ms", "50");
 
     /** The brokers get a store, and the topics use it. */

@@ -23,6 +23,45 @@ final class TieringSteps {
         }
     }
 
+    /** Makes a topic tiered that was not, or is compacted. */
+    record SwitchOn(String topic) implements Step {
+        @Override
+        public void run(TestedCluster tested) throws Exception {
+            new TopicSteps.Configure(topic, Map.of("cleanup.policy", "delete")).run(tested);
+            new TopicSteps.Configure(topic, TieredTopics.OF_TOPICS).run(tested);
+        }
+    }
+
+    /** Gives up the remote records, which may be all of them. */
+    record SwitchOff(String topic) implements Step {
+        @Override
+        public void run(TestedCluster tested) throws Exception {
+            ExpectedTopic expected = tested.topics().get(topic);
+            if (expected != null && expected.isTiered()) {
+                tested.awaitAllReplicas();
+                expected.logs().forEach(log -> log.onDeletionAsked(log.end()));
+                new TopicSteps.Configure(
+                                topic,
+                                Map.of(TieredTopics.TOPIC_SWITCH, "false", "remote.log.delete.on.disable", "true"))
+                        .run(tested);
+            }
+        }
+    }
+
+    /** Waits until the cleaner has removed a record of the first partition. */
+    record AwaitCompaction(String topic) implements Step {
+        @Override
+        public void run(TestedCluster tested) {
+            ClientFutures.await(
+                    "a compaction of " + topic,
+                    () -> {
+                        tested.check();
+                        return tested.coverage().isCurrent(Coverage.Event.RECORD_COMPACTED);
+                    },
+                    isCompacted -> isCompacted);
+        }
+    }
+
     /** The store is away while the next steps run. */
     record StoreOutage(int forMs) implements Step {
         @Override

@@ -36,7 +36,8 @@ class EveryRequestIT {
     private static final String ALWAYS =
             "(ShareFetch/forgotten_topics_data/partitions REPEATED v2|ShareFetch DISTINCT with long ids v2"
                     + "|StreamsGroupDescribe/group_ids REPEATED v0|OffsetCommit/topics REPEATED with long ids v10|JoinGroup/protocols REPEATED v3"
-                    + "|DescribeQuorum/topics/partitions REPEATED v2|Metadata/topics DISTINCT v13|CreateTopics/topics/configs REPEATED v7).*broker as admin";
+                    + "|DescribeQuorum/topics/partitions REPEATED v2|Metadata/topics DISTINCT v13|CreateTopics/topics/configs REPEATED v7).*broker as admin"
+                    + "|ElectLeaders/topic_partitions/partitions DISTINCT v2.*controller as admin";
 
     /** Some requests leave groups, offsets and ACLs. */
     private static final long MAX_LEFT_BYTES = 64L << 20;

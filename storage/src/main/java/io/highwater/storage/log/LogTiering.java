@@ -44,6 +44,11 @@ public final class LogTiering {
         }
     }
 
+    /** Whether local retention must leave the copied segments alone, because another cluster may delete their copies. */
+    public void keepCopied(boolean keeps) {
+        state.keepsCopied = keeps;
+    }
+
     /** Owner. If tiered storage has been switched off, the log now starts on this disk. Returns whether that is news. */
     public boolean forgetIfOff() {
         return truncation.forgetRemotePart();

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.LogSegmentData;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata.CustomMetadata;
@@ -20,6 +21,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundExceptio
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link RemoteStorageManager}, whose calls are counted. Whatever it throws becomes an {@link IOException}. Each call
@@ -33,13 +35,48 @@ public final class RemoteStore implements Closeable {
     private final Counters total = new Counters();
     private final Map<String, Counters> byTopic = new ConcurrentHashMap<>();
 
-    /** The threads in a call. Only they are interrupted: elsewhere that would close the files of a log. */
-    private final Map<Thread, Call> calling = new ConcurrentHashMap<>();
+    private final Set<Call> calling = ConcurrentHashMap.newKeySet();
 
     private boolean closed;
 
     /** A call that has not returned yet. */
-    public record Call(Activity activity, RemoteLogSegmentMetadata segment, long recordBytes) {}
+    public static final class Call {
+        private final Activity activity;
+        private final RemoteLogSegmentMetadata segment;
+        private final long recordBytes;
+        /** Null after the call: elsewhere an interrupt would close the files of a log. */
+        private @Nullable Thread thread = Thread.currentThread();
+
+        private Call(Activity activity, RemoteLogSegmentMetadata segment, long recordBytes) {
+            this.activity = activity;
+            this.segment = segment;
+            this.recordBytes = recordBytes;
+        }
+
+        public Activity activity() {
+            return activity;
+        }
+
+        public RemoteLogSegmentMetadata segment() {
+            return segment;
+        }
+
+        public long recordBytes() {
+            return recordBytes;
+        }
+
+        /** Interrupts it. Waits for as long as it hangs in a file. */
+        public synchronized void end() {
+            if (thread != null) {
+                thread.interrupt();
+            }
+        }
+
+        private synchronized void onReturned() {
+            thread = null;
+            Thread.interrupted();
+        }
+    }
 
     /** Becomes the owner of the manager. */
     public RemoteStore(RemoteStorageManager manager) {
@@ -92,6 +129,21 @@ public final class RemoteStore implements Closeable {
         });
     }
 
+    /** See {@link OwnStore#has}. A plug-in is not asked. */
+    public boolean lacks(RemoteLogSegmentMetadata segment) throws IOException {
+        return manager instanceof OwnStore own && !own.has(segment);
+    }
+
+    /** See {@link OwnStore#purge}. A plug-in cannot do that. */
+    public int purge(TopicIdPartition partition) throws IOException {
+        return manager instanceof OwnStore own ? own.purge(partition) : 0;
+    }
+
+    /** See {@link OwnStore#endsHungCalls}. */
+    public boolean endsHungCalls() {
+        return manager instanceof OwnStore own && own.endsHungCalls();
+    }
+
     /** Counts a failed read, although the call for its bytes has succeeded. */
     public void countDamagedRead(String topic) {
         count(topic, Activity.FETCH, true, 0);
@@ -115,13 +167,15 @@ public final class RemoteStore implements Closeable {
 
     /** The calls that are under way; each is the same object for as long as it lasts. */
     public List<Call> running() {
-        return List.copyOf(calling.values());
+        return List.copyOf(calling);
     }
 
     /** Interrupts the calls that are under way, and refuses later ones. Waits for a call that hangs in a file. */
-    public synchronized void endCalls() {
-        closed = true;
-        calling.keySet().forEach(Thread::interrupt);
+    public void endCalls() {
+        synchronized (this) {
+            closed = true;
+        }
+        calling.forEach(Call::end);
     }
 
     @Override
@@ -150,7 +204,8 @@ public final class RemoteStore implements Closeable {
 
     private <T> T call(Activity activity, RemoteLogSegmentMetadata segment, long recordBytes, Callable<T> work)
             throws IOException {
-        enter(new Call(activity, segment, recordBytes));
+        Call call = new Call(activity, segment, recordBytes);
+        enter(call);
         boolean failed = true;
         try {
             T result = work.call();
@@ -159,7 +214,8 @@ public final class RemoteStore implements Closeable {
         } catch (Throwable e) { // a plug-in may lack a class, or overflow the stack
             throw new IOException(nameOf(segment) + ": " + causes(e), e);
         } finally {
-            leave();
+            call.onReturned();
+            calling.remove(call);
             count(segment.topicIdPartition().topic(), activity, failed, recordBytes);
         }
     }
@@ -176,12 +232,7 @@ public final class RemoteStore implements Closeable {
         if (closed) {
             throw new IOException("this broker is shutting down");
         }
-        calling.put(Thread.currentThread(), call);
-    }
-
-    private synchronized void leave() {
-        calling.remove(Thread.currentThread());
-        Thread.interrupted();
+        calling.add(call);
     }
 
     /** Plug-ins often hide the reason in a cause. */

@@ -2,6 +2,7 @@ package io.highwater.tiering.store;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.highwater.tiering.access.OwnStore;
 import io.highwater.tiering.access.ReadsIntoBuffers;
 import io.highwater.tiering.store.SegmentManifest.Extent;
 import java.io.ByteArrayInputStream;
@@ -10,7 +11,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +24,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata.Custo
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * {@code TOPIC-TOPICID/PARTITION/BASEOFFSET-SEGMENTID}: {@code .log}, {@code .indexes} and {@code .rsm-manifest}. The
  * manifest is written last and deleted first. A Kafka broker can load this class as a plug-in.
  */
-public final class BuiltInStorage implements RemoteStorageManager, ReadsIntoBuffers {
+public final class BuiltInStorage implements RemoteStorageManager, ReadsIntoBuffers, OwnStore {
     static final String LOG = ".log";
     static final String INDEXES = ".indexes";
     static final String MANIFEST = ".rsm-manifest";
@@ -141,6 +145,35 @@ public final class BuiltInStorage implements RemoteStorageManager, ReadsIntoBuff
         } finally {
             manifests.invalidate(name);
         }
+    }
+
+    @Override
+    public boolean endsHungCalls() {
+        return store().endsHungCalls();
+    }
+
+    @Override
+    public boolean has(RemoteLogSegmentMetadata segment) throws IOException {
+        try {
+            var unused = store().getAll(nameOf(segment) + MANIFEST, 1);
+            return true;
+        } catch (MissingObjectException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public int purge(TopicIdPartition partition) throws IOException {
+        List<String> keys = store().list(folderOf(partition));
+        for (String key : keys) {
+            store().delete(key);
+        }
+        return keys.size();
+    }
+
+    /** The claim of a broker to this store. Touches nothing yet. */
+    public StoreClaim claim(String clusterId, int nodeId, List<Path> logDirectories) {
+        return new StoreClaim(store(), clusterId, nodeId, logDirectories);
     }
 
     @Override

@@ -110,7 +110,7 @@ final class DirectoryStore implements ObjectStore {
         Path file = fileOf(key);
         try {
             root.check();
-            deleteUploadsOf(file);
+            deleteUploadsOf(key);
             Files.deleteIfExists(file);
             removeEmptyFolders(parentOf(file));
             // "Nothing there" counts only if the store was there all the time.
@@ -133,6 +133,11 @@ final class DirectoryStore implements ObjectStore {
         } catch (IOException e) {
             throw failure("list", folder, e);
         }
+    }
+
+    @Override
+    public boolean isInUse() {
+        return Files.isDirectory(root.uploads());
     }
 
     @Override
@@ -209,8 +214,9 @@ final class DirectoryStore implements ObjectStore {
         }
     }
 
-    private void deleteUploadsOf(Path file) throws IOException {
-        String start = file.getFileName() + ".";
+    @Override
+    public void deleteUploadsOf(String key) throws IOException {
+        String start = fileOf(key).getFileName() + ".";
         try (DirectoryStream<Path> uploads = Files.newDirectoryStream(
                 root.uploads(), upload -> upload.getFileName().toString().startsWith(start))) {
             for (Path upload : uploads) {

@@ -78,6 +78,16 @@ final class KnownBucket implements ObjectStore {
     }
 
     @Override
+    public boolean isInUse() throws IOException {
+        return isKnown || exists(bucket, MARK + history.clusterId());
+    }
+
+    @Override
+    public boolean endsHungCalls() {
+        return bucket.endsHungCalls();
+    }
+
+    @Override
     public String locationOf(String key) {
         return bucket.locationOf(key);
     }

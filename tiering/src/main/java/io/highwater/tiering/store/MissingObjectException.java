@@ -3,7 +3,7 @@ package io.highwater.tiering.store;
 import java.io.IOException;
 
 /** The store works, and does not have the object. */
-final class MissingObjectException extends IOException {
+public final class MissingObjectException extends IOException {
     private static final long serialVersionUID = 1L;
 
     MissingObjectException(String location) {

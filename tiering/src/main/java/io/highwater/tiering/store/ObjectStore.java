@@ -37,6 +37,19 @@ interface ObjectStore extends Closeable {
     /** The keys of the objects in a folder, which has no slash at its end; none if there is no such folder. */
     List<String> list(String folder) throws IOException;
 
+    /** Removes only what is left of an object's unfinished uploads. */
+    default void deleteUploadsOf(String key) throws IOException {}
+
+    /** Whether the cluster has written to it before. */
+    default boolean isInUse() throws IOException {
+        return true;
+    }
+
+    /** Whether a call that makes no progress ends by itself. */
+    default boolean endsHungCalls() {
+        return false;
+    }
+
     /** The address of an object, for messages. */
     String locationOf(String key);
 }

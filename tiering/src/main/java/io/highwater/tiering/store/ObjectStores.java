@@ -3,7 +3,6 @@ package io.highwater.tiering.store;
 import io.highwater.tiering.store.StoreAddress.Bucket;
 import io.highwater.tiering.store.StoreAddress.Directory;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes the object store that the {@code rsm.config.*} settings describe, without touching it. The settings come
- * without their prefix. Those of S3 have the names that Aiven's plug-in gives them.
+ * without their prefix.
  */
 final class ObjectStores {
     static final String ADDRESS = "address";
@@ -22,13 +21,7 @@ final class ObjectStores {
     /** A file on the broker's own disk: see {@link DirectoryRoot}. */
     static final String USAGE_FILE = "usage.file";
 
-    private static final String KEY_ID = "storage.aws.access.key.id";
-    private static final String SECRET_KEY = "storage.aws.secret.access.key";
-    private static final String TIMEOUT = "storage.s3.api.call.timeout";
-    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
-    private static final Set<String> KNOWN =
-            Set.of(ADDRESS, USAGE_FILE, KEY_ID, SECRET_KEY, TIMEOUT, "broker.id", "node.id");
-
+    private static final Set<String> KNOWN = Set.of(ADDRESS, USAGE_FILE, "broker.id", "node.id");
     private static final Logger LOG = LoggerFactory.getLogger(ObjectStores.class);
 
     private ObjectStores() {}
@@ -36,7 +29,7 @@ final class ObjectStores {
     /** For a Kafka broker. Highwater names them with its other warnings about settings. */
     static void warnOfUnknown(Map<String, ?> settings) {
         List<String> unknown = settings.keySet().stream()
-                .filter(name -> !KNOWN.contains(name))
+                .filter(name -> !KNOWN.contains(name) && !S3Options.NAMES.contains(name))
                 .sorted()
                 .toList();
         if (!unknown.isEmpty()) {
@@ -88,28 +81,12 @@ final class ObjectStores {
     }
 
     private static ObjectStore openBucket(Bucket bucket, Map<String, ?> settings) {
-        String keyId = settingOf(settings, KEY_ID);
-        String secretKey = settingOf(settings, SECRET_KEY);
-        if ((keyId == null) != (secretKey == null)) {
-            throw new ConfigException(
-                    "Set both rsm.config." + KEY_ID + " and rsm.config." + SECRET_KEY + ", or neither");
-        }
+        S3Options options = S3Options.of(settings);
         try {
-            return new S3Store(bucket, keyId, secretKey, timeoutOf(settings));
+            return new S3Store(bucket, options);
         } catch (NoClassDefFoundError e) {
             throw new ConfigException("An s3: address needs the AWS SDK, but " + e.getMessage()
                     + " is missing. The test kit comes without it: use a file: address there");
         }
-    }
-
-    private static Duration timeoutOf(Map<String, ?> settings) {
-        String text = settingOf(settings, TIMEOUT);
-        if (text == null) {
-            return DEFAULT_TIMEOUT;
-        }
-        if (!text.matches("[1-9][0-9]{2,8}")) {
-            throw new ConfigException("rsm.config." + TIMEOUT, text, "must be 100 to 999999999 milliseconds");
-        }
-        return Duration.ofMillis(Long.parseLong(text));
     }
 }

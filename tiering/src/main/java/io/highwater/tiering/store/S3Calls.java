@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.http.ExecutableHttpRequest;
 import software.amazon.awssdk.http.HttpExecuteRequest;
 import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.SdkHttpMethod;
 
 /**
  * Gives calls of the SDK a time limit, and ends them on an interrupt. The JDK's sockets ignore interrupts and have no
@@ -30,7 +31,14 @@ final class S3Calls implements AutoCloseable {
 
     private static final ThreadLocal<Call> CURRENT = new ThreadLocal<>();
 
+    private static final int MAX_UPLOAD_FACTOR = 16;
+    private static final long PATIENT_NANOS = TimeUnit.HOURS.toNanos(1);
+
     private final Duration limit;
+    /** Times the limit that an upload gets. It holds for {@link #PATIENT_NANOS} after it was last raised. */
+    private int uploadFactor = 1;
+
+    private long raisedNanos;
     private final ExecutorService threads =
             new ThreadPoolExecutor(0, MAX_CALLS, 1, TimeUnit.MINUTES, new SynchronousQueue<>(), S3Calls::daemon);
 
@@ -40,17 +48,46 @@ final class S3Calls implements AutoCloseable {
 
     /** @throws ExecutionException with what the call has thrown */
     <T> T run(Callable<T> work) throws IOException, ExecutionException {
+        return run(work, limit);
+    }
+
+    /**
+     * The same for an upload. Its last megabytes wait in the buffers of sockets, where their progress cannot be seen. So
+     * after one has timed out, the next ones get twice the time.
+     */
+    <T> T upload(Callable<T> work) throws IOException, ExecutionException {
+        int factor = uploadFactor();
+        try {
+            return run(work, limit.multipliedBy(factor));
+        } catch (IOException e) {
+            if (e.getCause() instanceof TimeoutException) {
+                raiseUploadFactor(2 * factor);
+            }
+            throw e;
+        }
+    }
+
+    private synchronized int uploadFactor() {
+        return System.nanoTime() - raisedNanos < PATIENT_NANOS ? uploadFactor : 1;
+    }
+
+    private synchronized void raiseUploadFactor(int factor) {
+        uploadFactor = Math.min(MAX_UPLOAD_FACTOR, Math.max(factor, uploadFactor()));
+        raisedNanos = System.nanoTime();
+    }
+
+    private <T> T run(Callable<T> work, Duration maxSilence) throws IOException, ExecutionException {
         Call call = new Call();
         Future<T> result = start(call, work);
         try {
             while (true) {
                 long progressNs = call.progressNs;
                 try {
-                    return result.get(progressNs + limit.toNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
+                    return result.get(progressNs + maxSilence.toNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
                 } catch (TimeoutException e) {
                     if (call.progressNs == progressNs) {
                         giveUp(call, result);
-                        throw new IOException("timed out after " + limit.toMillis() + " ms", e);
+                        throw new IOException("timed out after " + maxSilence.toMillis() + " ms", e);
                     }
                 }
             }
@@ -61,12 +98,19 @@ final class S3Calls implements AutoCloseable {
         }
     }
 
-    /** The same client, whose requests end when their call is given up. */
-    static SdkHttpClient abortable(SdkHttpClient client) {
+    /**
+     * The same client, whose requests end when their call is given up.
+     *
+     * @param forUploads has no time limit of its own for the response
+     */
+    static SdkHttpClient abortable(SdkHttpClient client, SdkHttpClient forUploads) {
         return new SdkHttpClient() {
             @Override
             public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
-                ExecutableHttpRequest prepared = client.prepareRequest(request);
+                ExecutableHttpRequest prepared = (request.httpRequest().method() == SdkHttpMethod.PUT
+                                ? forUploads
+                                : client)
+                        .prepareRequest(request);
                 CURRENT.get().request = prepared;
                 return prepared;
             }
@@ -79,6 +123,7 @@ final class S3Calls implements AutoCloseable {
             @Override
             public void close() {
                 client.close();
+                forUploads.close();
             }
         };
     }

@@ -12,13 +12,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.RetryableException;
@@ -35,16 +38,20 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /**
  * Objects in an S3 bucket. Each is written by one PUT, which takes any segment and leaves nothing if it fails. The SDK
  * repeats requests that may succeed later. Only classes whose names begin with S3 know the SDK.
  */
 final class S3Store implements ObjectStore {
+    private static final String WRITE = "write";
     private static final int RANGE_NOT_SATISFIABLE = 416;
     private static final String MAX_IDLE_CONNECTIONS = "http.maxConnections";
 
     private final Bucket bucket;
+    private final S3Options options;
     private final S3Calls calls;
     private final SdkHttpClient http;
     private final S3ClientBuilder builder;
@@ -52,32 +59,47 @@ final class S3Store implements ObjectStore {
     /** Built by the first call, because finding a region can ask the network. */
     private volatile @Nullable S3Client client;
 
-    /** Without a key, the SDK looks for credentials in its usual places. */
-    S3Store(Bucket bucket, @Nullable String keyId, @Nullable String secretKey, Duration limit) {
+    S3Store(Bucket bucket, S3Options options) {
+        this.options = options;
+        Duration limit = options.limit();
         // The JDK keeps 5 for each server, fewer than there are readers. It reads this setting once, so
         // the launcher sets it too.
         System.getProperties().putIfAbsent(MAX_IDLE_CONNECTIONS, Integer.toString(S3Calls.MAX_CALLS));
         this.bucket = bucket;
         calls = new S3Calls(limit);
         // Shorter than the limit of a call, so that one dead connection does not fail it.
-        http = S3Calls.abortable(UrlConnectionHttpClient.builder()
-                .connectionTimeout(limit.dividedBy(6))
-                .socketTimeout(limit.multipliedBy(2).dividedBy(3))
-                .build());
+        http = S3Calls.abortable(
+                UrlConnectionHttpClient.builder()
+                        .connectionTimeout(limit.dividedBy(6))
+                        .socketTimeout(limit.multipliedBy(2).dividedBy(3))
+                        .build(),
+                UrlConnectionHttpClient.builder()
+                        .connectionTimeout(limit.dividedBy(6))
+                        .socketTimeout(Duration.ZERO)
+                        .build());
         builder = S3Client.builder()
                 .httpClient(http)
                 // With "Expect: 100-continue", the JDK drops the body of a refusal, and so its cause.
                 .serviceConfiguration(s3 -> s3.expectContinueEnabled(false))
                 // A range has no checksum in S3. Batches have their own.
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
+        String keyId = options.keyId();
+        String secretKey = options.secretKey();
         if (keyId != null && secretKey != null) {
-            builder.credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(keyId, secretKey)));
+            builder.credentialsProvider(StaticCredentialsProvider.create(
+                    options.sessionToken() == null
+                            ? AwsBasicCredentials.create(keyId, secretKey)
+                            : AwsSessionCredentials.create(keyId, secretKey, options.sessionToken())));
         }
+        builder.forcePathStyle(Objects.requireNonNullElse(options.isPathStyle(), bucket.endpoint() != null));
         if (bucket.endpoint() != null) {
             // Other makers' servers often have no regions, and refuse checksums behind the body.
             S3Endpoint.use(bucket.endpoint(), builder)
-                    .forcePathStyle(true)
-                    .region(Region.US_EAST_1)
+                    .region(SdkSystemSetting.AWS_REGION
+                            .getStringValue()
+                            .filter(name -> !name.isBlank())
+                            .map(Region::of)
+                            .orElse(Region.US_EAST_1))
                     .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED);
         }
         if (bucket.region() != null) {
@@ -149,6 +171,11 @@ final class S3Store implements ObjectStore {
     }
 
     @Override
+    public boolean endsHungCalls() {
+        return true;
+    }
+
+    @Override
     public String locationOf(String key) {
         return "s3://" + bucket.name() + "/" + bucket.prefix() + key;
     }
@@ -181,10 +208,15 @@ final class S3Store implements ObjectStore {
         PutObjectRequest request = PutObjectRequest.builder()
                 .bucket(bucket.name())
                 .key(bucket.prefix() + key)
+                // So the server checks the bytes. Amazon's gets the SDK's own checksum.
+                .contentMD5(bucket.endpoint() == null ? null : Md5Utils.md5AsBase64(content.newStream()))
+                .storageClass(key.endsWith(BuiltInStorage.LOG) ? options.storageClass() : null)
+                .serverSideEncryption(options.kmsKeyId() == null ? null : ServerSideEncryption.AWS_KMS)
+                .ssekmsKeyId(options.kmsKeyId())
                 .build();
         RequestBody body = RequestBody.fromContentProvider(
                 () -> S3Calls.asProgress(content.newStream()), size, "application/octet-stream");
-        var unused = call("write", key, () -> client().putObject(request, body));
+        var unused = call(WRITE, key, () -> client().putObject(request, body));
     }
 
     private byte[] download(String key, long position, int maxLength) throws IOException {
@@ -232,7 +264,7 @@ final class S3Store implements ObjectStore {
 
     private <T> T call(String action, String key, Callable<T> work) throws IOException {
         try {
-            return calls.run(work);
+            return action.equals(WRITE) ? calls.upload(work) : calls.run(work);
         } catch (IOException e) {
             throw failure(action, key, String.valueOf(e.getMessage()), e);
         } catch (ExecutionException e) {

@@ -5,7 +5,9 @@ import static io.highwater.tiering.store.ObjectStores.settingOf;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.utils.internals.ChildFirstClassLoader;
 import org.apache.kafka.server.log.remote.storage.ClassLoaderAwareRemoteStorageManager;
@@ -92,13 +94,20 @@ public final class StorePlugins {
     }
 
     private static void addUsageFile(Map<String, String> brokerSettings, Map<String, Object> settings) {
+        logDirectories(brokerSettings).stream()
+                .findFirst()
+                .ifPresent(first -> settings.putIfAbsent(
+                        ObjectStores.USAGE_FILE, first.resolve(USAGE_FILE_NAME).toString()));
+    }
+
+    static List<Path> logDirectories(Map<String, String> brokerSettings) {
         String list = settingOf(brokerSettings, "log.dirs");
         String directories = list == null ? settingOf(brokerSettings, "log.dir") : list;
-        if (directories != null) {
-            Path first = Path.of(directories.split(",", 2)[0].strip()).toAbsolutePath();
-            settings.putIfAbsent(
-                    ObjectStores.USAGE_FILE, first.resolve(USAGE_FILE_NAME).toString());
-        }
+        return directories == null
+                ? List.of()
+                : Stream.of(directories.split(",", -1))
+                        .map(each -> Path.of(each.strip()).toAbsolutePath())
+                        .toList();
     }
 
     private static RemoteStorageManager load(String name, @Nullable String classPath, Map<String, Object> settings) {

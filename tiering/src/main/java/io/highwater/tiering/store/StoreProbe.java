@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -56,8 +57,9 @@ public final class StoreProbe {
             return;
         }
         Map<String, Object> settings = StorePlugins.settingsOfStore(brokerSettings, nodeId);
+        List<Path> logDirectories = StorePlugins.logDirectories(brokerSettings);
         if (ObjectStores.addressOf(settings) instanceof Directory directory) {
-            probeDirectory(ObjectStores.rootOf(directory, settings, false));
+            probeDirectory(ObjectStores.rootOf(directory, settings, false), logDirectories);
             return;
         }
         try (ObjectStore store = ObjectStores.open(settings)) {
@@ -65,13 +67,15 @@ public final class StoreProbe {
             if (usageFile != null) {
                 KnownBucket.checkMarkOf(usageFile, store);
             }
+            StoreClaim.check(store, logDirectories);
             writeReadDelete(store);
         }
     }
 
     /** A new store is left for the broker to create, which may run as another user. */
-    private static void probeDirectory(DirectoryRoot root) throws IOException {
+    private static void probeDirectory(DirectoryRoot root, List<Path> logDirectories) throws IOException {
         if (!root.isNew()) {
+            StoreClaim.check(new DirectoryStore(root), logDirectories);
             writeReadDelete(new DirectoryStore(root));
             return;
         }

@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BrokenBarrierException;
@@ -99,6 +100,35 @@ class S3FaultsTest {
             assertThat(store.get("key", 10, 10)).hasContent("0123456789");
             assertThat(requests).hasValue(3);
         }
+    }
+
+    @Test
+    void anUploadHasItsChecksumAndTheHeadersOfTheSettings() throws Exception {
+        Map<String, String> headers = new ConcurrentHashMap<>();
+        server.createContext("/", exchange -> {
+            exchange.getRequestHeaders()
+                    .forEach((name, values) -> headers.put(name.toLowerCase(Locale.ROOT), values.get(0)));
+            exchange.getRequestBody().readAllBytes();
+            exchange.sendResponseHeaders(200, -1);
+            exchange.close();
+        });
+
+        try (ObjectStore store = ObjectStores.open(Map.of(
+                "address", address(),
+                "storage.aws.access.key.id", "test",
+                "storage.aws.secret.access.key", "test-only",
+                "storage.aws.secret.session.token", "for-now",
+                "storage.s3.storage.class", "STANDARD_IA",
+                "storage.s3.sse.kms.key.id", "alias/kafka"))) {
+            store.put("a.log", "abc".getBytes(UTF_8));
+        }
+
+        assertThat(headers)
+                .containsEntry("content-md5", "kAFQmDzST7DWlj99KOF/cg==")
+                .containsEntry("x-amz-security-token", "for-now")
+                .containsEntry("x-amz-storage-class", "STANDARD_IA")
+                .containsEntry("x-amz-server-side-encryption", "aws:kms")
+                .containsEntry("x-amz-server-side-encryption-aws-kms-key-id", "alias/kafka");
     }
 
     @Test

@@ -6,7 +6,6 @@ import io.highwater.broker.api.UnknownTopicIds;
 import io.highwater.controlplane.access.AccessRule;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
@@ -14,9 +13,7 @@ import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
-import org.apache.kafka.common.message.ElectLeadersRequestData.TopicPartitions;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
-import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData.ListPartitionReassignmentsTopics;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
@@ -73,19 +70,17 @@ public final class ClusterApis {
         router.handle(
                         ApiKeys.ELECT_LEADERS,
                         ElectLeadersRequestData.class,
-                        named.limit(ElectLeadersRequestData::topicPartitions, TopicPartitions::partitions),
+                        named.ofController(),
                         new ForwardHandler<>(forwarding))
                 .handle(
                         ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
                         AlterPartitionReassignmentsRequestData.class,
-                        named.limit(AlterPartitionReassignmentsRequestData::topics, ReassignableTopic::partitions),
+                        named.ofController(),
                         new ForwardHandler<>(forwarding))
                 .handle(
                         ApiKeys.LIST_PARTITION_REASSIGNMENTS,
                         ListPartitionReassignmentsRequestData.class,
-                        named.limit(
-                                ListPartitionReassignmentsRequestData::topics,
-                                ListPartitionReassignmentsTopics::partitionIndexes),
+                        named.ofController(),
                         new ForwardHandler<>(forwarding));
         forward(router, ApiKeys.DESCRIBE_QUORUM, DescribeQuorumRequestData.class, forwarding);
         forward(router, ApiKeys.UPDATE_FEATURES, UpdateFeaturesRequestData.class, forwarding);

@@ -3,6 +3,7 @@ package io.highwater.broker.recovery.sweep;
 import static io.highwater.broker.recovery.sweep.SimulatedController.NAME;
 import static io.highwater.broker.recovery.sweep.SimulatedController.TOPIC_ID;
 
+import io.highwater.broker.partition.FetchSpec;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.RemoteLogs;
 import io.highwater.replication.FetchPosition;
@@ -26,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -51,6 +53,17 @@ final class SimulatedStore {
 
     RemoteLogs forBroker(SimulatedNode node) {
         return new RemoteLogs() {
+            @Override
+            public CompletableFuture<Optional<Records>> read(
+                    TopicIdPartition id, PartitionLog log, FetchSpec spec, long upperBound, boolean isOptional) {
+                RemoteLog remote =
+                        RemoteLog.of(segments(), new Lineage(log.epochs(), log.logEndOffset()), log.logStartOffset());
+                ByteBuffer batches =
+                        batchesOf(remote, spec.fetchOffset(), upperBound).buffer();
+                return CompletableFuture.completedFuture(
+                        Optional.of(new Records(batches, null, bytes -> {}, () -> {})));
+            }
+
             @Override
             public void rebuild(TopicIdPartition id, FetchPosition asked) {
                 Partition leader = node.cluster().partition(asked.leaderId());
@@ -93,7 +106,11 @@ final class SimulatedStore {
 
     /** The batches from an offset on, of one segment; none if the replica does not find it in the store. */
     MemoryRecords read(Partition partition, long offset) {
-        Span span = refresh(partition).at(offset);
+        return batchesOf(refresh(partition), offset, partition.log().localStartOffset());
+    }
+
+    private MemoryRecords batchesOf(RemoteLog remote, long offset, long upperBound) {
+        Span span = remote.at(offset);
         if (span == null) {
             return MemoryRecords.EMPTY;
         }
@@ -103,12 +120,7 @@ final class SimulatedStore {
         for (RecordBatch batch :
                 MemoryRecords.readableRecords(bytes.duplicate()).batches()) {
             from += batch.lastOffset() < offset ? batch.sizeInBytes() : 0;
-            to += batch.nextOffset()
-                                    <= Math.min(
-                                            span.endOffset(), partition.log().localStartOffset())
-                            || to == from
-                    ? batch.sizeInBytes()
-                    : 0;
+            to += batch.nextOffset() <= Math.min(span.endOffset(), upperBound) || to == from ? batch.sizeInBytes() : 0;
             to = Math.max(from, to);
         }
         return MemoryRecords.readableRecords(bytes.slice(from, to - from));
