@@ -27,7 +27,7 @@ record TieringSection(double length, double size) {
                 "remote read",
                 new Alternation(1, 10 * length, 1, 15 * length),
                 cluster -> new RemoteReadLoad(cluster, segmentsPerTurn));
-        return new Section(NAME, 2, false, false, List.of(read, wide(1, 16), wide(8, 4), history(1), history(10)));
+        return new Section(NAME, 2, false, false, List.of(read, wide(1, 8), wide(8, 2), history(1), history(10)));
     }
 
     Section s3() {

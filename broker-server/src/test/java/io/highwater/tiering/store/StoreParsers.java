@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.server.log.remote.storage.LogSegmentData;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -57,7 +58,7 @@ public final class StoreParsers {
     }
 
     public List<Parser> manifests() throws IOException {
-        return List.of(manifest(), checksums(), usage());
+        return List.of(manifest(), described(), checksums(), usage(), claim(), claimCount());
     }
 
     /** Odd variants are a segment without checksums, as another plug-in copies it. */
@@ -69,6 +70,41 @@ public final class StoreParsers {
                 .declaring(RemoteStorageException.class)
                 .declaring(IOException.class)
                 .allocating(2 << 20, 128);
+    }
+
+    /** As a rebuild of the index reads it. */
+    private Parser described() {
+        TopicIdPartition partition =
+                RemoteParsers.segment(PART_BYTES, Optional.empty()).topicIdPartition();
+        return Parser.of(
+                        "the segment in a manifest",
+                        List.of(new Input(0, goodManifest)),
+                        input -> SegmentManifest.segmentIn(input.bytes(), partition, "it")
+                                        .segmentSizeInBytes()
+                                == PART_BYTES)
+                .declaring(IOException.class)
+                .allocating(2 << 20, 128);
+    }
+
+    private Parser claim() throws IOException {
+        Path object = Files.createDirectories(root.resolve(".claims")).resolve("cluster.1.claim");
+        return Parser.of("StoreClaim", List.of(new Input(0, "process 7 1000\n")), input -> {
+                    Files.write(object, input.bytes());
+                    return new StoreClaim(store, "cluster", 1, List.of()).look(0) != StoreClaim.State.REFUSED;
+                })
+                .declaring(IOException.class);
+    }
+
+    private Parser claimCount() throws IOException {
+        Path disk = Files.createDirectories(root.resolveSibling("disk"));
+        Files.writeString(disk.resolve("meta.properties"), "");
+        ClaimCounts counts = new ClaimCounts(List.of(disk));
+        counts.write(new ClaimCounts.Count("key", 7));
+        Path file = disk.resolve("tiered-store-claim");
+        return Parser.of("ClaimCounts", List.of(new Input(0, Files.readAllBytes(file))), input -> {
+            Files.write(file, input.bytes());
+            return counts.read() != null;
+        });
     }
 
     private Parser checksums() {
