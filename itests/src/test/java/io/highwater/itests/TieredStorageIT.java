@@ -2,6 +2,7 @@ package io.highwater.itests;
 
 import static io.highwater.itests.TieredCluster.TIERED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.storage.segment.BatchHeader;
 import io.highwater.testkit.HighwaterTestCluster;
@@ -275,6 +276,14 @@ class TieredStorageIT {
 
         one.awaitObjects(objects -> assertThat(of("off", objects)).isEmpty());
         assertThat(Clients.readValues(one.servers(), "off")).isEqualTo(local);
+    }
+
+    @Test
+    void itIsNotSwitchedOffWithoutConsentToTheDeletionEvenIfItsValueHasASpace() {
+        one.cluster().createTopic("spaced", 1, 1, Map.of("remote.storage.enable", "true "));
+
+        assertThatThrownBy(() -> one.set("spaced", Map.of("remote.storage.enable", "false")))
+                .hasMessageContaining("remote.log.delete.on.disable");
     }
 
     /** KAFKA-15351 and KAFKA-16452. */

@@ -75,24 +75,19 @@ final class Ownership {
         return state == StoreClaim.State.REFUSED;
     }
 
-    /**
-     * As {@link #isHeld}.
-     *
-     * @throws IOException unless it is, or will be soon
-     */
-    boolean mayDelete() throws IOException {
+    /** Fails unless the claim is held, or will be soon. */
+    void check() throws IOException {
         IOException cause = failure;
         Long sinceMs = looksSinceMs;
         if (claim != null && isRefused()) {
             throw new IOException(claim.refusal());
         } else if (isHeld() || !hasSegments) {
-            return isHeld();
+            return;
         } else if (cause != null) {
             throw new IOException(cause.getMessage(), cause);
         } else if (sinceMs != null && nowMs() - sinceMs > TimeUnit.SECONDS.toMillis(HangWatch.MAX_SECONDS)) {
             throw new IOException("the store does not answer when it is asked for this broker's claim");
         }
-        return false;
     }
 
     private void renew(StoreClaim own) {

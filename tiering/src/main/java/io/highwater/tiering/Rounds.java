@@ -225,10 +225,7 @@ final class Rounds {
             its.forEach(tier -> work(tier, writer));
             if (sweeps) {
                 deleters.repeat(log, () -> {
-                    new Sweep(host, writer, problems).run(() -> {
-                        ownership.onSegments();
-                        return ownership.mayDelete();
-                    });
+                    new Sweep(host, writer, ownership, problems).run();
                     return false;
                 });
             }
@@ -247,12 +244,15 @@ final class Rounds {
     }
 
     private boolean copy(ReplicaTier tier, SegmentWriter writer) throws IOException {
-        boolean hasCopied = !ownership.isRefused() && tier.copyNext(writer, this::awaitQuota);
+        // The first copy may have to create the store, in which the claim is.
+        boolean mayCopy = ownership.isHeld()
+                || (!ownership.isRefused() && tier.remote().spans().isEmpty());
+        boolean hasCopied = mayCopy && tier.copyNext(writer, this::awaitQuota);
         if (!tier.remote().spans().isEmpty() || !tier.garbage().isEmpty()) {
             ownership.onSegments();
         }
         if (!hasCopied) {
-            var unused = ownership.mayDelete(); // reports why segments stay on the disk, also on followers
+            ownership.check(); // reports why segments stay on the disk, also on followers
         }
         return hasCopied;
     }

@@ -13,17 +13,16 @@ import org.slf4j.LoggerFactory;
  * Deletes the segments of topics that are deleted or no longer tiered. The leader of a metadata partition does this for
  * all that it describes, so it happens also if the last leader of a topic was down, or the store was.
  */
-record Sweep(TieringHost host, SegmentWriter writer, Problems problems) {
+record Sweep(TieringHost host, SegmentWriter writer, Ownership ownership, Problems problems) {
     /** A record is kept for this long after its segment has gone. It tells a new leader that the deletion was wanted. */
     static final long HISTORY_MS = TimeUnit.DAYS.toMillis(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(Sweep.class);
 
-    /** @param mayDelete see {@link Ownership#mayDelete} */
-    void run(Problems.Step mayDelete) {
+    void run() {
         for (TopicIdPartition partition : writer.metadata().partitions()) {
             if (host.isGivenUp(partition)) {
-                problems.attempt(partition, Activity.DELETE, () -> mayDelete.run() && deleteAll(partition));
+                problems.attempt(partition, Activity.DELETE, () -> deleteAll(partition));
             }
         }
         try {
@@ -34,6 +33,11 @@ record Sweep(TieringHost host, SegmentWriter writer, Problems problems) {
     }
 
     private boolean deleteAll(TopicIdPartition partition) throws IOException {
+        ownership.onSegments();
+        ownership.check();
+        if (!ownership.isHeld()) {
+            return false;
+        }
         List<RemoteLogSegmentMetadata> segments =
                 writer.metadata().segmentsOf(partition).segments();
         host.awaitClusterMetadata(); // a broker that is behind does not know a new topic either

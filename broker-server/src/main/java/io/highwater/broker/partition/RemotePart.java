@@ -55,11 +55,16 @@ public final class RemotePart {
         if (offset < log.logStartOffset() || offset >= localStart) {
             return null;
         }
-        return copy(offset, maxBytes, localStart)
-                .exceptionally(reported -> Optional.empty())
-                .getNow(Optional.empty())
-                .orElseThrow(() ->
-                        new ReplicaNotAvailableException("offset " + offset + " is awaited from the remote store"));
+        CompletableFuture<Optional<RemoteLogs.Records>> read = read(offset, maxBytes, localStart);
+        Optional<RemoteLogs.Records> cached =
+                read.exceptionally(reported -> Optional.empty()).getNow(Optional.empty());
+        if (cached.isEmpty()) {
+            // Not taken, so the cache keeps them for the next call.
+            var unused = read.thenAccept(
+                    late -> late.ifPresent(records -> records.release().run()));
+            throw new ReplicaNotAvailableException("offset " + offset + " is awaited from the remote store");
+        }
+        return copyOf(cached.get());
     }
 
     /**
@@ -67,8 +72,12 @@ public final class RemotePart {
      * the store does.
      */
     public CompletableFuture<Optional<MemoryRecords>> copy(long offset, int maxBytes, long upperBound) {
+        return read(offset, maxBytes, upperBound).thenApply(read -> read.map(RemotePart::copyOf));
+    }
+
+    private CompletableFuture<Optional<RemoteLogs.Records>> read(long offset, int maxBytes, long upperBound) {
         FetchSpec spec = new FetchSpec(offset, maxBytes, true, -1, -1, Isolation.HIGH_WATERMARK, true, null);
-        return remote.read(id, log, spec, upperBound, false).thenApply(read -> read.map(RemotePart::copyOf));
+        return remote.read(id, log, spec, upperBound, false);
     }
 
     /**

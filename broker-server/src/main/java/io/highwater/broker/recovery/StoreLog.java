@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -45,8 +46,27 @@ final class StoreLog implements PeerLog {
         return "the remote store";
     }
 
+    /** So no loss is accepted while it is silent: it may have the records. */
+    @Override
+    public boolean wasActive() {
+        return true;
+    }
+
     @Override
     public Read read(long offset, int maxBytes) throws RepairAbortedException {
+        Read read = readOnce(offset, maxBytes);
+        while (!read.batches().isEmpty() && isGap(read.batches().get(0))) {
+            read = readOnce(read.batches().get(0).nextOffset(), maxBytes);
+        }
+        return read;
+    }
+
+    /** A batch without records or producer only takes readers past a gap. */
+    private static boolean isGap(RecordBatch batch) {
+        return Objects.equals(batch.countOrNull(), 0) && !batch.hasProducerId();
+    }
+
+    private Read readOnce(long offset, int maxBytes) throws RepairAbortedException {
         long end = partition.log().tiering().copiedEndOffset();
         if (isSilent || end == LogTiering.UNKNOWN) {
             return Read.refused(Errors.NETWORK_EXCEPTION);
@@ -55,9 +75,9 @@ final class StoreLog implements PeerLog {
             return Read.refused(Errors.OFFSET_OUT_OF_RANGE);
         }
         try {
-            MemoryRecords records = await(partition.remote().copy(offset, maxBytes, end));
+            MemoryRecords records = await(() -> partition.remote().copy(offset, maxBytes, end));
             isSilent = records == null;
-            return records == null ? Read.refused(Errors.NETWORK_EXCEPTION) : withRecords(Read.of(-1, end, records));
+            return records == null ? Read.refused(Errors.NETWORK_EXCEPTION) : Read.of(-1, end, records);
         } catch (ExecutionException e) {
             LOG.debug("[{}] The store does not give offset {}", partition.topicPartition(), offset, e);
             isSilent = !(e.getCause() instanceof CorruptRecordException);
@@ -65,19 +85,19 @@ final class StoreLog implements PeerLog {
         }
     }
 
-    /** A batch without records or producer only takes readers past a gap. */
-    private static Read withRecords(Read read) {
-        RecordBatch first = read.batches().isEmpty() ? null : read.batches().get(0);
-        boolean isGap = first != null && Objects.equals(first.countOrNull(), 0) && !first.hasProducerId();
-        return first != null && isGap ? Read.refused(Errors.CORRUPT_MESSAGE, first.nextOffset()) : read;
-    }
-
-    private @Nullable MemoryRecords await(CompletableFuture<Optional<MemoryRecords>> copy)
+    /** Asks again while the quota or the queue of reads puts it off. Null if that takes too long. */
+    private @Nullable MemoryRecords await(Supplier<CompletableFuture<Optional<MemoryRecords>>> read)
             throws RepairAbortedException, ExecutionException {
+        CompletableFuture<Optional<MemoryRecords>> copy = read.get();
         for (int look = 0; look < MAX_LOOKS; look++) {
             partition.cleaning().repairing().checkNotEnding();
             try {
-                return copy.get(LOOK_EVERY_MS, TimeUnit.MILLISECONDS).orElse(null);
+                Optional<MemoryRecords> records = copy.get(LOOK_EVERY_MS, TimeUnit.MILLISECONDS);
+                if (records.isPresent()) {
+                    return records.get();
+                }
+                Thread.sleep(LOOK_EVERY_MS);
+                copy = read.get();
             } catch (TimeoutException e) {
                 LOG.trace("The store has not answered yet");
             } catch (InterruptedException e) {

@@ -66,7 +66,10 @@ final class ConfigValidation implements ConfigurationValidator {
     }
 
     private void validateTopic(String name, Map<String, String> wished, Map<String, String> existing) {
-        LogConfig.validate(existing, wished, topicDefaults, remoteStorageEnabled);
+        // Brokers trim the values. Untrimmed, "true " would let a tiered topic be switched off without consent.
+        Map<String, String> trimmed = new HashMap<>(existing);
+        trimmed.replaceAll((setting, value) -> value.trim());
+        LogConfig.validate(trimmed, wished, topicDefaults, remoteStorageEnabled);
         TieredIndex.whyUnsafe(name, existing, wished).ifPresent(why -> {
             throw new InvalidConfigurationException(why);
         });

@@ -219,7 +219,11 @@ final class RemoteCache {
 
     synchronized void dropIdle() {
         long nowMs = monotonicMs.getAsLong();
-        dropWhile(entry -> nowMs - entry.usedMs >= IDLE_MS);
+        entries.entrySet().stream()
+                .takeWhile(each -> nowMs - each.getValue().usedMs >= IDLE_MS)
+                .map(Map.Entry::getKey)
+                .toList()
+                .forEach(this::remove);
     }
 
     synchronized long sizeBytes() {
@@ -302,16 +306,6 @@ final class RemoteCache {
                 oldestFirst.remove();
                 onRemoved(entry);
             }
-        }
-    }
-
-    private void dropWhile(Predicate<Entry> mustGo) {
-        while (!entries.isEmpty()) {
-            Map.Entry<Object, Entry> oldest = entries.entrySet().iterator().next();
-            if (!mustGo.test(oldest.getValue())) {
-                return;
-            }
-            remove(oldest.getKey());
         }
     }
 

@@ -186,7 +186,7 @@ public final class RemoteReader {
                     at += BatchHeader.sizeInBytes(batches, at)) {
                 next = BatchHeader.lastOffset(batches, at) + 1;
             }
-            lease.onTaken(next < end);
+            lease.onTaken(bytes > 0 && next < end);
             speeds.onTaken(span.segment().topicIdPartition(), fetch.offset(), next, bytes);
         };
         if (!fetch.withAborted()) {

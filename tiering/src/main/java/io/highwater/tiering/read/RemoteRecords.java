@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param batches whole ones
  * @param aborted the transactions to skip; null unless they were asked for
- * @param onTaken to be told, at most once and before the release, how many of the first bytes the reader has got
+ * @param onTaken to be told, at most once and before the release, how many of the first bytes the reader has got; 0 if it
+ *     wants none, now or later
  * @param release to be called when the batches are needed no more; their memory is then used again
  */
 public record RemoteRecords(

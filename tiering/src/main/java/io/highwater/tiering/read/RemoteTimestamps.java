@@ -33,7 +33,12 @@ public final class RemoteTimestamps {
         Place place = new Place(partition, offset);
         if (known.getIfPresent(place) == null) {
             // A failure is left to the consumers' reads, which report it.
-            var unused = read.get().thenAccept(records -> {
+            CompletableFuture<RemoteRecords> batch = read.get();
+            boolean isDownload = !batch.isDone();
+            var unused = batch.thenAccept(records -> {
+                if (isDownload) {
+                    records.onTaken().accept(0);
+                }
                 ByteBuffer batches = records.batches();
                 known.put(place, batches.hasRemaining() ? BatchHeader.firstTimestamp(batches, 0) : UNKNOWN);
                 records.release().run();

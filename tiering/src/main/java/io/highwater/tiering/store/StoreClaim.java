@@ -33,6 +33,9 @@ public final class StoreClaim {
     private long inherited = -1;
 
     private long count;
+    /** What the store had at the first look. */
+    private @Nullable Claim watched;
+
     private long watchedSinceMs;
     private boolean hasHeld;
 
@@ -74,10 +77,11 @@ public final class StoreClaim {
         if (inherited < 0) {
             store.deleteUploadsOf(key);
             inherit(found);
+            watched = found;
             watchedSinceMs = nowMs;
         }
         if (found != null && !found.process.equals(process)) {
-            if (found.count > inherited) {
+            if (found.count > inherited || (!hasHeld && !found.equals(watched))) {
                 count = Math.max(count, found.count); // for a take-over
                 return State.REFUSED;
             }

@@ -29,6 +29,7 @@ class StoreClaimTest {
         OF_THE_LAST_MOMENT,
         OLDER,
         WITHOUT_A_COUNT,
+        THAT_HAS_COUNTED_ON_ELSEWHERE,
         WITH_A_DAMAGED_COUNT
     }
 
@@ -54,7 +55,9 @@ class StoreClaimTest {
             }
             assertThat(step(copy)).isEqualTo(State.REFUSED);
         }
-        assertThatThrownBy(() -> StoreClaim.check(store, disks("copy"))).hasMessageContaining("is a copy");
+        if (backup != Backup.THAT_HAS_COUNTED_ON_ELSEWHERE) {
+            assertThatThrownBy(() -> StoreClaim.check(store, disks("copy"))).hasMessageContaining("is a copy");
+        }
         StoreClaim.check(store, disks("original"));
     }
 
@@ -111,6 +114,8 @@ class StoreClaimTest {
         }
         if (backup == Backup.WITH_A_DAMAGED_COUNT) {
             damage(countFile("copy", 0));
+        } else if (backup == Backup.THAT_HAS_COUNTED_ON_ELSEWHERE) {
+            new ClaimCounts(disks("copy")).write(new ClaimCounts.Count(".claims/cluster.1.claim", 500));
         } else if (backup == Backup.OLDER) {
             run(original);
         }

@@ -110,9 +110,9 @@ final class ShareFetchOperation {
             }
             AcquireRequest rest = new AcquireRequest(
                     wanted.member(), (int) (wanted.maxRecords() - records), wanted.batchSize(), wanted.wholeBatches());
-            read.setOptional(awaitsStore || records > 0);
             try {
-                if (!read.acquire(rest, maxBytes - bytes, bytes == 0, plaintext, mayBlock)) {
+                if (!read.acquire(
+                        rest, maxBytes - bytes, bytes == 0, plaintext, mayBlock, awaitsStore || records > 0)) {
                     return false;
                 }
             } catch (IOException | RuntimeException e) {

@@ -42,8 +42,6 @@ final class SharePartitionRead {
 
     /** Whether it has them by now. Then it ends with the current attempt to acquire. */
     private boolean hasRemoteRecords;
-    /** Whether the fetch waits for the store for another partition too. */
-    private boolean isOptional;
 
     private List<AcquiredRange> acquired = List.of();
     private BaseRecords records = MemoryRecords.EMPTY;
@@ -68,9 +66,16 @@ final class SharePartitionRead {
      *
      * @param minOneBatch whether to exceed {@code maxBytes} for the first batch
      * @param plaintext whether the kernel can send from the file
+     * @param isOptional whether the fetch has or awaits other records, so that a download can be put off
      * @return false if that would wait for the disk, and it may not
      */
-    boolean acquire(AcquireRequest wanted, int maxBytes, boolean minOneBatch, boolean plaintext, boolean mayBlock)
+    boolean acquire(
+            AcquireRequest wanted,
+            int maxBytes,
+            boolean minOneBatch,
+            boolean plaintext,
+            boolean mayBlock,
+            boolean isOptional)
             throws IOException {
         look();
         Partition partition = shared.partition();
@@ -90,7 +95,8 @@ final class SharePartitionRead {
                         -1,
                         settings.isolation(),
                         true,
-                        null));
+                        null),
+                isOptional);
         LogSlice slice = outcome.slice();
         if (slice.isEmpty()) {
             onNothingRead(outcome);
@@ -126,12 +132,7 @@ final class SharePartitionRead {
         return awaited != null && !awaited.isInVain();
     }
 
-    /** The fetch waits for the store for another partition, so that a download for this one can be put off. */
-    void setOptional(boolean optional) {
-        isOptional = optional;
-    }
-
-    private FetchOutcome fetch(Partition partition, FetchSpec spec) {
+    private FetchOutcome fetch(Partition partition, FetchSpec spec, boolean isOptional) {
         FetchOutcome local = partition.fetch(spec);
         if (!local.isRemote() || (awaited != null && awaited.offset() != fetchOffset)) {
             stopAwaiting();
