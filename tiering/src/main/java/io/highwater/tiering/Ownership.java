@@ -102,7 +102,7 @@ final class Ownership {
                 nextLookMs = nowMs + MIN_PERIOD_MS * 9 / 10;
                 follow(own.look(nowMs));
                 if (isHeld()) {
-                    own.renew(periodMs);
+                    own.renew(System.currentTimeMillis(), periodMs);
                 }
             }
             failure = null;

@@ -98,7 +98,7 @@ public final class Tiering implements AutoCloseable {
         RemoteStorageManager manager = StorePlugins.open(
                 brokerSettings, settings.get().nodeId(), new IndexedHistory(clusterId, new PastCopies(topic)));
         StoreClaim claim = manager instanceof BuiltInStorage builtIn
-                ? builtIn.claim(clusterId, settings.get().nodeId(), logDirectories)
+                ? builtIn.claim(clusterId, settings.get().nodeId(), host::processOf, logDirectories)
                 : null;
         return new Tiering(manager, claim, host, topic, settings, System::nanoTime);
     }

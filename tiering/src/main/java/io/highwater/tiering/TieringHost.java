@@ -13,6 +13,9 @@ public interface TieringHost {
     /** Whether the topic is deleted or no longer tiered, as far as this broker knows. */
     boolean isGivenUp(TopicIdPartition partition);
 
+    /** The incarnation id with which a broker is registered; empty if it is not. */
+    String processOf(int nodeId);
+
     /** Whether it is deleted. */
     boolean isDeleted(TopicIdPartition partition);
 

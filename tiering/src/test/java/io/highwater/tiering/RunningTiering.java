@@ -91,6 +91,11 @@ final class RunningTiering implements TieringHost, AutoCloseable {
     }
 
     @Override
+    public String processOf(int nodeId) {
+        return "";
+    }
+
+    @Override
     public boolean isDeleted(TopicIdPartition partition) {
         return false;
     }

@@ -3,6 +3,7 @@ package io.highwater.broker.tier;
 import io.highwater.broker.observe.journal.Journal;
 import io.highwater.broker.observe.journal.JournalEntry;
 import io.highwater.broker.replicas.Partitions;
+import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.PartitionView;
@@ -53,6 +54,12 @@ record BrokerHost(Supplier<Partitions> partitions, ControlPlane controlPlane, Jo
         Map<String, String> settings = image.config(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
         // The controller allows that only with remote.log.delete.on.disable, which may have been reset since.
         return !isTrue(settings, TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG);
+    }
+
+    @Override
+    public String processOf(int nodeId) {
+        BrokerView broker = controlPlane.image().broker(nodeId);
+        return broker == null ? "" : broker.incarnationId().toString();
     }
 
     @Override

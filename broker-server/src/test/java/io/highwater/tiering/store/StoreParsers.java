@@ -90,7 +90,8 @@ public final class StoreParsers {
         Path object = Files.createDirectories(root.resolve(".claims")).resolve("cluster.1.claim");
         return Parser.of("StoreClaim", List.of(new Input(0, "process 7 1000\n")), input -> {
                     Files.write(object, input.bytes());
-                    return new StoreClaim(store, "cluster", 1, List.of()).look(0) != StoreClaim.State.REFUSED;
+                    return new StoreClaim(store, "cluster", 1, node -> "own", List.of()).look(0)
+                            != StoreClaim.State.REFUSED;
                 })
                 .declaring(IOException.class);
     }

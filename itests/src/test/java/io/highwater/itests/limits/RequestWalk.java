@@ -25,6 +25,9 @@ final class RequestWalk {
     /** Unread responses of this size together are more than the node's memory. */
     private static final long UNREAD_BYTES = 300L << 20;
 
+    /** For 800 partitions. With a copy of a long id in each, they would take 25 MiB. */
+    private static final long MAX_SESSIONS_BYTES = 10L << 20;
+
     private static final long MAX_LOG_BYTES = 2 << 20;
     private static final long MAX_LOG_BYTES_PER_SECOND = 32 << 10;
 
@@ -58,7 +61,12 @@ final class RequestWalk {
         try {
             String outcome = sendLargest(step);
             if (step.shape().array().isEmpty() && step.shape().sessionEpochField() != null) {
-                growSessions(step);
+                growSessions(step, 2);
+                long heapBytes = node.heapBytes();
+                growSessions(step, 4);
+                assertThat(node.heapBytes() - heapBytes)
+                        .as("the heap of four more sessions")
+                        .isLessThan(MAX_SESSIONS_BYTES);
             }
             node.assertBystanderIsServed();
             closeAll();
@@ -133,8 +141,8 @@ final class RequestWalk {
     }
 
     /** Each request adds one partition to its session. Half of them exist. */
-    private void growSessions(Step step) throws IOException {
-        for (int session = 0; session < MANY; session++) {
+    private void growSessions(Step step, int sessions) throws IOException {
+        for (int session = 0; session < sessions; session++) {
             RawConnection connection = connect(step);
             Map<String, Object> fixed = new HashMap<>(Map.of("member_id", "m" + members++));
             int first = session % 2 * BusyNode.PARTITIONS;

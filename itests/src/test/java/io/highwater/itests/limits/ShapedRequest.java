@@ -112,7 +112,9 @@ final class ShapedRequest {
         boolean isText = value instanceof String
                 || value instanceof ByteBuffer
                 || (value == null && type.toString().endsWith("STRING"));
-        boolean isLong = index == OUTSIDE ? shape.hasLongIds() && usual.isFree(name) : shape.fill() == Fill.LONG_NAMES;
+        boolean isLong = index == OUTSIDE
+                ? shape.hasLongIds() && usual.isFree(shape.api(), name)
+                : shape.fill() == Fill.LONG_NAMES;
         if (isText && isLong) {
             String text = (fixed.containsKey(name) ? value : Math.max(0, index)) + LONG_TEXT;
             return value instanceof ByteBuffer ? ByteBuffer.allocate(text.length()) : text;

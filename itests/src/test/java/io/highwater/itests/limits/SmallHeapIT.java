@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.itests.Clients;
 import io.highwater.itests.NodeProcess;
 import io.highwater.itests.Ports;
 import java.io.DataInputStream;
@@ -13,18 +14,25 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -103,6 +111,49 @@ class SmallHeapIT {
         } finally {
             for (Socket socket : idle) {
                 socket.close();
+            }
+        }
+    }
+
+    @Test
+    void recordsThatInflateBeyondTheHeapFailOnlyTheirOwnWriteOrCompaction(@TempDir Path directory) throws Exception {
+        String servers = "127.0.0.1:" + ports.get(0);
+        Map<String, String> compacted =
+                Map.of("cleanup.policy", "compact", "segment.ms", "1", "min.cleanable.dirty.ratio", "0");
+        Map<String, String> large =
+                Map.of("compression.type", "gzip", "max.request.size", "100000000", "buffer.memory", "100000000");
+        String huge = "0".repeat(50 << 20);
+        List<Header> headers = Collections.nCopies(500_000, new RecordHeader("", null));
+        Path settings =
+                Files.writeString(settings(directory), "log.cleaner.backoff.ms=100\n", StandardOpenOption.APPEND);
+        try (NodeProcess node = new NodeProcess(directory, "-Xmx42m", "-XX:+ExitOnOutOfMemoryError");
+                Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
+            node.startHighwater(settings);
+            await().atMost(Duration.ofSeconds(90)).until(() -> node.console().contains("serves after"));
+            admin.createTopics(List.of(
+                            new NewTopic("plain", 1, (short) 1).configs(Map.of("compression.type", "uncompressed")),
+                            new NewTopic("compacted", 2, (short) 1).configs(compacted)))
+                    .all()
+                    .get();
+
+            try (var producer = Clients.producer(servers, large)) {
+                assertThatThrownBy(() -> producer.send(new ProducerRecord<>("plain", huge))
+                                .get(1, TimeUnit.MINUTES))
+                        .hasCauseInstanceOf(RecordTooLargeException.class);
+                producer.send(new ProducerRecord<>("compacted", 0, 1L, "key", huge))
+                        .get();
+                producer.send(new ProducerRecord<>("compacted", 1, 1L, "key", "value", headers))
+                        .get();
+                producer.send(new ProducerRecord<>("compacted", 0, "key", "later"))
+                        .get();
+                producer.send(new ProducerRecord<>("compacted", 1, "key", "later"))
+                        .get();
+
+                await().atMost(Duration.ofSeconds(90))
+                        .untilAsserted(() -> assertThat(node.console().lines())
+                                .filteredOn(line -> line.contains("a fifth of the max heap"))
+                                .hasSizeGreaterThanOrEqualTo(2));
+                producer.send(new ProducerRecord<>("plain", "small")).get();
             }
         }
     }

@@ -118,8 +118,11 @@ record UsualValues(Uuid topicId) {
         return NEEDED.contains(array);
     }
 
-    boolean isFree(String name) {
-        return !TOPICS.contains(name) && !NOT_FREE.contains(name);
+    boolean isFree(ApiKeys api, String name) {
+        // A share session refuses a long member id before it looks at anything else.
+        boolean isOfShareSession =
+                name.equals("member_id") && (api == ApiKeys.SHARE_FETCH || api == ApiKeys.SHARE_ACKNOWLEDGE);
+        return !isOfShareSession && !TOPICS.contains(name) && !NOT_FREE.contains(name);
     }
 
     boolean isIndex(String name) {

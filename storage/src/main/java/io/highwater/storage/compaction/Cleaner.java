@@ -6,9 +6,11 @@ import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentLease;
+import io.highwater.storage.validation.RecordWeights;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords.FilterResult;
 import org.apache.kafka.common.record.internal.Record;
@@ -26,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * for aborted if the same producer aborted one earlier in that segment, and a deleted key can get its old value back.
  */
 public final class Cleaner {
+    /** Kafka's filter holds all records of a batch at once. */
+    private static final long MAX_BATCH_HEAP_BYTES = Runtime.getRuntime().maxMemory() / 5;
+
     private final CleanerSettings settings;
     private final CleanableLog log;
     private final DirtyRange range;
@@ -73,7 +78,7 @@ public final class Cleaner {
      * @throws CleaningAbortedException if {@code pace} ends it, the log was truncated or is damaged, or its policy has
      *     changed
      * @throws IOException if the disk failed
-     * @throws RuntimeException if the log cannot be cleaned, because a batch is damaged
+     * @throws RuntimeException if the log cannot be cleaned, because a batch is damaged or too large for the heap
      */
     public static CleaningResult clean(
             CleanerSettings settings,
@@ -153,7 +158,7 @@ public final class Cleaner {
     }
 
     private boolean putAll(RecordBatch batch, OffsetMap newest) {
-        Codecs.requireForRecords(batch);
+        requireReadable(batch);
         int mostBytes = logSettings.messages().maxDecompressedBytes();
         try (CloseableIterator<Record> records = batch.streamingIterator(decompression, mostBytes)) {
             while (records.hasNext()) {
@@ -166,6 +171,17 @@ public final class Cleaner {
             }
         }
         return true;
+    }
+
+    private static void requireReadable(RecordBatch batch) {
+        Codecs.requireForRecords(batch);
+        long heapBytes = RecordWeights.of(batch).totalBytes();
+        if (heapBytes > MAX_BATCH_HEAP_BYTES) {
+            throw new RecordTooLargeException("the records of the batch that ends at offset " + batch.lastOffset()
+                    + " would take "
+                    + (heapBytes >> 20) + " MiB of heap, and the cleaner may use " + (MAX_BATCH_HEAP_BYTES >> 20)
+                    + " MiB for one batch, a fifth of the max heap");
+        }
     }
 
     // ---- the records to keep ----
@@ -243,7 +259,7 @@ public final class Cleaner {
         int position = 0;
         for (MemoryRecords batches = read(source, position); batches != null; batches = read(source, position)) {
             batches.batches().forEach(RecordBatch::ensureValid); // a rewritten batch gets a new checksum
-            batches.batches().forEach(Codecs::requireForRecords);
+            batches.batches().forEach(Cleaner::requireReadable);
             FilterResult result = batches.filterTo(
                     retention,
                     output.clear(),

@@ -83,7 +83,12 @@ public final class PartitionLog implements AutoCloseable {
 
     /** Owner. New settings apply from the next append, roll or retention on. */
     public void updateSettings(LogSettings settings) {
+        boolean wasTiered = state.settings.tiering().enabled();
         state.settings = settings;
+        if (settings.tiering().enabled() && !wasTiered) {
+            // From now on the first segment no longer shows the start, and the store may still have deleted records.
+            state.files.tasks().checkpointLogStart();
+        }
         if (!settings.tiering().enabled()) {
             state.copiedEndOffset = LogTiering.UNKNOWN; // the copies are deleted
         }

@@ -1,6 +1,7 @@
 package io.highwater.storage.segment;
 
 import io.highwater.storage.codec.Codecs;
+import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
@@ -22,7 +23,9 @@ public record TimestampedOffset(long timestampMs, long offset, int leaderEpoch) 
             return null;
         }
         Codecs.requireForRecords(batch);
-        try (CloseableIterator<Record> records = batch.streamingIterator(BufferSupplier.NO_CACHING, maxRecordBytes)) {
+        try (CloseableIterator<Record> records = batch instanceof MutableRecordBatch inMemory
+                ? inMemory.skipKeyValueIterator(BufferSupplier.NO_CACHING, maxRecordBytes)
+                : batch.streamingIterator(BufferSupplier.NO_CACHING, maxRecordBytes)) {
             while (records.hasNext()) {
                 Record record = records.next();
                 if (record.timestamp() >= timestampMs && record.offset() >= startOffset) {

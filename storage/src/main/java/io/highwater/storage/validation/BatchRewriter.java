@@ -1,7 +1,9 @@
 package io.highwater.storage.validation;
 
 import java.io.DataOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.TimestampType;
@@ -49,6 +51,15 @@ final class BatchRewriter {
         int count = source.countOrNull();
         output.position(DefaultRecordBatch.RECORD_BATCH_OVERHEAD);
         try (DataOutputStream body = new DataOutputStream(target.wrapForOutput(output, RecordBatch.MAGIC_VALUE_V2))) {
+            OutputStream limited = new FilterOutputStream(body) {
+                @Override
+                public void write(byte[] bytes, int offset, int length) throws IOException {
+                    // One record can inflate to more than the heap.
+                    if (sizeBytes() <= maxBytes) {
+                        out.write(bytes, offset, length);
+                    }
+                }
+            };
             RecordCursor cursor = new RecordCursor(records);
             for (int index = 0; index < count; index++) {
                 cursor.begin(Integer.MAX_VALUE);
@@ -57,7 +68,7 @@ final class BatchRewriter {
                 body.write(cursor.attributes);
                 ByteUtils.writeVarlong(cursor.timestampDelta, body);
                 ByteUtils.writeVarint(index, body);
-                cursor.copyRest(body);
+                cursor.copyRest(limited);
                 if (sizeBytes() > maxBytes) {
                     return null;
                 }

@@ -25,6 +25,8 @@ final class RecordCursor {
     /** Known after {@link #finish}. */
     boolean hasKey;
 
+    int headers;
+
     RecordCursor(RecordInput bytes) {
         this.bytes = bytes;
     }
@@ -51,7 +53,7 @@ final class RecordCursor {
         hasKey = keyBytes >= 0;
         skipField(keyBytes);
         skipField(bytes.varint());
-        int headers = bytes.varint();
+        headers = bytes.varint();
         if (headers < 0 || (headers > 0 && headers > recordEnd - bytes.consumed())) {
             throw new InvalidRecordException("a record declares " + headers + " headers");
         }

@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -46,7 +46,8 @@ record TimestampSearch(RemoteStore store, RangeBuffers buffers, TieredLog log, l
                     index.rangeAt(position, rangeBytes, none -> false).sizeBytes());
             try {
                 ByteBuffer batches = range.slice(startOffset, span.endOffset(), Integer.MAX_VALUE);
-                for (RecordBatch batch : MemoryRecords.readableRecords(batches).batches()) {
+                for (MutableRecordBatch batch :
+                        MemoryRecords.readableRecords(batches).batches()) {
                     TimestampedOffset found = batch.maxTimestamp() >= timestampMs ? within(batch, startOffset) : null;
                     if (found != null) {
                         return found;
@@ -60,9 +61,9 @@ record TimestampSearch(RemoteStore store, RangeBuffers buffers, TieredLog log, l
         return null;
     }
 
-    private @Nullable TimestampedOffset within(RecordBatch batch, long startOffset) {
+    private @Nullable TimestampedOffset within(MutableRecordBatch batch, long startOffset) {
         Codecs.requireForRecords(batch);
-        try (CloseableIterator<Record> records = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
+        try (CloseableIterator<Record> records = batch.skipKeyValueIterator(BufferSupplier.NO_CACHING)) {
             while (records.hasNext()) {
                 Record record = records.next();
                 if (record.timestamp() >= timestampMs && record.offset() >= startOffset) {

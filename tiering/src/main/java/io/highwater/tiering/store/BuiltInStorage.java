@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.LogSegmentData;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -172,8 +173,8 @@ public final class BuiltInStorage implements RemoteStorageManager, ReadsIntoBuff
     }
 
     /** The claim of a broker to this store. Touches nothing yet. */
-    public StoreClaim claim(String clusterId, int nodeId, List<Path> logDirectories) {
-        return new StoreClaim(store(), clusterId, nodeId, logDirectories);
+    public StoreClaim claim(String clusterId, int nodeId, IntFunction<String> processes, List<Path> logDirectories) {
+        return new StoreClaim(store(), clusterId, nodeId, processes, logDirectories);
     }
 
     @Override

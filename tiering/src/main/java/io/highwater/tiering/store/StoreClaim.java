@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
-import java.util.UUID;
+import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tells a broker from its copies. A cluster made from a backup has the ids of the original, and would delete its objects.
  * So each broker counts up an object in the store, and stores that count on its disks first. A copy finds a count that it
- * has not reached, or sees it rise. Waits for the store and the disks. One thread.
+ * has not reached, or sees the claim of a process rise that its cluster does not know. Waits for the store and the disks. One thread.
  */
 public final class StoreClaim {
     /** Of the claims' names. */
@@ -27,17 +29,19 @@ public final class StoreClaim {
     private final ObjectStore store;
     private final String key;
     private final ClaimCounts counts;
-    private final String process = UUID.randomUUID().toString();
+    private final String clusterPrefix;
+    private final int nodeId;
+    private final IntFunction<String> processes;
 
     /** The highest count that an earlier process of this broker can have written; -1 until the store has answered. */
     private long inherited = -1;
 
     private long count;
-    /** What the store had at the first look. */
-    private @Nullable Claim watched;
+    /** By key: the claims of processes that this cluster does not know, as they were first seen. */
+    private Map<String, Watched> watched = Map.of();
 
-    private long watchedSinceMs;
-    private boolean hasHeld;
+    /** The name of this process in its claim; null until it has held that. */
+    private @Nullable String process;
 
     /** What a broker may do in the store. */
     public enum State {
@@ -51,9 +55,16 @@ public final class StoreClaim {
 
     private record Claim(String process, long count, long periodMs) {}
 
-    StoreClaim(ObjectStore store, String clusterId, int nodeId, List<Path> logDirectories) {
+    private record Watched(Claim claim, long sinceMs) {}
+
+    /** @param processes by node id: the incarnation id with which that broker is registered in this cluster, or empty */
+    StoreClaim(
+            ObjectStore store, String clusterId, int nodeId, IntFunction<String> processes, List<Path> logDirectories) {
         this.store = store;
-        this.key = FOLDER + "/" + URLEncoder.encode(clusterId, StandardCharsets.UTF_8) + "." + nodeId + SUFFIX;
+        this.nodeId = nodeId;
+        this.processes = processes;
+        this.clusterPrefix = FOLDER + "/" + URLEncoder.encode(clusterId, StandardCharsets.UTF_8) + ".";
+        this.key = clusterPrefix + nodeId + SUFFIX;
         this.counts = new ClaimCounts(logDirectories);
     }
 
@@ -62,7 +73,7 @@ public final class StoreClaim {
         ClaimCounts.Count stored = new ClaimCounts(logDirectories).read();
         Claim claim = stored == null ? null : read(store, stored.key());
         if (stored != null && claim != null && claim.count > stored.value()) {
-            throw new IOException(refusal(store, stored.key()));
+            throw new IOException(refusal(store));
         }
     }
 
@@ -77,37 +88,58 @@ public final class StoreClaim {
         if (inherited < 0) {
             store.deleteUploadsOf(key);
             inherit(found);
-            watched = found;
-            watchedSinceMs = nowMs;
         }
-        if (found != null && !found.process.equals(process)) {
-            if (found.count > inherited || (!hasHeld && !found.equals(watched))) {
-                count = Math.max(count, found.count); // for a take-over
-                return State.REFUSED;
-            }
-            if (!hasHeld && nowMs - watchedSinceMs < WATCHED_PERIODS * found.periodMs) {
-                return State.UNKNOWN;
+        if (found != null && found.count > inherited && !found.process.equals(process)) {
+            count = Math.max(count, found.count); // for a take-over
+            return State.REFUSED;
+        }
+        State state = process == null ? watchStrangers(nowMs) : State.HELD;
+        if (state == State.HELD && process == null) {
+            process = processes.apply(nodeId);
+        }
+        return state;
+    }
+
+    /** A claim of any broker shows that another cluster runs, if it changes and its process is not one of this cluster. */
+    private State watchStrangers(long nowMs) throws IOException {
+        Map<String, Watched> strangers = new HashMap<>();
+        boolean hasChanged = false;
+        boolean isTooEarly = processes.apply(nodeId).isEmpty();
+        Pattern ofCluster = Pattern.compile(Pattern.quote(clusterPrefix) + "(\\d{1,9})" + Pattern.quote(SUFFIX));
+        for (String other : store.list(FOLDER)) {
+            Matcher name = ofCluster.matcher(other);
+            Claim claim = name.matches() ? read(store, other) : null;
+            if (claim != null && !claim.process.equals(processes.apply(Integer.parseInt(name.group(1))))) {
+                Watched first = watched.getOrDefault(other, new Watched(claim, nowMs));
+                strangers.put(other, first);
+                hasChanged |= !claim.equals(first.claim);
+                isTooEarly |= nowMs - first.sinceMs < WATCHED_PERIODS * claim.periodMs;
             }
         }
-        hasHeld = true;
-        return State.HELD;
+        watched = strangers;
+        if (hasChanged) {
+            return State.REFUSED;
+        }
+        return isTooEarly ? State.UNKNOWN : State.HELD;
     }
 
     /**
      * Counts up a claim that is held.
      *
+     * @param wallMs the least new count, so that it does not fall when a backup takes over
      * @param periodMs until the next call
      */
-    public void renew(long periodMs) throws IOException {
-        if (counts.write(new ClaimCounts.Count(key, count + 1))) {
-            count++;
+    public void renew(long wallMs, long periodMs) throws IOException {
+        long next = Math.max(count + 1, wallMs);
+        if (counts.write(new ClaimCounts.Count(key, next))) {
+            count = next;
             store.put(key, (process + " " + count + " " + periodMs + "\n").getBytes(StandardCharsets.UTF_8));
         }
     }
 
     /** Why it is refused, and what to do. */
     public String refusal() {
-        return refusal(store, key);
+        return refusal(store);
     }
 
     /** A broker with new disks takes the count that it finds. */
@@ -136,9 +168,9 @@ public final class StoreClaim {
         return new Claim(fields.group(1), Long.parseLong(fields.group(2)), Long.parseLong(fields.group(3)));
     }
 
-    private static String refusal(ObjectStore store, String key) {
+    private static String refusal(ObjectStore store) {
         return "this broker is a copy or comes from a backup: another with the same ids has used the store since. So it changes"
                 + " nothing in the store, and keeps its segments on its disk. If the other is gone for good, or this cluster has"
-                + " its own copy of the store, delete " + store.locationOf(key);
+                + " its own copy of the store, delete " + store.locationOf(FOLDER);
     }
 }

@@ -3,11 +3,15 @@ package io.highwater.tiering.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.storage.dir.FileTree;
 import io.highwater.tiering.store.StoreClaim.State;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +28,7 @@ class StoreClaimTest {
 
     private ObjectStore store;
     private long nowMs;
+    private final Map<String, String> registered = new HashMap<>();
 
     enum Backup {
         OF_THE_LAST_MOMENT,
@@ -69,7 +74,7 @@ class StoreClaimTest {
         StoreClaim restored = start("copy");
         assertThat(run(restored)).isEqualTo(State.REFUSED);
 
-        Files.delete(Path.of(restored.refusal().replaceFirst(".* delete ", "")));
+        FileTree.delete(Path.of(restored.refusal().replaceFirst(".* delete ", "")));
 
         assertThat(step(restored)).isEqualTo(State.HELD);
         assertThat(run(start("original"))).isEqualTo(State.REFUSED);
@@ -102,10 +107,40 @@ class StoreClaimTest {
     }
 
     @Test
+    void whileTheOriginalRunsOnlyItsOwnBrokersTakeAClaimThatNobodyRenews() throws IOException {
+        StoreClaim original = start("original");
+        run(original);
+        StoreClaim ofCopy = start("copy", 2);
+
+        for (int period = 0; period < SOME_PERIODS; period++) {
+            assertThat(step(ofCopy)).isNotEqualTo(State.HELD);
+            step(original);
+            nowMs += PERIOD_MS;
+        }
+
+        assertThat(step(ofCopy)).isEqualTo(State.REFUSED);
+        assertThat(step(start("original", 2))).isEqualTo(State.HELD);
+    }
+
+    @Test
+    void aNewerBackupIsRefusedAfterAnOlderOneHasTakenOverAndStopped() throws IOException {
+        StoreClaim original = start("original");
+        run(original);
+        copy(Backup.OLDER, original);
+        FileTree.delete(directory.resolve("store/.claims"));
+        nowMs += PERIOD_MS;
+
+        assertThat(step(start("copy"))).isEqualTo(State.HELD);
+
+        assertThat(run(start("original"))).isEqualTo(State.REFUSED);
+    }
+
+    @Test
     void anotherClusterInTheSameStoreHasItsOwnClaims() throws IOException {
         run(start("original"));
 
-        assertThat(step(new StoreClaim(store, "another", 1, disks("another")))).isEqualTo(State.HELD);
+        assertThat(step(new StoreClaim(store, "another", 1, node -> "its own", disks("another"))))
+                .isEqualTo(State.HELD);
     }
 
     private void copy(Backup backup, StoreClaim original) throws IOException {
@@ -115,14 +150,14 @@ class StoreClaimTest {
         if (backup == Backup.WITH_A_DAMAGED_COUNT) {
             damage(countFile("copy", 0));
         } else if (backup == Backup.THAT_HAS_COUNTED_ON_ELSEWHERE) {
-            new ClaimCounts(disks("copy")).write(new ClaimCounts.Count(".claims/cluster.1.claim", 500));
+            new ClaimCounts(disks("copy")).write(new ClaimCounts.Count(".claims/cluster.1.claim", 500_000));
         } else if (backup == Backup.OLDER) {
             run(original);
         }
     }
 
     private static void damage(Path countFile) throws IOException {
-        Files.writeString(countFile, Files.readString(countFile).replaceFirst(" 0{18}\\d", " " + "0".repeat(19)));
+        Files.writeString(countFile, Files.readString(countFile).replaceFirst(" \\d{19}", " " + "0".repeat(19)));
     }
 
     private State run(StoreClaim claim) throws IOException {
@@ -136,13 +171,24 @@ class StoreClaimTest {
     private State step(StoreClaim claim) throws IOException {
         State state = claim.look(nowMs);
         if (state == State.HELD) {
-            claim.renew(PERIOD_MS);
+            claim.renew(nowMs, PERIOD_MS);
         }
         return state;
     }
 
     private StoreClaim start(String broker) throws IOException {
-        return new StoreClaim(store, "cluster", 1, disks(broker));
+        return start(broker, 1);
+    }
+
+    /** Each cluster knows only its own processes. */
+    private StoreClaim start(String cluster, int nodeId) throws IOException {
+        registered.put(cluster + nodeId, UUID.randomUUID().toString());
+        return new StoreClaim(
+                store,
+                "cluster",
+                nodeId,
+                node -> registered.getOrDefault(cluster + node, ""),
+                disks(nodeId == 1 ? cluster : cluster + nodeId));
     }
 
     private Path countFile(String broker, int disk) throws IOException {

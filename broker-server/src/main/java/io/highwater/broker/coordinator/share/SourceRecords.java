@@ -3,6 +3,7 @@ package io.highwater.broker.coordinator.share;
 import io.highwater.broker.partition.Partition;
 import io.highwater.storage.codec.CodecUnavailableException;
 import io.highwater.storage.codec.Codecs;
+import io.highwater.storage.validation.RecordWeights;
 import java.util.Collections;
 import java.util.Iterator;
 import org.apache.kafka.common.InvalidRecordException;
@@ -83,7 +84,10 @@ final class SourceRecords implements AutoCloseable {
                 batchLastOffset = batch.lastOffset();
                 try {
                     Codecs.requireForRecords(batch);
-                    records = batch.streamingIterator(BufferSupplier.NO_CACHING, MAX_RECORD_BYTES);
+                    // Kafka's limit counts the bytes of a record, but not what its headers become.
+                    records = RecordWeights.of(batch).mostHeaderBytes() > MAX_RECORD_BYTES
+                            ? null
+                            : batch.streamingIterator(BufferSupplier.NO_CACHING, MAX_RECORD_BYTES);
                 } catch (CodecUnavailableException logged) {
                     records = null; // a letter without a copy still says where the record is
                 }
