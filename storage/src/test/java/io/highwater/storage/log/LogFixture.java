@@ -33,6 +33,7 @@ final class LogFixture implements BackgroundTasks {
     final Path directory;
     final Map<String, String> config = new HashMap<>();
     final List<Task> soon = new ArrayList<>();
+    int logStartCheckpoints;
     final List<Task> later = new ArrayList<>();
 
     /** How often the log asked for its checkpoints; they fail as long as {@link #checkpointFailure} is set. */
@@ -208,7 +209,9 @@ final class LogFixture implements BackgroundTasks {
     }
 
     @Override
-    public void checkpointLogStart() {}
+    public void checkpointLogStart() {
+        logStartCheckpoints++;
+    }
 
     @Override
     public void checkpointShorterLog() throws IOException {

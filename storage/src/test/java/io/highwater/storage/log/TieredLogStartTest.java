@@ -28,4 +28,18 @@ class TieredLogStartTest {
             assertThat(LeaderEpochHistory.open(directory).entries()).containsExactly(new LeaderEpoch(0, 2));
         }
     }
+
+    /** Otherwise, after a crash, records would return that the store still has from an earlier time. */
+    @Test
+    void switchingTieringOnStoresTheLogStart(@TempDir Path directory) throws IOException {
+        LogFixture fixture = new LogFixture(directory);
+        try (PartitionLog log = fixture.openClean()) {
+            int before = fixture.logStartCheckpoints;
+
+            log.updateSettings(fixture.with("remote.storage.enable", true).settings());
+            log.updateSettings(fixture.settings());
+
+            assertThat(fixture.logStartCheckpoints).isEqualTo(before + 1);
+        }
+    }
 }
