@@ -6,6 +6,8 @@ import io.highwater.storage.epoch.LeaderEpoch;
 import io.highwater.storage.epoch.LeaderEpochHistory;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
+import org.apache.kafka.storage.internals.log.LogConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,9 +37,10 @@ class TieredLogStartTest {
         LogFixture fixture = new LogFixture(directory);
         try (PartitionLog log = fixture.openClean()) {
             int before = fixture.logStartCheckpoints;
+            LogSettings tiered = LogSettings.of(LogConfig.configDefCopy(), Map.of("remote.storage.enable", "true"));
 
-            log.updateSettings(fixture.with("remote.storage.enable", true).settings());
-            log.updateSettings(fixture.settings());
+            log.updateSettings(tiered);
+            log.updateSettings(tiered);
 
             assertThat(fixture.logStartCheckpoints).isEqualTo(before + 1);
         }
