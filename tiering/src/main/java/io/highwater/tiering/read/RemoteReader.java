@@ -31,9 +31,6 @@ public final class RemoteReader {
     /** Indexes have this part of the cache for themselves, so that records never push them out. */
     private static final int INDEX_PART = 8;
 
-    private static final RejectedExecutionException NO_ROOM =
-            new RejectedExecutionException("the cache or the quota has no room for another read now");
-
     private final RemoteStore store;
     private final ThreadPoolExecutor readers;
     private final ByteQuota quota;
@@ -121,7 +118,7 @@ public final class RemoteReader {
         RemoteCache.Lease<Range> lease =
                 downloads.lease(segment, index, position, fetch.maxBytes(), fetch.isOptional());
         if (lease == null) {
-            return CompletableFuture.failedFuture(NO_ROOM);
+            return putOff();
         }
         CompletableFuture<RemoteRecords> read = lease.value().thenCompose(range -> {
             if (index.overlaps(range)) {
@@ -238,10 +235,15 @@ public final class RemoteReader {
         }
     }
 
+    private static <T> CompletableFuture<T> putOff() {
+        return CompletableFuture.failedFuture(
+                new RejectedExecutionException("the cache or the quota has no room for another read now"));
+    }
+
     private CompletableFuture<RangeIndex> indexOf(RemoteLogSegmentMetadata segment) {
         Key key = new Key(segment, RangeIndex.class, Key.WHOLE);
         if (!indexes.has(key) && !quota.tryUse(0)) {
-            return CompletableFuture.failedFuture(NO_ROOM);
+            return putOff();
         }
         return indexes.get(key, RangeIndex.class, () -> {
             ByteBuffer offsetIndex = store.index(Activity.FETCH, segment, IndexType.OFFSET);
