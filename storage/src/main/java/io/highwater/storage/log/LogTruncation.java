@@ -184,6 +184,7 @@ final class LogTruncation {
             state.fail(e);
             throw e;
         }
+        state.files.tasks().checkpointLogStart(); // it may lie inside a remote segment
     }
 
     private void replaceSegments(long offset, long nowMs) throws IOException {

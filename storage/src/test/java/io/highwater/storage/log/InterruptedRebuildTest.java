@@ -69,6 +69,17 @@ class InterruptedRebuildTest {
         follower.runTasks();
     }
 
+    /** No file shows it, and a kill would bring back the deleted records of its remote segment. */
+    @Test
+    void theLogStartIsStoredSoon() throws IOException {
+        int before = follower.logStartCheckpoints;
+
+        log.tiering().restartAt(end, NOW);
+
+        assertThat(follower.logStartCheckpoints).isGreaterThan(before);
+        log.abandon();
+    }
+
     @Test
     void killedAtEachCallToTheBrokerOrAtTheEnd() throws IOException {
         List<Path> kills = new ArrayList<>();
