@@ -2,8 +2,10 @@ package io.highwater.broker.api.records;
 
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.Client;
 import io.highwater.broker.api.PartitionsPerRequest;
 import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.disk.Turns;
 import io.highwater.broker.partition.Isolation;
 import io.highwater.broker.partition.OffsetOutcome;
 import io.highwater.broker.partition.Partition;
@@ -47,6 +49,8 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
 
     private final Partitions partitions;
     private final DiskWorkers disk;
+    /** A search may have to inflate a huge batch, so each client gets one disk worker at a time. */
+    private final Turns<Client.Owner> turns = new Turns<>();
 
     /** Reads from {@code partitions}, on {@code disk} where it may take long. */
     public ListOffsetsHandler(Partitions partitions, DiskWorkers disk) {
@@ -60,7 +64,15 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
                 || body.topics().stream()
                         .flatMap(topic -> topic.partitions().stream())
                         .anyMatch(partition -> mayReadSegments(partition.timestamp()));
-        return mayTakeLong ? disk.submit(() -> answer(request, body)).compose(answer -> answer) : answer(request, body);
+        if (!mayTakeLong) {
+            return answer(request, body);
+        }
+        return Future.fromCompletionStage(turns.run(
+                        request.client().owner(),
+                        () -> disk.submit(() -> answer(request, body))
+                                .toCompletionStage()
+                                .toCompletableFuture()))
+                .compose(answer -> answer);
     }
 
     private Future<@Nullable ApiMessage> answer(ApiRequest request, ListOffsetsRequestData body) {
@@ -74,6 +86,9 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
             ListOffsetsTopicResponse answered = new ListOffsetsTopicResponse().setName(topic.name());
             response.topics().add(answered);
             for (ListOffsetsPartition partition : topic.partitions()) {
+                if (request.client().closed().isComplete()) {
+                    return Future.succeededFuture();
+                }
                 ListOffsetsPartitionResponse part =
                         new ListOffsetsPartitionResponse().setPartitionIndex(partition.partitionIndex());
                 answered.partitions().add(part);

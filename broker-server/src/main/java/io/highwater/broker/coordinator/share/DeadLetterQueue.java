@@ -1,6 +1,7 @@
 package io.highwater.broker.coordinator.share;
 
 import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.disk.Turns;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.time.Clock;
 import io.highwater.broker.time.Deadlines;
@@ -37,7 +38,7 @@ public final class DeadLetterQueue {
     private final ShareMetrics metrics;
 
     /** A group has one batch in memory, however many of its partitions wait for a slow topic. */
-    private final Turns turns = new Turns();
+    private final Turns<String> turns = new Turns<>();
 
     /** What one attempt was about, and how it ended. */
     private record Attempt(List<DeadLetters> letters, ApiError error) {}

@@ -1,4 +1,4 @@
-package io.highwater.broker.coordinator.share;
+package io.highwater.broker.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class TurnsTest {
-    private final Turns turns = new Turns();
+    private final Turns<String> turns = new Turns<>();
 
     @Test
     void aTaskWaitsForTheEarlierOnesOfItsGroupHoweverTheyEnd() {

@@ -1,0 +1,66 @@
+package io.highwater.broker.api.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.Client;
+import io.highwater.broker.api.Requests;
+import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.replicas.TestNode;
+import io.highwater.controlplane.access.Authorizer;
+import io.vertx.core.Promise;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Searches by timestamp, while the only disk worker is busy. */
+class SearchTurnsTest {
+    @Test
+    void aClientHasOneSearchAtTheDiskAndNoneIsMadeAfterItHasGone(@TempDir Path directory) throws Exception {
+        CompletableFuture<Boolean> free = new CompletableFuture<>();
+        CompletableFuture<Boolean> busy = new CompletableFuture<>();
+        Promise<Void> closed = Promise.promise();
+        try (TestNode node = new TestNode(directory);
+                DiskWorkers disk = new DiskWorkers(1)) {
+            ListOffsetsHandler handler = new ListOffsetsHandler(node.partitions, disk);
+            disk.submit(() -> busy.complete(true) && free.get(1, TimeUnit.MINUTES));
+            busy.get(1, TimeUnit.MINUTES);
+            Client client = Requests.client("one", "PLAINTEXT", Authorizer.ALLOWS_EVERYTHING, closed.future());
+            var body = new ListOffsetsRequestData()
+                    .setTopics(List.of(new ListOffsetsRequestData.ListOffsetsTopic()
+                            .setName("t")
+                            .setPartitions(
+                                    List.of(new ListOffsetsRequestData.ListOffsetsPartition().setTimestamp(1)))));
+            var request = new ApiRequest(
+                    ApiKeys.LIST_OFFSETS,
+                    new RequestHeaderData().setRequestApiVersion((short) 7),
+                    body,
+                    0,
+                    client,
+                    0,
+                    () -> {});
+
+            var searches = Stream.generate(() -> handler.handle(request, body))
+                    .limit(10)
+                    .toList();
+            int waiting = disk.waiting();
+            closed.complete();
+            free.complete(true);
+
+            assertThat(waiting).isOne();
+            for (var search : searches) {
+                assertThat(search.toCompletionStage())
+                        .succeedsWithin(Duration.ofMinutes(1))
+                        .isNull();
+            }
+        }
+    }
+}
