@@ -80,6 +80,30 @@ class TieredCopiesIT {
         }
     }
 
+    /** As after a restore, if the original had deleted the topic. */
+    @Test
+    void aSegmentWhoseCopyHasVanishedIsCopiedAgainBeforeItLeavesTheDisk() throws Exception {
+        try (TieredCluster tiered = TieredCluster.start(directory, 1, Map.of())) {
+            tiered.cluster()
+                    .createTopic(
+                            TOPIC, 1, 1, Map.of("remote.storage.enable", "true", "internal.segment.bytes", "4096"));
+            List<String> written = Clients.writeNumbered(tiered.servers(), TOPIC, 0, 1000, SMALL_BATCHES);
+            MixedCluster.eventually().until(() -> tiered.offset(TOPIC, OffsetSpec.latestTiered()) > 500);
+            tiered.cluster().broker(1).stop();
+            for (Path object : tiered.objects()) {
+                Files.delete(object);
+            }
+            tiered.cluster().broker(1).start();
+
+            tiered.set(TOPIC, Map.of("local.retention.bytes", "0"));
+
+            tiered.awaitRemoteBelow(TOPIC, 1000);
+            assertThat(tiered.objects())
+                    .anyMatch(object -> object.getFileName().toString().startsWith("0".repeat(20)));
+            assertThat(Clients.readValues(tiered.servers(), TOPIC)).isEqualTo(written);
+        }
+    }
+
     @ParameterizedTest(name = "the store is away at first: {0}")
     @ValueSource(booleans = {false, true})
     void theOnlyReplicaIsRepairedFromTheStore(boolean isAway) throws Exception {

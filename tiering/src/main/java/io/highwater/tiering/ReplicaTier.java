@@ -14,8 +14,12 @@ import io.highwater.tiering.plan.RemoteLog;
 import io.highwater.tiering.plan.Span;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,6 +34,9 @@ final class ReplicaTier {
 
     private final MetadataPartition metadata;
     private final BooleanSupplier ownsStore;
+    /** The copies of local segments that this process has made, or has seen in the store. The metadata may be from a backup. */
+    private final Set<RemoteLogSegmentId> seen = ConcurrentHashMap.newKeySet();
+
     private volatile TieredReplica replica;
     private volatile View view = View.NONE;
 
@@ -87,9 +94,55 @@ final class ReplicaTier {
         // Readers must find a segment in the store before it leaves the disk.
         RemoteLog remote = RemoteLog.of(stored.segments(), lineage, logStart);
         view = new View(remote, stored, logStart);
-        log.tiering().keepCopied(!ownsStore.getAsBoolean());
+        log.tiering().keepFrom(ownsStore.getAsBoolean() ? seenEnd(remote, log.localStartOffset()) : 0);
         replica.onCopied(remote.endFrom(log.localStartOffset()), epochs);
         return remote;
+    }
+
+    /** The first offset from {@code offset} on whose copy has not been seen. */
+    private long seenEnd(RemoteLog remote, long offset) {
+        long end = offset;
+        for (Span span = remote.at(end);
+                span != null && seen.contains(span.segment().remoteLogSegmentId());
+                span = remote.at(end)) {
+            end = span.endOffset();
+        }
+        return end;
+    }
+
+    /**
+     * Looks for the next copy of a local segment that has not been seen. A leader takes one that is gone out of the metadata,
+     * so that it is made again.
+     *
+     * @return whether there may be more to do
+     */
+    boolean checkNextCopy(SegmentWriter writer) throws IOException {
+        long localStart = replica.log().localStartOffset();
+        RemoteLog remote = remote();
+        Span span = remote.at(seenEnd(remote, localStart));
+        if (span == null) {
+            seen.retainAll(remote.spans().stream()
+                    .filter(each -> each.endOffset() > localStart)
+                    .map(each -> each.segment().remoteLogSegmentId())
+                    .collect(Collectors.toSet()));
+            return false;
+        }
+        String name = RemoteStore.nameOf(span.segment());
+        if (!writer.store().lacks(span.segment())) {
+            seen.add(span.segment().remoteLogSegmentId());
+        } else if (replica.ledEpoch() >= 0
+                && Math.max(span.startOffset(), replica.log().logStartOffset()) >= localStart) {
+            LOG.warn(
+                    "[{}] The store lacks {}, which is copied again",
+                    replica.id().topicPartition(),
+                    name);
+            writer.deleteLeftover(span.segment());
+        } else {
+            throw new IOException(
+                    "the store lacks " + name + ", so the records from offset " + localStart + " on stay on this disk");
+        }
+        var unused = refresh();
+        return true;
     }
 
     /** On a leader, raises the log start as retention asks. Needs no store, so that an outage does not fill the disk. */
@@ -206,6 +259,7 @@ final class ReplicaTier {
             }
             attempt = null;
             if (copied != null) {
+                seen.add(copied.remoteLogSegmentId());
                 writer.confirm(copied);
             }
         }

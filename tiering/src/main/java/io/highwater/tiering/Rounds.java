@@ -244,6 +244,9 @@ final class Rounds {
     }
 
     private boolean copy(ReplicaTier tier, SegmentWriter writer) throws IOException {
+        if (ownership.isHeld() && tier.checkNextCopy(writer)) {
+            return true;
+        }
         // The first copy may have to create the store, in which the claim is.
         boolean mayCopy = ownership.isHeld()
                 || (!ownership.isRefused() && tier.remote().spans().isEmpty());

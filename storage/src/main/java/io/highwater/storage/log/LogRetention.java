@@ -109,7 +109,7 @@ final class LogRetention {
 
     private int retainLocally(long nowMs, long highWatermark) throws IOException {
         LogSettings.Retention limits = state.settings.localRetention();
-        long copied = state.keepsCopied ? LogTiering.UNKNOWN : Math.min(highWatermark, state.copiedEndOffset);
+        long copied = Math.min(Math.min(highWatermark, state.copiedEndOffset), state.keptFromOffset);
         int dropped = dropCopied(policy(copied).aboveSize(limits.bytes()), "above local.retention.bytes");
         dropped += dropCopied(policy(copied).olderThan(limits.ms(), nowMs), "older than local.retention.ms");
         RetentionPolicy rest = policy(highWatermark);

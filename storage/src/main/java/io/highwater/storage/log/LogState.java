@@ -46,8 +46,8 @@ final class LogState {
 
     /** See {@link LogTiering#copiedEndOffset}. */
     volatile long copiedEndOffset = LogTiering.UNKNOWN;
-    /** See {@link LogTiering#keepCopied}. */
-    volatile boolean keepsCopied;
+    /** See {@link LogTiering#keepFrom}. */
+    volatile long keptFromOffset = Long.MAX_VALUE;
 
     /** Next offset to be written; set after the bytes were written. */
     volatile long logEndOffset;

@@ -44,9 +44,9 @@ public final class LogTiering {
         }
     }
 
-    /** Whether local retention must leave the copied segments alone, because another cluster may delete their copies. */
-    public void keepCopied(boolean keeps) {
-        state.keepsCopied = keeps;
+    /** Local retention leaves the records from this offset on alone, because their copies may be gone, or may go. */
+    public void keepFrom(long offset) {
+        state.keptFromOffset = offset;
     }
 
     /** Owner. If tiered storage has been switched off, the log now starts on this disk. Returns whether that is news. */

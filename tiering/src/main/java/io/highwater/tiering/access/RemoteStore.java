@@ -131,7 +131,7 @@ public final class RemoteStore implements Closeable {
 
     /** See {@link OwnStore#has}. A plug-in is not asked. */
     public boolean lacks(RemoteLogSegmentMetadata segment) throws IOException {
-        return manager instanceof OwnStore own && !own.has(segment);
+        return manager instanceof OwnStore own && !watched(new Call(Activity.COPY, segment, 0), () -> own.has(segment));
     }
 
     /** See {@link OwnStore#purge}. A plug-in cannot do that. */
@@ -204,19 +204,25 @@ public final class RemoteStore implements Closeable {
 
     private <T> T call(Activity activity, RemoteLogSegmentMetadata segment, long recordBytes, Callable<T> work)
             throws IOException {
-        Call call = new Call(activity, segment, recordBytes);
-        enter(call);
         boolean failed = true;
         try {
-            T result = work.call();
+            T result = watched(new Call(activity, segment, recordBytes), work);
             failed = false;
             return result;
+        } finally {
+            count(segment.topicIdPartition().topic(), activity, failed, recordBytes);
+        }
+    }
+
+    private <T> T watched(Call call, Callable<T> work) throws IOException {
+        enter(call);
+        try {
+            return work.call();
         } catch (Throwable e) { // a plug-in may lack a class, or overflow the stack
-            throw new IOException(nameOf(segment) + ": " + causes(e), e);
+            throw new IOException(nameOf(call.segment) + ": " + causes(e), e);
         } finally {
             call.onReturned();
             calling.remove(call);
-            count(segment.topicIdPartition().topic(), activity, failed, recordBytes);
         }
     }
 

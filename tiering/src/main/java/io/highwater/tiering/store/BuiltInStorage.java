@@ -159,6 +159,9 @@ public final class BuiltInStorage implements RemoteStorageManager, ReadsIntoBuff
             var unused = store().getAll(nameOf(segment) + MANIFEST, 1);
             return true;
         } catch (MissingObjectException e) {
+            if (!store().isInUse()) {
+                throw new IOException(e.getMessage() + ", and this may not be the store that the cluster has used", e);
+            }
             return false;
         }
     }
