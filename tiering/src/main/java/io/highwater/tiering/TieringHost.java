@@ -13,7 +13,7 @@ public interface TieringHost {
     /** Whether the topic is deleted or no longer tiered, as far as this broker knows. */
     boolean isGivenUp(TopicIdPartition partition);
 
-    /** The incarnation id with which a broker is registered; empty if it is not. */
+    /** The incarnation id with which a broker is registered; empty if it is not, or for this broker not yet as this process. */
     String processOf(int nodeId);
 
     /** Whether it is deleted. */

@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /** This broker, as tiering sees it. */
-record BrokerHost(Supplier<Partitions> partitions, ControlPlane controlPlane, Journal journal) implements TieringHost {
+record BrokerHost(int localId, Supplier<Partitions> partitions, ControlPlane controlPlane, Journal journal)
+        implements TieringHost {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerHost.class);
     private static final long CATCH_UP_MS = 3_000;
     private static final long LOOK_EVERY_MS = 20;
@@ -59,7 +60,11 @@ record BrokerHost(Supplier<Partitions> partitions, ControlPlane controlPlane, Jo
     @Override
     public String processOf(int nodeId) {
         BrokerView broker = controlPlane.image().broker(nodeId);
-        return broker == null ? "" : broker.incarnationId().toString();
+        // Early in a start, the metadata still name this broker's previous process.
+        boolean isOutdated = broker != null
+                && nodeId == localId
+                && broker.brokerEpoch() != controlPlane.lifecycle().brokerEpoch();
+        return broker == null || isOutdated ? "" : broker.incarnationId().toString();
     }
 
     @Override

@@ -69,7 +69,7 @@ public final class TieredStorage implements RemoteLogs {
                 atStart.raw(),
                 clusterId,
                 atStart.logDirs(),
-                new BrokerHost(partitions, controlPlane, journal),
+                new BrokerHost(atStart.nodeId(), partitions, controlPlane, journal),
                 topic,
                 () -> settings);
         config.onChange(now -> {

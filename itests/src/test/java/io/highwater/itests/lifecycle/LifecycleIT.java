@@ -154,7 +154,7 @@ class LifecycleIT {
     @Test
     @Tag("long")
     void tieredStorageKeepsItsRecordsWhateverElseHappens() {
-        runAsGenerated(LongStream.of(1), TieredHistories::generate);
+        runAsGenerated(LongStream.of(1, 3), TieredHistories::generate);
 
         assertThat(coverage.seen()).contains(Coverage.Event.REMOTE_RECORD_READ, Coverage.Event.RECORD_COMPACTED);
     }

@@ -102,9 +102,12 @@ public final class StoreClaim {
 
     /** A claim of any broker shows that another cluster runs, if it changes and its process is not one of this cluster. */
     private State watchStrangers(long nowMs) throws IOException {
+        if (processes.apply(nodeId).isEmpty()) {
+            return State.UNKNOWN; // the metadata are older than this process, and may not know its peers either
+        }
         Map<String, Watched> strangers = new HashMap<>();
         boolean hasChanged = false;
-        boolean isTooEarly = processes.apply(nodeId).isEmpty();
+        boolean isTooEarly = false;
         Pattern ofCluster = Pattern.compile(Pattern.quote(clusterPrefix) + "(\\d{1,9})" + Pattern.quote(SUFFIX));
         for (String other : store.list(FOLDER)) {
             Matcher name = ofCluster.matcher(other);
