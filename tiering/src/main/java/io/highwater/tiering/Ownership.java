@@ -16,7 +16,7 @@ import org.slf4j.event.Level;
  */
 final class Ownership {
     private static final Logger LOG = LoggerFactory.getLogger(Ownership.class);
-    /** The claim is renewed in each round, but not more often. */
+    /** The claim is renewed in each round, but at most once in this time. */
     private static final long MIN_PERIOD_MS = 1_000;
 
     private final @Nullable StoreClaim claim;

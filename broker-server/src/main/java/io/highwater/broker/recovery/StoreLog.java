@@ -96,7 +96,7 @@ final class StoreLog implements PeerLog {
                 if (records.isPresent()) {
                     return records.get();
                 }
-                Thread.sleep(LOOK_EVERY_MS);
+                Thread.sleep(LOOK_EVERY_MS); // nothing tells when the quota has room again
                 copy = read.get();
             } catch (TimeoutException e) {
                 LOG.trace("The store has not answered yet");

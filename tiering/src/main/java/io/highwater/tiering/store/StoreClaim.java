@@ -173,7 +173,7 @@ public final class StoreClaim {
 
     private static String refusal(ObjectStore store) {
         return "this broker is a copy or comes from a backup: another with the same ids has used the store since. So it changes"
-                + " nothing in the store, and keeps its segments on its disk. If the other is gone for good, or this cluster has"
+                + " nothing in the store, and applies no local retention. If the other is gone for good, or this cluster has"
                 + " its own copy of the store, delete " + store.locationOf(FOLDER);
     }
 }
