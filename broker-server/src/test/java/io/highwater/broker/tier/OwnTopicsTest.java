@@ -27,7 +27,7 @@ class OwnTopicsTest {
             }
             node.awaitWork();
 
-            assertThat(new BrokerHost(() -> node.partitions, null, null).replicas())
+            assertThat(new BrokerHost(1, () -> node.partitions, null, null).replicas())
                     .extracting(replica -> replica.id().topic())
                     .containsExactly("__of_a_user");
         }
