@@ -10,6 +10,7 @@ import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.coordinator.share.DeadLetterProducer;
 import io.highwater.broker.coordinator.share.DeadLetterQueue;
 import io.highwater.broker.coordinator.share.DeadLetterTopics;
+import io.highwater.broker.coordinator.share.DeliveryRoom;
 import io.highwater.broker.coordinator.share.GroupConnections;
 import io.highwater.broker.coordinator.share.LeaderOffsets;
 import io.highwater.broker.coordinator.share.ShareMetrics;
@@ -80,8 +81,9 @@ final class ShareAssembly {
                 disk,
                 deadlines,
                 metrics);
+        DeliveryRoom room = new DeliveryRoom(Runtime.getRuntime().maxMemory(), Clock.SYSTEM);
         ShareServices services =
-                new ShareServices(settings, states, deadLetters, disk, deadlines, Clock.SYSTEM, metrics);
+                new ShareServices(settings, states, deadLetters, disk, deadlines, Clock.SYSTEM, metrics, room);
         SharePartitions shared = new SharePartitions(services);
         ShareSessions sessions = new ShareSessions(
                 atStart.getInt("group.share.max.share.sessions"),

@@ -22,6 +22,15 @@ public record StateCounts(
     /** The controller has not placed it yet, so it may get a replica here. */
     static final long NEW_PARTITION_BYTES = PARTITION_BYTES + REPLICA_BYTES + SEGMENT_BYTES;
 
+    long segmentBytes() {
+        return segments * SEGMENT_BYTES;
+    }
+
+    /** How many segments each replica can have, if all have as many and together need these bytes. */
+    long segmentsOfEach(long bytes) {
+        return bytes / SEGMENT_BYTES / Math.max(1, replicas);
+    }
+
     long bytes(StateKind kind) {
         return switch (kind) {
             case PARTITIONS -> partitions * PARTITION_BYTES + replicas * REPLICA_BYTES + segments * SEGMENT_BYTES;

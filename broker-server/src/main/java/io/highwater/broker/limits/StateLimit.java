@@ -14,8 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +50,9 @@ public final class StateLimit implements SeriesSource {
     /** One group may have so much however low the limit is. */
     private static final long MIN_GROUP_BYTES = 16 << 20;
 
+    /** Segments of this size fill a disk long before they fill the heap. */
+    private static final long LARGE_SEGMENT_BYTES = 16 << 20;
+
     private static final long EMPTY_BROKER_BYTES = 20 << 20;
     private static final long MIN_DEFAULT_BYTES = 4 << 20;
     private static final long LOG_INTERVAL_MS = 60_000;
@@ -66,6 +71,8 @@ public final class StateLimit implements SeriesSource {
     private boolean isHeapFull;
     private long reservedPartitions;
     private volatile Set<StateKind> full = EnumSet.noneOf(StateKind.class);
+
+    private volatile long maxSmallSegments = Long.MAX_VALUE;
 
     /** Allows everything until the first {@link #update}. */
     public StateLimit(int nodeId, LongSupplier clockMs) {
@@ -96,6 +103,8 @@ public final class StateLimit implements SeriesSource {
         Set<StateKind> kinds = EnumSet.allOf(StateKind.class);
         kinds.removeIf(kind -> fits(kind, kind == StateKind.PARTITIONS ? StateCounts.NEW_PARTITION_BYTES : 1));
         full = kinds;
+        boolean hasTooManySegments = !mayExistingGrow() && counts.segmentBytes() > usedBytes() / DOMINANT_PART;
+        maxSmallSegments = hasTooManySegments ? counts.segmentsOfEach(maxBytes / DOMINANT_PART) : Long.MAX_VALUE;
     }
 
     /** Whether new ones of this kind were refused at the last {@link #update}. */
@@ -103,7 +112,25 @@ public final class StateLimit implements SeriesSource {
         return full.contains(kind);
     }
 
-    /** The same with all that coordinators have added since. */
+    /**
+     * Why a log may get no more records, or null. It is refused while segments fill the broker, and it has more than its
+     * share of them, and small ones. Hot.
+     */
+    public @Nullable String refusalOfLog(TopicPartition partition, int segments, LongSupplier sizeBytes) {
+        long most = maxSmallSegments;
+        if (segments <= Math.max(1, most) || sizeBytes.getAsLong() / segments >= LARGE_SEGMENT_BYTES) {
+            return null;
+        }
+        synchronized (this) {
+            return refuse(
+                    StateKind.PARTITIONS,
+                    partition + " has " + segments + " small segments, and highwater.state.max.bytes=" + maxBytes
+                            + " leaves each log of broker " + nodeId + " room for " + most
+                            + "; delete records, and raise segment.ms or segment.bytes");
+        }
+    }
+
+    /** The same as {@link #isFull} with all that coordinators have added since. */
     public synchronized boolean isFullNow(StateKind kind) {
         return !fits(kind, 1);
     }

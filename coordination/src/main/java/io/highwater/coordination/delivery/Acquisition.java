@@ -12,10 +12,14 @@ final class Acquisition {
     /** Instead of a delivery count, for records that need no isolation. */
     private static final int ORDINARY = -1;
 
+    /** One fetch takes no more of a partition, so that the states of all its records fit into one stored record. */
+    private static final int MAX_RECORDS = 10_000;
+
     private final RecordRanges ranges;
     private final AcquireRequest request;
     private final DeliveryLimits limits;
     private final long deadlineMs;
+    private final long room;
     private final List<AcquiredRange> acquired = new ArrayList<>();
     private long count;
     private long maxCount;
@@ -23,12 +27,13 @@ final class Acquisition {
     /** The delivery count of the isolated records that this fetch takes, or {@link #ORDINARY}. */
     private int isolation = ORDINARY;
 
-    Acquisition(RecordRanges ranges, AcquireRequest request, DeliveryLimits limits, long nowMs) {
+    Acquisition(RecordRanges ranges, AcquireRequest request, DeliveryLimits limits, long room, long nowMs) {
         this.ranges = ranges;
         this.request = request;
         this.limits = limits;
         this.deadlineMs = nowMs + limits.lockMs();
-        this.maxCount = request.wholeBatches() ? Long.MAX_VALUE : request.maxRecords();
+        this.room = room;
+        this.maxCount = request.wholeBatches() ? MAX_RECORDS : Math.min(MAX_RECORDS, request.maxRecords());
     }
 
     List<AcquiredRange> from(long fetchOffset, LogBatches batches) {
@@ -77,7 +82,8 @@ final class Acquisition {
         if (needed != isolation || !hasRoomAt(range.firstOffset())) {
             return 0;
         }
-        long allowed = Math.min(range.size(), maxCount - count);
+        long withoutRoom = ranges.startOffset() + InFlightRecords.OFFSETS_WITHOUT_ROOM - range.firstOffset();
+        long allowed = Math.min(Math.min(range.size(), maxCount - count), Math.max(room - count, withoutRoom));
         boolean isCutAtLimit = !request.wholeBatches() && range.firstOffset() >= ranges.endOffset();
         return isCutAtLimit ? Math.min(allowed, limits.maxInFlight() - ranges.size()) : allowed;
     }

@@ -17,6 +17,9 @@ public final class InFlightRecords {
     /** For an offset or a deadline that does not exist. */
     public static final long NONE = -1;
 
+    /** So many offsets from the oldest unfinished one on need no room, so that a group always gets on. */
+    public static final int OFFSETS_WITHOUT_ROOM = 16;
+
     private final RecordRanges ranges;
     private long storedVersion;
 
@@ -41,10 +44,16 @@ public final class InFlightRecords {
      *
      * @param fetchOffset an earlier {@link #nextFetchOffset}; others may have acquired records since
      * @param batches read from there
+     * @param room by how much the {@link #weight} may grow
      */
     public List<AcquiredRange> acquire(
-            AcquireRequest request, long fetchOffset, LogBatches batches, DeliveryLimits limits, long nowMs) {
-        return new Acquisition(ranges, request, limits, nowMs).from(fetchOffset, batches);
+            AcquireRequest request,
+            long fetchOffset,
+            LogBatches batches,
+            DeliveryLimits limits,
+            long room,
+            long nowMs) {
+        return new Acquisition(ranges, request, limits, room, nowMs).from(fetchOffset, batches);
     }
 
     /**
@@ -100,10 +109,20 @@ public final class InFlightRecords {
 
     // -- questions
 
-    /** Where to read for the next acquisition; {@link #NONE} while too many records are in flight. */
-    public long nextFetchOffset(DeliveryLimits limits) {
+    /**
+     * Where to read for the next acquisition; {@link #NONE} while too many records are in flight.
+     *
+     * @param room as for {@link #acquire}
+     */
+    public long nextFetchOffset(DeliveryLimits limits, long room) {
         long available = ranges.firstIn(RecordState.AVAILABLE);
-        return available != NONE || ranges.size() >= limits.maxInFlight() ? available : ranges.endOffset();
+        long next = available != NONE || ranges.size() >= limits.maxInFlight() ? available : ranges.endOffset();
+        return room > 0 || next - ranges.startOffset() < OFFSETS_WITHOUT_ROOM ? next : NONE;
+    }
+
+    /** The ranges that it has, or can get by acknowledgements: each held record may become one. */
+    public long weight() {
+        return ranges.weight();
     }
 
     /** When to call {@link #onTick}; empty while no member holds a record. */
@@ -126,18 +145,15 @@ public final class InFlightRecords {
         return storedVersion;
     }
 
-    /** All changes since {@link #storedVersion}. */
+    /** The whole state, not only its changes: the coordinator counts the size of the last update as that of the state. */
     public StateUpdate update() {
         List<StateBatch> batches = new ArrayList<>();
         for (Range range : ranges.all()) {
-            RecordStatus status = range.status();
-            if (status.version() > storedVersion) {
-                boolean isHeld = status.state() == RecordState.ACQUIRED;
-                batches.add(new StateBatch(
-                        range.firstOffset(),
-                        range.lastOffset(),
-                        isHeld ? RecordState.AVAILABLE : status.state(),
-                        isHeld ? status.deliveryCount() - 1 : status.deliveryCount()));
+            boolean isHeld = range.state() == RecordState.ACQUIRED;
+            RecordState state = isHeld ? RecordState.AVAILABLE : range.state();
+            int deliveryCount = range.status().deliveryCount() - (isHeld ? 1 : 0);
+            if (state != RecordState.AVAILABLE || deliveryCount > 0) {
+                addOrJoin(batches, new StateBatch(range.firstOffset(), range.lastOffset(), state, deliveryCount));
             }
         }
         int finished = (int) Math.min(Integer.MAX_VALUE, finishedCount());
@@ -190,6 +206,20 @@ public final class InFlightRecords {
     }
 
     // -- steps
+
+    private static void addOrJoin(List<StateBatch> batches, StateBatch next) {
+        StateBatch last = batches.isEmpty() ? null : batches.get(batches.size() - 1);
+        if (last != null
+                && last.lastOffset() + 1 == next.firstOffset()
+                && last.state() == next.state()
+                && last.deliveryCount() == next.deliveryCount()) {
+            batches.set(
+                    batches.size() - 1,
+                    new StateBatch(last.firstOffset(), next.lastOffset(), next.state(), next.deliveryCount()));
+        } else {
+            batches.add(next);
+        }
+    }
 
     private @Nullable AcknowledgeRefusal check(String member, Acknowledgement each, DeliveryLimits limits) {
         if (each.type() == AcknowledgeType.RENEW && !limits.allowsRenewal()) {

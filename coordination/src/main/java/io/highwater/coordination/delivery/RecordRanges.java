@@ -55,6 +55,17 @@ final class RecordRanges {
         return ++version;
     }
 
+    /** One for each range, but for an acquired one its number of offsets. */
+    long weight() {
+        long weight = 0;
+        long nextOffset = endOffset;
+        for (Map.Entry<Long, RecordStatus> range : ranges.descendingMap().entrySet()) {
+            weight += range.getValue().state() == RecordState.ACQUIRED ? nextOffset - range.getKey() : 1;
+            nextOffset = range.getKey();
+        }
+        return weight;
+    }
+
     /** The first offset in that state, or -1. */
     long firstIn(RecordState state) {
         for (Map.Entry<Long, RecordStatus> range : ranges.entrySet()) {

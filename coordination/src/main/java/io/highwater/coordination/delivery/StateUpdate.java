@@ -3,7 +3,7 @@ package io.highwater.coordination.delivery;
 import java.util.List;
 
 /**
- * What the share coordinator does not have yet. It merges updates by the higher delivery count, then the higher state,
+ * The state for the share coordinator. It merges updates by the higher delivery count, then the higher state,
  * so one that comes late or twice does no harm.
  *
  * @param version for {@link InFlightRecords#onStored}

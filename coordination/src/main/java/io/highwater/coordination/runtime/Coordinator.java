@@ -103,6 +103,11 @@ public abstract class Coordinator<E> implements AutoCloseable {
         return RecordWeight.NONE;
     }
 
+    /** See {@link RecordWeight.Scale#countedAs}. */
+    protected ByteBuffer countedAs(ByteBuffer key) {
+        return key;
+    }
+
     /** Writes to the state topic. */
     protected final PartitionWriter newWriter() {
         return new StateTopicWriter(stateTopic, terms, ledger);
@@ -115,7 +120,18 @@ public abstract class Coordinator<E> implements AutoCloseable {
      */
     protected final CoordinatorLoader<CoordinatorRecord> newLoader(
             Deserializer<CoordinatorRecord> deserializer, int readBytes) {
-        return new StateTopicLoader(name + "-loader", stateTopic, terms, deserializer, ledger, this::weigh, readBytes);
+        RecordWeight.Scale scale = new RecordWeight.Scale() {
+            @Override
+            public RecordWeight weigh(ByteBuffer key, ByteBuffer value) {
+                return Coordinator.this.weigh(key, value);
+            }
+
+            @Override
+            public ByteBuffer countedAs(ByteBuffer key) {
+                return Coordinator.this.countedAs(key);
+            }
+        };
+        return new StateTopicLoader(name + "-loader", stateTopic, terms, deserializer, ledger, scale, readBytes);
     }
 
     /** A timer with a thread of its own. */

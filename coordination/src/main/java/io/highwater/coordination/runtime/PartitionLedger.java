@@ -30,7 +30,7 @@ final class PartitionLedger {
             bytes += end(batch.producerId(), ControlRecordType.parse(keyBytes) == ControlRecordType.COMMIT);
             return;
         }
-        StateKey key = StateKey.of(keyBytes);
+        StateKey key = StateKey.of(scale.countedAs(keyBytes));
         RecordWeight weight = record.hasValue() ? scale.weigh(keyBytes, record.value()) : RecordWeight.NONE;
         if (batch.isTransactional()) {
             RecordWeight former = pending.computeIfAbsent(batch.producerId(), none -> new HashMap<>())

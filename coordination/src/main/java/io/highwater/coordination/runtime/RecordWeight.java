@@ -17,6 +17,11 @@ public record RecordWeight(long bytes, Map<String, Long> shared) {
     public interface Scale {
         /** May consume both buffers. */
         RecordWeight weigh(ByteBuffer key, ByteBuffer value);
+
+        /** The key whose record one with this key replaces. Does not consume the buffer. */
+        default ByteBuffer countedAs(ByteBuffer key) {
+            return key;
+        }
     }
 
     public static RecordWeight of(long bytes) {

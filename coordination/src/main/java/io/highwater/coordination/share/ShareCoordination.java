@@ -23,6 +23,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.InitializeShareGroupStateResponse;
+import org.apache.kafka.common.requests.WriteShareGroupStateResponse;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.share.ShareCoordinatorConfig;
 import org.apache.kafka.coordinator.share.ShareCoordinatorRecordSerde;
@@ -49,6 +50,12 @@ public final class ShareCoordination extends Coordinator<ShareCoordinatorService
 
     /** What a byte of the state's record becomes. */
     private static final long BYTES_PER_STORED_BYTE = 4;
+
+    /** Consecutive records in the same state. */
+    private static final long STORED_BATCH_BYTES = 20;
+
+    /** A state with so many batches is never refused, so that groups get on while the broker is full. */
+    private static final int USUAL_BATCHES = 16;
 
     private final int nodeId;
     private final Map<String, String> settings;
@@ -92,7 +99,7 @@ public final class ShareCoordination extends Coordinator<ShareCoordinatorService
                         InitializeShareGroupStateResponse.toGlobalErrorResponse(initialize, Errors.POLICY_VIOLATION));
             }
         }
-        return ask(service -> answer(service, request).thenApply(response -> response));
+        return request instanceof WriteShareGroupStateRequestData write ? write(write) : pass(request);
     }
 
     /** An estimate of the heap for one share partition until its state is stored, by the length of its group's id. */
@@ -104,32 +111,68 @@ public final class ShareCoordination extends Coordinator<ShareCoordinatorService
         return PARTITION_BYTES + BYTES_PER_STORED_BYTE * groupIdChars;
     }
 
-    /** Updates are not counted: the next snapshot has what they leave. */
     @Override
     protected RecordWeight weigh(ByteBuffer key, ByteBuffer value) {
-        return key.getShort(key.position()) == CoordinatorRecordType.SHARE_SNAPSHOT.id()
-                ? RecordWeight.of(partitionBytes(key.remaining()) + BYTES_PER_STORED_BYTE * value.remaining())
-                : RecordWeight.NONE;
+        return RecordWeight.of(partitionBytes(key.remaining()) + BYTES_PER_STORED_BYTE * value.remaining());
+    }
+
+    /** Our leaders send the whole state in each update. Those of Kafka do not, so theirs counts with the next snapshot. */
+    @Override
+    protected ByteBuffer countedAs(ByteBuffer key) {
+        ByteBuffer copy =
+                ByteBuffer.allocate(key.remaining()).put(key.duplicate()).flip();
+        return copy.putShort(0, CoordinatorRecordType.SHARE_SNAPSHOT.id());
     }
 
     /** The group's coordinator knows only the room of its own broker. */
     private void admit(InitializeShareGroupStateRequestData request) {
-        String group = request.groupId();
-        RecordWeight weight = RecordWeight.of(partitionBytes(group.length()));
         long added = 0;
         for (InitializeShareGroupStateRequestData.InitializeStateData topic : request.topics()) {
             for (InitializeShareGroupStateRequestData.PartitionData one : topic.partitions()) {
-                String id = new SharePartitionId(group, topic.topicId(), one.partition()).coordinatorKey();
-                StateAccount account = account(StateTopic.partitionFor(id, statePartitions), group);
-                var key = new ShareSnapshotKey().setTopicId(topic.topicId()).setPartition(one.partition());
-                added += account == null
-                        ? 0
-                        : account.growth(ByteBuffer.wrap(MessageUtil.toCoordinatorTypePrefixedBytes(key)), weight);
+                added += growth(new SharePartitionId(request.groupId(), topic.topicId(), one.partition()), 0);
             }
         }
         if (added > 0) {
             reserve(added, StateRoom.Need.ADMITTED).release();
         }
+    }
+
+    private CompletableFuture<ApiMessage> write(WriteShareGroupStateRequestData request) {
+        long added = 0;
+        for (WriteShareGroupStateRequestData.WriteStateData topic : request.topics()) {
+            for (WriteShareGroupStateRequestData.PartitionData one : topic.partitions()) {
+                var id = new SharePartitionId(request.groupId(), topic.topicId(), one.partition());
+                int batches = one.stateBatches().size();
+                added += batches > USUAL_BATCHES ? growth(id, batches) : 0;
+            }
+        }
+        if (added == 0) {
+            return pass(request);
+        }
+        try {
+            StateRoom.Reservation room = reserve(added, StateRoom.Need.EXTENSION);
+            return pass(request).whenComplete((response, failure) -> room.release());
+        } catch (PolicyViolationException noRoom) {
+            var refusal = WriteShareGroupStateResponse.toGlobalErrorResponse(request, Errors.POLICY_VIOLATION);
+            refusal.results()
+                    .forEach(topic -> topic.partitions().forEach(one -> one.setErrorMessage(noRoom.getMessage())));
+            return CompletableFuture.completedFuture(refusal);
+        }
+    }
+
+    /** What a state with so many batches needs beyond the one that the share partition has. */
+    private long growth(SharePartitionId id, int batches) {
+        StateAccount account = account(StateTopic.partitionFor(id.coordinatorKey(), statePartitions), id.group());
+        var key = new ShareSnapshotKey().setTopicId(id.topicId()).setPartition(id.partition());
+        long bytes = partitionBytes(id.group().length()) + BYTES_PER_STORED_BYTE * STORED_BATCH_BYTES * batches;
+        return account == null
+                ? 0
+                : account.growth(
+                        ByteBuffer.wrap(MessageUtil.toCoordinatorTypePrefixedBytes(key)), RecordWeight.of(bytes));
+    }
+
+    private CompletableFuture<ApiMessage> pass(ApiMessage request) {
+        return ask(service -> answer(service, request).thenApply(response -> response));
     }
 
     @SuppressWarnings("NullAway") // the library does not look at the context

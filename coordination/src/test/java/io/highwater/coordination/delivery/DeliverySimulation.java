@@ -130,13 +130,14 @@ final class DeliverySimulation {
 
     private void fetch(AcquireRequest request) {
         leader.onLogStartOffset(logStartOffset);
-        long offset = leader.nextFetchOffset(limits);
+        long room = random.nextInt(4) == 0 ? random.nextInt(3) : Long.MAX_VALUE;
+        long offset = leader.nextFetchOffset(limits, room);
         if (offset == InFlightRecords.NONE) {
             return;
         }
         LogBatches batches = new ListedBatches(log, offset, 1 + random.nextInt(6));
         long endBefore = leader.endOffset();
-        List<AcquiredRange> acquired = leader.acquire(request, offset, batches, limits, nowMs);
+        List<AcquiredRange> acquired = leader.acquire(request, offset, batches, limits, room, nowMs);
         for (AcquiredRange range : acquired) {
             assertThat(range.deliveryCount()).isBetween(1, limits.maxDeliveries());
             if (range.lastOffset() >= endBefore) {

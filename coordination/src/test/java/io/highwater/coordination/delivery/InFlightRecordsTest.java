@@ -21,6 +21,7 @@ class InFlightRecordsTest {
     private final List<Batch> log = new ArrayList<>();
     private DeliveryLimits limits = new DeliveryLimits(5, 100, LOCK_MS, true, false);
     private InFlightRecords records = new InFlightRecords(0, List.of(), limits);
+    private long room = Long.MAX_VALUE;
     private long nowMs;
 
     @Test
@@ -73,7 +74,7 @@ class InFlightRecordsTest {
         assertThat(fetch("a", 500)).isEqualTo("0-99 x1");
 
         assertThat(acknowledge("a", 1, 99, ACCEPT)).isNull();
-        assertThat(records.nextFetchOffset(limits)).isEqualTo(InFlightRecords.NONE);
+        assertThat(records.nextFetchOffset(limits, room)).isEqualTo(InFlightRecords.NONE);
         assertThat(records.oldest()).isEqualTo(new OldestRecord(0, RecordState.ACQUIRED, 1, "a"));
 
         assertThat(acknowledge("a", 0, 0, RELEASE)).isNull();
@@ -191,6 +192,39 @@ class InFlightRecordsTest {
         assertThat(fetch("a", 500)).isEqualTo("10-11 x1, 14-15 x1, 16-16 x3, 17-19 x1");
     }
 
+    @Test
+    void aHugeBatchIsDeliveredInParts() {
+        append(0, 399_999);
+
+        assertThat(fetch("a", 500)).isEqualTo("0-9999 x1");
+        assertThat(fetch("b", 500)).isEmpty();
+    }
+
+    @Test
+    void withoutRoomOnlyTheOldestRecordsAreDelivered() {
+        append(0, 99);
+        room = 30;
+        assertThat(fetch("a", 500)).isEqualTo("0-29 x1");
+        assertThat(records.weight()).isEqualTo(30);
+
+        room = 0;
+        assertThat(records.nextFetchOffset(limits, room)).isEqualTo(InFlightRecords.NONE);
+        acknowledge("a", 0, 29, RELEASE);
+        assertThat(records.weight()).isEqualTo(1);
+        assertThat(fetch("a", 500)).isEqualTo("0-15 x2");
+    }
+
+    @Test
+    void anUpdateHasTheWholeStateWithEqualNeighboursJoined() {
+        append(0, 9);
+        fetch("a", 10);
+        acknowledge("a", 1, 1, ACCEPT);
+        records.onStored(records.update().version());
+        acknowledge("a", 2, 2, ACCEPT);
+
+        assertThat(records.update().batches()).containsExactly(new StateBatch(1, 2, RecordState.ACKNOWLEDGED, 1));
+    }
+
     private void append(long firstOffset, long lastOffset) {
         log.add(new Batch(firstOffset, lastOffset, true));
     }
@@ -200,8 +234,8 @@ class InFlightRecordsTest {
     }
 
     private String fetch(AcquireRequest request) {
-        long offset = records.nextFetchOffset(limits);
-        return records.acquire(request, offset, new ListedBatches(log, offset, 100), limits, nowMs).stream()
+        long offset = records.nextFetchOffset(limits, room);
+        return records.acquire(request, offset, new ListedBatches(log, offset, 100), limits, room, nowMs).stream()
                 .map(range -> range.firstOffset() + "-" + range.lastOffset() + " x" + range.deliveryCount())
                 .collect(Collectors.joining(", "));
     }

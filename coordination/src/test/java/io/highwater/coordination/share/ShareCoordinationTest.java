@@ -3,11 +3,15 @@ package io.highwater.coordination.share;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.coordination.delivery.RecordState;
+import io.highwater.coordination.delivery.StateBatch;
+import io.highwater.coordination.delivery.StateUpdate;
 import io.highwater.coordination.runtime.FixedTopics;
 import io.highwater.coordination.runtime.MemoryStateTopic;
 import io.highwater.coordination.runtime.StateTopicSettings;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -45,11 +49,46 @@ class ShareCoordinationTest {
         assertThat(coordinator.stateBytes()).isZero();
     }
 
+    @Test
+    void theStatesOfSingleRecordsCountAndOnlyTheirGrowthIsRefused() {
+        FixedTopics.none().with(JOBS, "jobs", 2).publishTo(coordinator);
+        logs.lead(0, 1);
+        coordinator.onElections(Map.of(0, 1));
+        await().until(() -> ask(StateRequest.INITIALIZE, 0) == Errors.NONE);
+        long empty = coordinator.stateBytes();
+
+        assertThat(write(0, 1_000)).isEqualTo(Errors.NONE);
+        assertThat(coordinator.stateBytes()).isBetween(empty + 40_000, empty + 100_000);
+        coordinator.limitBy((bytes, need) -> {
+            throw new PolicyViolationException("full");
+        });
+        assertThat(write(0, 1_100)).isEqualTo(Errors.POLICY_VIOLATION);
+        assertThat(write(2, 1_000)).isEqualTo(Errors.NONE);
+        assertThat(write(5_000, 0)).isEqualTo(Errors.NONE);
+        assertThat(coordinator.stateBytes()).isLessThan(empty + 100);
+        assertThat(write(5_000, 16)).isEqualTo(Errors.NONE);
+        assertThat(ask(StateRequest.DELETE, 0)).isEqualTo(Errors.NONE);
+        assertThat(coordinator.stateBytes()).isZero();
+    }
+
+    /** Every second record is finished. */
+    private Errors write(long startOffset, int finished) {
+        List<StateBatch> batches = LongStream.range(0, finished)
+                .map(i -> startOffset + 1 + 2 * i)
+                .mapToObj(offset -> new StateBatch(offset, offset, RecordState.ACKNOWLEDGED, 1))
+                .toList();
+        var update = new StateUpdate(1, startOffset, finished, batches);
+        return ask(StateRequest.WRITE, ShareState.of(new SharePartitionId("workers", JOBS, 0), 0, 0, update));
+    }
+
     private Errors ask(StateRequest request, int partition) {
-        SharePartitionId id = new SharePartitionId("workers", JOBS, partition);
-        ApiMessage response = coordinator
-                .answer(request.encode(id.group(), List.of(ShareState.of(id, 0))))
-                .join();
+        return ask(request, ShareState.of(new SharePartitionId("workers", JOBS, partition), 0));
+    }
+
+    private Errors ask(StateRequest request, ShareState state) {
+        SharePartitionId id = state.id();
+        ApiMessage response =
+                coordinator.answer(request.encode(id.group(), List.of(state))).join();
         return new StateResponses(id.group(), response).of(id).error().error();
     }
 }

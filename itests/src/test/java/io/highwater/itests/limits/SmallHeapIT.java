@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.highwater.itests.Clients;
 import io.highwater.itests.NodeProcess;
 import io.highwater.itests.Ports;
+import io.highwater.itests.ShareGroups;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,6 +26,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -40,6 +43,8 @@ import org.apache.kafka.common.requests.RequestUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A process with the heap of the smallest container, and a limit of the state that is far too high for it. */
 @Tag("long")
@@ -156,6 +161,70 @@ class SmallHeapIT {
                 producer.send(new ProducerRecord<>("plain", "small")).get();
             }
         }
+    }
+
+    /** In many ordinary batches, or in one huge one. */
+    @ParameterizedTest
+    @CsvSource({"50, 2000", "1, 100000"})
+    void shareGroupsThatReleaseEverySecondRecordStopNoOtherGroup(int partitions, int records, @TempDir Path directory)
+            throws Exception {
+        String servers = "127.0.0.1:" + ports.get(0);
+        Map<String, String> oneBatch = Map.of(
+                "compression.type",
+                "gzip",
+                "batch.size",
+                "2000000",
+                "linger.ms",
+                "60000",
+                "buffer.memory",
+                "200000000");
+        List<KafkaShareConsumer<String, String>> releasing = new ArrayList<>();
+        Path settings = Files.writeString(settings(directory), """
+                highwater.state.max.bytes=-1
+                share.coordinator.state.topic.replication.factor=1
+                share.coordinator.state.topic.min.isr=1
+                share.coordinator.state.topic.num.partitions=2
+                offsets.topic.num.partitions=2
+                group.share.min.heartbeat.interval.ms=200
+                group.share.heartbeat.interval.ms=200
+                """, StandardOpenOption.APPEND);
+        try (NodeProcess node = new NodeProcess(directory, "-Xmx42m", "-XX:+ExitOnOutOfMemoryError");
+                Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
+            node.startHighwater(settings);
+            await().atMost(Duration.ofSeconds(90)).until(() -> node.console().contains("serves after"));
+            admin.createTopics(List.of(new NewTopic("jobs", partitions, (short) 1), new NewTopic("few", 1, (short) 1)))
+                    .all()
+                    .get();
+            try (var producer = Clients.producer(servers, oneBatch)) {
+                for (int i = 0; i < partitions * records; i++) {
+                    var unused = producer.send(new ProducerRecord<>("jobs", i % partitions, 1L, null, ""));
+                }
+                for (int i = 0; i < 200; i++) {
+                    var unused = producer.send(new ProducerRecord<>("few", ""));
+                }
+            }
+            for (int i = 0; i < 4; i++) {
+                var consumer = shareConsumer(admin, "releasing-" + i, "jobs");
+                releasing.add(consumer);
+                ShareGroups.consume(
+                        consumer,
+                        1,
+                        record -> record.offset() % 2 == 0 ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT);
+            }
+
+            try (var bystander = shareConsumer(admin, "bystander", "few")) {
+                assertThat(ShareGroups.consume(bystander, 200, record -> AcknowledgeType.ACCEPT))
+                        .hasSize(200);
+            }
+            assertThat(node.isRunning()).as(node.console()).isTrue();
+        } finally {
+            releasing.forEach(consumer -> consumer.close(Duration.ZERO));
+        }
+    }
+
+    private KafkaShareConsumer<String, String> shareConsumer(Admin admin, String group, String topic) throws Exception {
+        ShareGroups.configure(admin, group, Map.of("share.auto.offset.reset", "earliest"));
+        return ShareGroups.consumer("127.0.0.1:" + ports.get(0), group, topic, Map.of("max.poll.records", "1000000"));
     }
 
     private Socket introducedAs(String text) throws IOException {

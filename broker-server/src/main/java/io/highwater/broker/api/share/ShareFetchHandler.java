@@ -120,7 +120,7 @@ final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData> {
                 answer.addError(id, new ApiError(lookup.error()));
                 continue;
             }
-            SharePartition shared = session.joined(id, partition, services.shared());
+            SharePartition shared = session.joined(id, partition, services.shared(), share.owner());
             if (shared != null) {
                 reads.add(new SharePartitionRead(id, shared, share.settings()));
             }

@@ -1,6 +1,7 @@
 package io.highwater.broker.api.share;
 
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.Client;
 import io.highwater.broker.api.share.ShareSessions.Member;
 import io.highwater.broker.coordinator.share.SharePartition;
 import io.highwater.broker.coordinator.share.ShareSettings;
@@ -60,6 +61,10 @@ final class ShareRequest {
 
     Member member() {
         return member;
+    }
+
+    Client.Owner owner() {
+        return request.client().owner();
     }
 
     ShareSettings settings() {

@@ -1,5 +1,6 @@
 package io.highwater.broker.api.share;
 
+import io.highwater.broker.api.Client;
 import io.highwater.broker.coordinator.share.SharePartition;
 import io.highwater.broker.coordinator.share.SharePartitions;
 import io.highwater.broker.partition.Partition;
@@ -98,7 +99,8 @@ final class ShareSession {
     }
 
     /** The share partition that the member has joined, or joins now; null if the session does not have it any more. */
-    synchronized @Nullable SharePartition joined(SharePartitionId id, Partition partition, SharePartitions all) {
+    synchronized @Nullable SharePartition joined(
+            SharePartitionId id, Partition partition, SharePartitions all, Client.Owner client) {
         Entry entry = partitions.get(id);
         if (entry == null) {
             return null;
@@ -106,7 +108,7 @@ final class ShareSession {
         // A former session of the member may have left it after this one has joined.
         if (entry.joined == null || !entry.joined.has(member)) {
             countAsReadable(entry);
-            entry.joined = all.join(id.group(), partition, member);
+            entry.joined = all.join(id.group(), partition, member, client);
         }
         return entry.joined;
     }

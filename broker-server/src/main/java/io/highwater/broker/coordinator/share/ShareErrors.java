@@ -23,8 +23,8 @@ public final class ShareErrors {
     private ShareErrors() {}
 
     public static ApiError ofFetch(ApiError cause) {
-        if (isFenced(cause)) {
-            return NOT_LEADER;
+        if (isFenced(cause) || cause.is(Errors.POLICY_VIOLATION)) {
+            return NOT_LEADER; // the next fetch loads the state again
         }
         return OF_FETCH.contains(cause.error())
                 ? cause
@@ -35,7 +35,8 @@ public final class ShareErrors {
         Errors error = switch (cause.error()) {
             case NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, REQUEST_TIMED_OUT, NETWORK_EXCEPTION ->
                 Errors.COORDINATOR_NOT_AVAILABLE;
-            case COORDINATOR_NOT_AVAILABLE, NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION -> cause.error();
+            case COORDINATOR_NOT_AVAILABLE, NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION, POLICY_VIOLATION ->
+                cause.error();
             default -> isFenced(cause) ? Errors.NOT_LEADER_OR_FOLLOWER : Errors.UNKNOWN_SERVER_ERROR;
         };
         return new ApiError(error, cause.messageWithFallback());

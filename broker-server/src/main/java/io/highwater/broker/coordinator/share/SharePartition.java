@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * One partition as one share group reads it, in one leader epoch. Any thread. Guarded by itself; each change collects
  * what is left to do, and that is done after the lock is released.
  *
- * <p>One write to the share coordinator is in flight, with all changes so far. If the coordinator is away, the waiting
+ * <p>One write to the share coordinator is in flight, with the whole state. If the coordinator is away, the waiting
  * acknowledgements fail, and the write is repeated. It ends when the leadership does, when the coordinator refuses its
  * state, or when no member uses it and all is stored.
  */
@@ -40,6 +41,7 @@ public final class SharePartition {
     private final SharePartitionId id;
     private final Partition partition;
     private final int leaderEpoch;
+    private final Object client;
     private final ShareServices services;
     private final Consumer<SharePartition> onEnded;
 
@@ -49,6 +51,9 @@ public final class SharePartition {
 
     /** Null before the state is loaded. */
     private @Nullable InFlightRecords records;
+
+    /** What it has taken from the {@link DeliveryRoom}. */
+    private long weight;
 
     private int stateEpoch;
     private long storedStartOffset;
@@ -66,11 +71,13 @@ public final class SharePartition {
             SharePartitionId id,
             Partition partition,
             int leaderEpoch,
+            Object client,
             ShareServices services,
             Consumer<SharePartition> onEnded) {
         this.id = id;
         this.partition = partition;
         this.leaderEpoch = leaderEpoch;
+        this.client = client;
         this.services = services;
         this.onEnded = onEnded;
     }
@@ -144,7 +151,10 @@ public final class SharePartition {
             }
             long nowMs = services.clock().monotonicMs();
             setAlarm(nowMs + limits.lockMs());
-            return records.acquire(request, fetchOffset, batches, limits, nowMs);
+            if (services.room().leftFor(client) == 0) {
+                tasks.add(() -> services.room().onUsedUp(id.group()));
+            }
+            return records.acquire(request, fetchOffset, batches, limits, room(), nowMs);
         });
     }
 
@@ -221,6 +231,16 @@ public final class SharePartition {
                         end(stored.error(), tasks);
                         return;
                     }
+                    if (stored.batches().size() > InFlightRecords.OFFSETS_WITHOUT_ROOM
+                            && services.room().leftFor(client) == 0) {
+                        tasks.add(() -> services.room().onUsedUp(id.group()));
+                        end(
+                                new ApiError(
+                                        Errors.OFFSET_NOT_AVAILABLE,
+                                        services.room().limit()),
+                                tasks);
+                        return;
+                    }
                     stateEpoch = stored.stateEpoch();
                     storedStartOffset = stored.startOffset();
                     records = new InFlightRecords(stored.startOffset(), stored.batches(), limits());
@@ -260,7 +280,9 @@ public final class SharePartition {
     }
 
     private void onRefused(ApiError error, List<Runnable> tasks) {
-        if (ended == null && !ShareErrors.isFenced(error)) {
+        if (error.is(Errors.POLICY_VIOLATION)) {
+            services.room().onRefusedByCoordinator(id); // which has logged it
+        } else if (ended == null && !ShareErrors.isFenced(error)) {
             tasks.add(() -> LOG.warn(
                     "The state of share group {} for {} cannot be used: {}",
                     id.group(),
@@ -310,9 +332,22 @@ public final class SharePartition {
             if (ended == null && records != null) {
                 planNextSteps(records, tasks);
             }
+            weigh();
         }
         tasks.forEach(Runnable::run);
         return result;
+    }
+
+    private void weigh() {
+        long now = ended == null && records != null ? records.weight() : 0;
+        if (now != weight) {
+            services.room().add(client, now - weight);
+            weight = now;
+        }
+    }
+
+    private long room() {
+        return services.room().wasRefusedLately(id) ? 0 : services.room().leftFor(client);
     }
 
     private void planNextSteps(InFlightRecords now, List<Runnable> tasks) {
@@ -337,12 +372,15 @@ public final class SharePartition {
     }
 
     private long fetchOffset(DeliveryLimits limits) {
-        return ended != null || isReading || records == null ? InFlightRecords.NONE : records.nextFetchOffset(limits);
+        return ended != null || isReading || records == null
+                ? InFlightRecords.NONE
+                : records.nextFetchOffset(limits, room());
     }
 
     private void end(ApiError cause, List<Runnable> tasks) {
         if (ended == null) {
             ended = cause;
+            records = null; // sessions keep this object until their next fetch
             cancelAlarm();
             tasks.add(() -> onEnded.accept(this));
             pending.failAll(ShareErrors.ofAcknowledgement(cause), tasks);

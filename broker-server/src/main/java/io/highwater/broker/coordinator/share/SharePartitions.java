@@ -20,10 +20,14 @@ public final class SharePartitions implements RoleListener {
         this.services = services;
     }
 
-    /** The member has to {@link SharePartition#leave} it later. It has ended already if this broker does not lead. */
-    public SharePartition join(String group, Partition partition, String member) {
+    /**
+     * The member has to {@link SharePartition#leave} it later. It has ended already if this broker does not lead.
+     *
+     * @param client whose {@link DeliveryRoom} it uses, if the member is its first
+     */
+    public SharePartition join(String group, Partition partition, String member, Object client) {
         while (true) {
-            SharePartition shared = findOrAdd(group, partition);
+            SharePartition shared = findOrAdd(group, partition, client);
             shared.checkRole(); // the role may have changed before it was added
             if (shared.join(member) || !partition.role().leading() || partition.isGone()) {
                 return shared;
@@ -57,7 +61,7 @@ public final class SharePartitions implements RoleListener {
         copy.forEach(SharePartition::checkRole);
     }
 
-    private synchronized SharePartition findOrAdd(String group, Partition partition) {
+    private synchronized SharePartition findOrAdd(String group, Partition partition, Object client) {
         return all.computeIfAbsent(partition, none -> new HashMap<>())
                 .computeIfAbsent(
                         group,
@@ -68,6 +72,7 @@ public final class SharePartitions implements RoleListener {
                                         partition.topicPartition().partition()),
                                 partition,
                                 partition.role().leaderEpoch(),
+                                client,
                                 services,
                                 ended -> remove(group, ended)));
     }

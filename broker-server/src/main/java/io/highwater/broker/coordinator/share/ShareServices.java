@@ -18,4 +18,5 @@ public record ShareServices(
         DiskWorkers disk,
         Deadlines deadlines,
         Clock clock,
-        ShareMetrics metrics) {}
+        ShareMetrics metrics,
+        DeliveryRoom room) {}

@@ -25,7 +25,7 @@ class ShareSessionTest {
     void aMemberStaysIfItsFormerSessionClosesAfterTheNextHasFetched(@TempDir Path directory) throws Exception {
         var settings = new ShareSettings(new DeliveryLimits(5, 100, 1000, true, false), null, "latest", "", false);
         var all = new SharePartitions(new ShareServices(
-                group -> settings, (request, state) -> new CompletableFuture<>(), null, null, null, null, null));
+                group -> settings, (request, state) -> new CompletableFuture<>(), null, null, null, null, null, null));
         try (PartitionRoom room = new PartitionRoom(directory)) {
             Partition partition = room.alone();
             var id = new SharePartitionId("group", partition.topicId(), 0);
@@ -33,12 +33,12 @@ class ShareSessionTest {
             ShareSession next = new ShareSession(new ShareSessions.Member("group", MEMBER), new SessionUse(null));
             for (ShareSession session : List.of(former, next)) {
                 session.update(true, Map.of(id, true), List.of());
-                session.joined(id, partition, all);
+                session.joined(id, partition, all, null);
             }
 
             former.close();
 
-            assertThat(next.joined(id, partition, all).has(MEMBER)).isTrue();
+            assertThat(next.joined(id, partition, all, null).has(MEMBER)).isTrue();
         }
     }
 }
