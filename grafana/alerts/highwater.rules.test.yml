@@ -371,6 +371,22 @@ tests:
         eval_time: 3m
         exp_samples: []
 
+  - name: a disk hangs
+    interval: 15s
+    input_series:
+      - {series: 'highwater_log_directory_stalled{job="hw",instance="b1",directory="/data"}', values: '0 1x8 0x8'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DiskStalled",alertstate="firing"}
+        eval_time: 15s
+        exp_samples: []
+      - expr: ALERTS{alertname="DiskStalled",alertstate="firing"}
+        eval_time: 1m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="DiskStalled",alertstate="firing",job="hw",instance="b1",directory="/data",severity="page"}', value: 1}
+      - expr: ALERTS{alertname="DiskStalled",alertstate="firing"}
+        eval_time: 3m
+        exp_samples: []
+
   - name: a replica is offline
     interval: 15s
     input_series:

@@ -172,6 +172,14 @@ groups:
           summary: "{{ $value }} log directories of {{ $labels.instance }} have failed"
           description: "Their replicas are offline until the broker is restarted with a working disk."
           runbook: "The broker's log has the error; kafka_log_logmanager_logdirectoryoffline names the directory. Stop the broker, replace a broken disk by an empty one, run `highwater format` with the cluster's id, and start it: it copies its replicas from other brokers."
+      - alert: DiskStalled
+        expr: highwater_log_directory_stalled > 0
+        for: 10s
+        labels: {severity: page}
+        annotations:
+          summary: "The disk of {{ $labels.directory }} on {{ $labels.instance }} hangs or crawls"
+          description: "The broker gives up its work if enough other replicas are in sync. Otherwise writes wait for this disk."
+          runbook: "Look at the device with iostat and in the kernel's log. The broker's log says whether it has given up its work, or names a partition that needs it. It returns by itself when the disk works again."
       - alert: OfflineReplicas
         expr: kafka_server_replicamanager_offlinereplicacount > 0
         for: 30s

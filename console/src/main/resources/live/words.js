@@ -88,6 +88,8 @@ const KINDS = {
   FENCED: ['fenced', 'trouble'],
   LATE_TRANSACTION: ['transaction hangs', 'trouble'],
   STORAGE_FAILED: ['disk failed', 'trouble'],
+  DISK_STALLED: ['disk stalled', 'trouble'],
+  DISK_RECOVERED: ['disk works again', 'trouble'],
   DAMAGE_FOUND: ['damage found', 'trouble'],
   REPAIRED: ['repaired', 'trouble'],
   UNREPAIRED: ['not repaired', 'trouble'],

@@ -71,6 +71,9 @@ public interface ControlPlane extends AutoCloseable {
      */
     boolean isActiveController();
 
+    /** Lets another voter become the active controller, if this node is that, and there is one. Does not wait. */
+    void resign();
+
     /** Empty if this node has never followed another controller. */
     Optional<LeaderContact> lastLeaderContact();
 

@@ -121,7 +121,7 @@ public final class Clients {
         }
     }
 
-    static List<String> readValues(String servers, String topic) {
+    public static List<String> readValues(String servers, String topic) {
         return readAll(servers, topic).stream().map(ConsumerRecord::value).toList();
     }
 

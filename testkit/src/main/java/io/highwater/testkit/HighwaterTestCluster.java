@@ -209,6 +209,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
         heal();
         for (TestBroker broker : brokers) {
             broker.faults().endAll();
+            broker.resumeDisk();
             broker.resume();
         }
     }

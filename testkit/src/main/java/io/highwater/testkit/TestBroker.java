@@ -67,6 +67,7 @@ public final class TestBroker {
     /** Whether its disk is new and has to be formatted, which a controller in a quorum does not do by itself. */
     private boolean diskIsNew = true;
 
+    private @Nullable DiskBrake brake;
     private @Nullable EventLoopPause pause;
     private @Nullable ScheduledFuture<?> endOfPause;
 
@@ -212,6 +213,7 @@ public final class TestBroker {
     public void stop() {
         Broker broker = running;
         if (broker != null) {
+            resumeDisk();
             resume();
             events.record(id, "stops");
             broker.stop();
@@ -233,6 +235,7 @@ public final class TestBroker {
             network.relays().onDown(id);
             running = null;
             endPause();
+            resumeDisk();
             broker.kill();
             ended();
         }
@@ -266,6 +269,42 @@ public final class TestBroker {
             reopenLinks();
             endPause();
         }
+    }
+
+    /**
+     * Hangs the disks of its log directories: appends and syncs wait, and block their threads as on a real disk. The
+     * metadata log goes on. Ends with {@link #resumeDisk}, {@link #stop} or {@link #kill}, and by itself after
+     * {@link #LONGEST_PAUSE}.
+     *
+     * @throws IllegalStateException if it does not run
+     */
+    public void hangDisk() {
+        brake("disk hangs", new DiskBrake(LONGEST_PAUSE, LONGEST_PAUSE));
+    }
+
+    /** As {@link #hangDisk}, but each sync only takes so much longer, and appends go to memory as usual. */
+    public void slowDisk(Duration eachSync) {
+        brake("disk is slow", new DiskBrake(Duration.ZERO, eachSync));
+    }
+
+    /** Ends {@link #hangDisk} and {@link #slowDisk}. Does nothing if its disks work. */
+    public void resumeDisk() {
+        if (brake != null) {
+            events.record(id, "disk works");
+            brake.release();
+            brake = null;
+        }
+    }
+
+    private void brake(String event, DiskBrake next) {
+        NodeInspection inside = inside();
+        if (inside == null) {
+            throw new IllegalStateException("broker " + id + " does not run");
+        }
+        inside.setDiskFaults(next);
+        resumeDisk();
+        events.record(id, event);
+        brake = next;
     }
 
     /** Calls {@link #stop} and {@link #start}, with the same data. */

@@ -298,7 +298,7 @@ public final class Broker {
             }
             controlPlane.start();
             steps.done("being in the quorum", controlPlane::leaveQuorum, controlPlane::abandonQuorum);
-            inside = new NodeInspection(node, partition -> null, Future::succeededFuture);
+            inside = new NodeInspection(node, partition -> null, Future::succeededFuture, faults -> {});
             if (config.isBroker()) {
                 startBroker(node, status, directories, held);
             } else {
@@ -397,12 +397,16 @@ public final class Broker {
                 node, node.withTestHooks(broker.clientRouter(), status.interceptor()), waits, status::onListeners);
         steps.done("the listeners", () -> listeners.closeAll(false), () -> listeners.closeAll(true));
         listeners.start(held);
+        broker.diskWatch().start(listeners::turnClientsAway);
         readiness.setNotReady("the controller has not unfenced it yet");
         // This is undone first: while leaderships move to other brokers, the listeners still tell clients about it.
         steps.done("leading partitions", () -> leave(node.controlPlane()), () -> {});
         waits.starting(() -> "the controller to unfence this broker", lifecycle.readyToUnfence());
-        inside = new NodeInspection(node, broker::partition, broker::partitionsApplied);
-        readiness.setNotReadyWhile(() -> lifecycle.fenced() ? "the controller has fenced it" : null);
+        inside = new NodeInspection(node, broker::partition, broker::partitionsApplied, broker::setDiskFaults);
+        readiness.setNotReadyWhile(() -> {
+            String disk = broker.diskWatch().whyNotReady();
+            return disk == null && lifecycle.fenced() ? "the controller has fenced it" : disk;
+        });
     }
 
     /**
@@ -459,7 +463,9 @@ public final class Broker {
                 return;
             }
             // If the start ends during this wait, the port is closed with the event loops.
-            waits.opening("the HTTP port", http.start(config.http().host(), held.release(ReservedPorts.HTTP)));
+            waits.opening(
+                    "the HTTP port",
+                    http.start(status.httpContext(), config.http().host(), held.release(ReservedPorts.HTTP)));
             steps.done("HTTP", () -> awaitClosed("the HTTP port", http.close()));
         }
     }

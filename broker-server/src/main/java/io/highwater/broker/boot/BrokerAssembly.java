@@ -19,6 +19,7 @@ import io.highwater.broker.api.groups.GroupApi;
 import io.highwater.broker.api.groups.ShareGroupApis;
 import io.highwater.broker.api.groups.StreamsGroupApis;
 import io.highwater.broker.api.records.BatchWorkers;
+import io.highwater.broker.api.records.DescribeLogDirsHandler;
 import io.highwater.broker.api.records.ProducerIds;
 import io.highwater.broker.api.records.RecordsApis;
 import io.highwater.broker.api.telemetry.TelemetryApis;
@@ -33,7 +34,9 @@ import io.highwater.broker.coordinator.txn.MarkerRouter;
 import io.highwater.broker.coordinator.txn.MarkerWriter;
 import io.highwater.broker.coordinator.txn.MeasuredVerifier;
 import io.highwater.broker.coordinator.txn.TransactionVerifier;
+import io.highwater.broker.disk.DiskFaults;
 import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.diskwatch.DiskWatch;
 import io.highwater.broker.limits.StateKind;
 import io.highwater.broker.metrics.BrokerStateMetrics;
 import io.highwater.broker.metrics.CleanerMetrics;
@@ -99,6 +102,7 @@ final class BrokerAssembly {
     private final DeadlineWheel deadlines;
     private final PeerConnector peers;
     private final Partitions partitions;
+    private final DiskWatch diskWatch;
     private final ShareAssembly shares;
     private final GroupCoordination groups;
     private final TransactionVerifier verifier;
@@ -154,6 +158,7 @@ final class BrokerAssembly {
         PartitionEvents events = node.testHooks().events().apply(eventLog);
         remote = TieringAssembly.create(node, this::partitions, this::peerRequests, status, steps);
         RecoveryServices recovery = recoveryServices(events, coordinators, steps);
+        FenceWishes fenceWishes = new FenceWishes(controlPlane);
         partitions = new Partitions(
                 config,
                 controlPlane::image,
@@ -164,7 +169,10 @@ final class BrokerAssembly {
                         disk,
                         new BatchValidator(),
                         new ImageMembership(controlPlane::image),
-                        new ControllerLink(controlPlane, () -> config.current().getLong("log.dir.failure.timeout.ms")),
+                        new ControllerLink(
+                                controlPlane,
+                                fenceWishes.add(),
+                                () -> config.current().getLong("log.dir.failure.timeout.ms")),
                         RoleListener.all(List.of(scrubber, fetchers, coordinators, this::onRoleChanged, remote)),
                         events,
                         node.metrics(),
@@ -184,6 +192,16 @@ final class BrokerAssembly {
                                 .max()
                                 .orElse(0));
         steps.done("partitions", () -> partitions.close(controlPlane.lifecycle().brokerEpoch()), partitions::abandon);
+        PeerRequests diskQuestions = new PeerRequests(
+                DescribeLogDirsHandler.DISK_WATCH,
+                node.vertx(),
+                atStart,
+                peers,
+                EventLoops.withoutAppends(node.vertx()));
+        steps.done("questions about disks", diskQuestions::close);
+        diskWatch = new DiskWatch(config, partitions, controlPlane, fenceWishes.add(), diskQuestions, status.journal());
+        steps.done("the watch of the disks", diskWatch::close);
+        node.metrics().disk().watchDisks(partitions::disks);
         partitions.loaded().onSuccess(loaded -> remote.start());
         steps.done("calls to the remote store", remote::stop);
 
@@ -252,7 +270,10 @@ final class BrokerAssembly {
         BatchWorkers batchWorkers = new BatchWorkers();
         steps.done("batch workers", batchWorkers::close);
         limits = new LimitAssembly(
-                node, new StateCensus(atStart.nodeId(), controlPlane::image, partitions, groups, transactions), steps);
+                node,
+                new StateCensus(atStart.nodeId(), controlPlane::image, partitions, groups, transactions),
+                partitions::limitSmallSegments,
+                steps);
         limits.include(StateKind.GROUPS, List.of(groups, shares.coordinator()));
         limits.include(StateKind.TRANSACTIONAL_IDS, List.of(transactions));
         telemetry = TelemetryAssembly.start(node, deadlines, steps);
@@ -294,6 +315,14 @@ final class BrokerAssembly {
     /** Completes when all logs are open and have the roles of the first image. */
     Future<Void> loaded() {
         return partitions.loaded();
+    }
+
+    DiskWatch diskWatch() {
+        return diskWatch;
+    }
+
+    void setDiskFaults(DiskFaults faults) {
+        partitions.disks().forEach(each -> each.setFaults(faults));
     }
 
     String loadProgress() {

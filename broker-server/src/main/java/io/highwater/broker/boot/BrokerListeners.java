@@ -208,6 +208,11 @@ final class BrokerListeners {
         }
     }
 
+    /** See {@link io.highwater.broker.net.Listener#turnClientsAway}. Any thread; takes no lock. */
+    void turnClientsAway(boolean away) {
+        open.values().forEach(each -> each.listener().turnClientsAway(away));
+    }
+
     /** Closes all for good; with {@code reset} as the end of the process would. */
     synchronized void closeAll(boolean reset) {
         closed = true;

@@ -5,6 +5,7 @@ import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.InSyncReplicasAnswer;
 import io.highwater.replication.InSyncReplicasProposal;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
 
@@ -13,7 +14,8 @@ import org.apache.kafka.common.Uuid;
  *
  * @param directoryFailureTimeoutMs {@code log.dir.failure.timeout.ms}
  */
-record ControllerLink(ControlPlane controlPlane, LongSupplier directoryFailureTimeoutMs) implements ControllerRequests {
+record ControllerLink(ControlPlane controlPlane, Consumer<Boolean> fenceWish, LongSupplier directoryFailureTimeoutMs)
+        implements ControllerRequests {
     @Override
     public CompletionStage<InSyncReplicasAnswer> propose(Uuid topicId, int index, InSyncReplicasProposal proposal) {
         return controlPlane.alterPartition(new io.highwater.controlplane.IsrChangeRequest(
@@ -35,7 +37,7 @@ record ControllerLink(ControlPlane controlPlane, LongSupplier directoryFailureTi
 
     @Override
     public void wantFence(boolean wanted) {
-        controlPlane.lifecycle().wantFence(wanted);
+        fenceWish.accept(wanted);
     }
 
     @Override

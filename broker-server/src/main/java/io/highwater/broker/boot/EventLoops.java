@@ -1,6 +1,7 @@
 package io.highwater.broker.boot;
 
 import io.highwater.broker.disk.FatalErrors;
+import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -23,17 +24,28 @@ final class EventLoops {
     private static final String NO_DNS_CLIENT = "vertx.disableDnsResolver";
 
     private final List<EventExecutor> loops = new ArrayList<>();
+    private final List<EventExecutor> withAcceptor = new ArrayList<>();
 
     EventLoops(Vertx vertx) {
         ((VertxInternal) vertx).nettyEventLoopGroup().forEach(loops::add);
+        withAcceptor.addAll(loops);
+        withAcceptor.add(withoutAppends(vertx));
     }
 
-    /** All of them. */
+    /**
+     * The loop that accepts connections. It serves none of Kafka's protocol, so it appends no records, and goes on while a
+     * disk hangs.
+     */
+    static EventLoop withoutAppends(Vertx vertx) {
+        return ((VertxInternal) vertx).acceptorEventLoopGroup().next();
+    }
+
+    /** All of them, and last the one {@link #withoutAppends}. */
     List<Executor> all() {
-        return List.copyOf(loops);
+        return List.copyOf(withAcceptor);
     }
 
-    /** All of them, as Netty's type. */
+    /** Those that serve Kafka's protocol. */
     List<EventExecutor> executors() {
         return List.copyOf(loops);
     }
@@ -54,7 +66,7 @@ final class EventLoops {
      */
     Runnable watch(FatalErrors.Listener node) {
         AtomicBoolean watching = new AtomicBoolean(true);
-        for (EventExecutor loop : loops) {
+        for (EventExecutor loop : withAcceptor) {
             loop.execute(() -> {
                 var unused = FatalErrors.bindThread(node);
             });

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ final class LimitAssembly {
     private final NodeParts node;
     private final StateLimit limit;
     private final LimitWatch watch;
+    private final LongConsumer limitSmallSegments;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread daemon = new Thread(task, "highwater-limits");
         daemon.setDaemon(true);
@@ -37,7 +39,8 @@ final class LimitAssembly {
     });
     private @Nullable Set<Uuid> cordoned;
 
-    LimitAssembly(NodeParts node, StateCensus census, StartSteps steps) {
+    LimitAssembly(NodeParts node, StateCensus census, LongConsumer limitSmallSegments, StartSteps steps) {
+        this.limitSmallSegments = limitSmallSegments;
         this.node = node;
         limit = new StateLimit(node.config().nodeId(), Clock.SYSTEM::monotonicMs);
         limit.update(StateCounts.NONE, maxBytes(), false);
@@ -77,6 +80,7 @@ final class LimitAssembly {
     private void tick() {
         try {
             watch.onTick(Clock.SYSTEM.monotonicMs(), maxBytes());
+            limitSmallSegments.accept(limit.maxSmallSegments());
             cordon(node.live().current());
         } catch (RuntimeException e) {
             LOG.error("could not check highwater.state.max.bytes", e);

@@ -1,5 +1,6 @@
 package io.highwater.broker.boot;
 
+import io.highwater.broker.disk.DiskFaults;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.partition.Partition;
 import io.highwater.controlplane.ClusterImage;
@@ -9,30 +10,34 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** The state of a running node, for tests in the same JVM. Changes nothing. Any thread. */
+/** The state of a running node, for tests in the same JVM. Any thread. */
 public final class NodeInspection {
     private final NodeParts node;
     private final Function<TopicPartition, @Nullable Partition> partitions;
     private final Supplier<Future<Void>> partitionsApplied;
+    private final Consumer<DiskFaults> diskFaults;
 
     NodeInspection(
             NodeParts node,
             Function<TopicPartition, @Nullable Partition> partitions,
-            Supplier<Future<Void>> partitionsApplied) {
+            Supplier<Future<Void>> partitionsApplied,
+            Consumer<DiskFaults> diskFaults) {
+        this.diskFaults = diskFaults;
         this.node = node;
         this.partitions = partitions;
         this.partitionsApplied = partitionsApplied;
     }
 
-    /** The replica on this node; null if there is none, or if it is offline. */
+    /** The replica on this node; null if there is none, if it is offline, or while an append to it hangs. */
     public @Nullable ReplicaState replica(String topic, int partition) {
         Partition hosted = partitions.apply(new TopicPartition(topic, partition));
-        return hosted == null ? null : hosted.state();
+        return hosted == null ? null : hosted.stateUnlessHung();
     }
 
     /** The latest metadata that this node knows. */
@@ -48,6 +53,11 @@ public final class NodeInspection {
     /** Completes when this node has opened and deleted partitions as all metadata demand that it has seen so far. */
     public CompletionStage<Void> partitionsApplied() {
         return partitionsApplied.get().toCompletionStage();
+    }
+
+    /** From now on its log directories have these. */
+    public void setDiskFaults(DiskFaults faults) {
+        diskFaults.accept(faults);
     }
 
     void addMetersTo(MeterRegistry registry) {

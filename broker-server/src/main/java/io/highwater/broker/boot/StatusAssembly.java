@@ -33,6 +33,8 @@ import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.txn.TransactionCoordination;
+import io.vertx.core.Context;
+import io.vertx.core.internal.VertxInternal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +50,7 @@ final class StatusAssembly {
     private final BrokerStatus status;
     private final HttpSecurity security;
     private final @Nullable HttpRights rights;
+    private final Context httpContext;
     private final HttpPeers peers;
     private final AnswerThread thread;
     private final LintWatch lint;
@@ -67,7 +70,11 @@ final class StatusAssembly {
         security = HttpAssembly.security(config, node.live()::current);
         logins = HttpAssembly.logins(node, steps);
         rights = logins == null ? null : HttpAssembly.rights(node, logins);
-        peers = new HttpPeers(node.vertx(), security, thread, node.identity().clusterId());
+        httpContext = ((VertxInternal) node.vertx())
+                .contextBuilder()
+                .withEventLoop(EventLoops.withoutAppends(node.vertx()))
+                .build();
+        peers = new HttpPeers(httpContext, security, thread, node.identity().clusterId());
         steps.done("requests to other brokers", peers::close);
         onNewCertificates(peers::renewCertificates);
         TopicSettings settings = new TopicSettings(name -> node.live().current().value(name));
@@ -110,6 +117,11 @@ final class StatusAssembly {
         HttpEndpoint http = new HttpEndpoint(node.vertx(), node.metrics(), notReadyBecause, security, rights, routes());
         onNewCertificates(http::renewCertificates);
         return http;
+    }
+
+    /** HTTP answers also while appends wait for a disk. */
+    Context httpContext() {
+        return httpContext;
     }
 
     /** HTTP has the users of the open listeners. */

@@ -11,6 +11,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,12 +24,17 @@ public class DiskWorkers implements AutoCloseable {
     /** With so many waiting tasks, the disk no longer responds. */
     static final int MAX_WAITING = 100_000;
 
+    /** One for each 32 KiB of the max heap, and far fewer tasks than may wait. */
+    static final long MAX_FILES_TO_DELETE =
+            Math.min(40_000, Runtime.getRuntime().maxMemory() >> 15);
+
     private static final Logger LOG = LoggerFactory.getLogger(DiskWorkers.class);
     private static final long CLOSE_WAIT_SECONDS = 30;
     private static final long IDLE_SECONDS = 10;
 
     private final ScheduledThreadPoolExecutor executor;
     private final ThreadPoolExecutor appenders;
+    private final AtomicLong filesToDelete = new AtomicLong();
 
     /** Starts {@code threads} workers. */
     public DiskWorkers(int threads) {
@@ -108,6 +114,18 @@ public class DiskWorkers implements AutoCloseable {
     public Runnable after(long delayMs, String name, Task work) {
         ScheduledFuture<?> scheduled = executor.schedule(() -> runLogging(name, work), delayMs, TimeUnit.MILLISECONDS);
         return () -> scheduled.cancel(false);
+    }
+
+    /**
+     * As {@link #after}, for the deletion of so many files, but without the delay if too many wait: their names are on
+     * the heap. Readers do not need the delay, because their leases keep the files open.
+     */
+    public void deleteAfter(long delayMs, int files, String name, Task work) {
+        boolean hasRoom = filesToDelete.addAndGet(files) <= MAX_FILES_TO_DELETE;
+        after(hasRoom ? delayMs : 0, name, () -> {
+            filesToDelete.addAndGet(-files);
+            work.run();
+        });
     }
 
     /**

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param groupFacts also null if it runs a release that does not have them
  * @param notLoaded a sentence for each codec and metrics reporter that it cannot load; comes with {@code acks}, and not
  *     from older releases
+ * @param stalledDisks a phrase for each log directory whose disk hangs or crawls; comes with {@code groupFacts}
  */
 public record InspectionResponse(
         List<ReplicaAnswer> replicas,
@@ -27,7 +28,22 @@ public record InspectionResponse(
         List<CoordinatedTransaction> transactions,
         List<TopicAcks> acks,
         @Nullable GroupFacts groupFacts,
-        List<String> notLoaded) {
+        List<String> notLoaded,
+        List<String> stalledDisks) {
+    /** With disks that work. */
+    public InspectionResponse(
+            List<ReplicaAnswer> replicas,
+            List<Unread> unread,
+            @Nullable EventPage events,
+            List<IsrChange> isrChanges,
+            List<CoordinatedGroup> groups,
+            List<CoordinatedTransaction> transactions,
+            List<TopicAcks> acks,
+            @Nullable GroupFacts groupFacts,
+            List<String> notLoaded) {
+        this(replicas, unread, events, isrChanges, groups, transactions, acks, groupFacts, notLoaded, List.of());
+    }
+
     /** Without what is not loaded. */
     public InspectionResponse(
             List<ReplicaAnswer> replicas,
@@ -50,6 +66,12 @@ public record InspectionResponse(
             List<CoordinatedTransaction> transactions,
             List<TopicAcks> acks) {
         this(replicas, unread, events, isrChanges, groups, transactions, acks, null);
+    }
+
+    /** The same with these. */
+    public InspectionResponse withStalled(List<String> disks) {
+        return new InspectionResponse(
+                replicas, unread, events, isrChanges, groups, transactions, acks, groupFacts, notLoaded, disks);
     }
 
     /** The same with these. */

@@ -14,10 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.protocol.Errors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,9 +48,6 @@ public final class StateLimit implements SeriesSource {
     /** One group may have so much however low the limit is. */
     private static final long MIN_GROUP_BYTES = 16 << 20;
 
-    /** Segments of this size fill a disk long before they fill the heap. */
-    private static final long LARGE_SEGMENT_BYTES = 16 << 20;
-
     private static final long EMPTY_BROKER_BYTES = 20 << 20;
     private static final long MIN_DEFAULT_BYTES = 4 << 20;
     private static final long LOG_INTERVAL_MS = 60_000;
@@ -70,9 +65,8 @@ public final class StateLimit implements SeriesSource {
     private long maxBytes = Long.MAX_VALUE;
     private boolean isHeapFull;
     private long reservedPartitions;
+    private long nextSegmentsLogMs = Long.MIN_VALUE;
     private volatile Set<StateKind> full = EnumSet.noneOf(StateKind.class);
-
-    private volatile long maxSmallSegments = Long.MAX_VALUE;
 
     /** Allows everything until the first {@link #update}. */
     public StateLimit(int nodeId, LongSupplier clockMs) {
@@ -103,8 +97,6 @@ public final class StateLimit implements SeriesSource {
         Set<StateKind> kinds = EnumSet.allOf(StateKind.class);
         kinds.removeIf(kind -> fits(kind, kind == StateKind.PARTITIONS ? StateCounts.NEW_PARTITION_BYTES : 1));
         full = kinds;
-        boolean hasTooManySegments = !mayExistingGrow() && counts.segmentBytes() > usedBytes() / DOMINANT_PART;
-        maxSmallSegments = hasTooManySegments ? counts.segmentsOfEach(maxBytes / DOMINANT_PART) : Long.MAX_VALUE;
     }
 
     /** Whether new ones of this kind were refused at the last {@link #update}. */
@@ -112,25 +104,7 @@ public final class StateLimit implements SeriesSource {
         return full.contains(kind);
     }
 
-    /**
-     * Why a log may get no more records, or null. It is refused while segments fill the broker, and it has more than its
-     * share of them, and small ones. Hot.
-     */
-    public @Nullable String refusalOfLog(TopicPartition partition, int segments, LongSupplier sizeBytes) {
-        long most = maxSmallSegments;
-        if (segments <= Math.max(1, most) || sizeBytes.getAsLong() / segments >= LARGE_SEGMENT_BYTES) {
-            return null;
-        }
-        synchronized (this) {
-            return refuse(
-                    StateKind.PARTITIONS,
-                    partition + " has " + segments + " small segments, and highwater.state.max.bytes=" + maxBytes
-                            + " leaves each log of broker " + nodeId + " room for " + most
-                            + "; delete records, and raise segment.ms or segment.bytes");
-        }
-    }
-
-    /** The same as {@link #isFull} with all that coordinators have added since. */
+    /** The same with all that coordinators have added since. */
     public synchronized boolean isFullNow(StateKind kind) {
         return !fits(kind, 1);
     }
@@ -160,6 +134,26 @@ public final class StateLimit implements SeriesSource {
                             + "; make the group smaller, or raise that limit, which by default follows the heap"));
         }
         return reserve(StateKind.GROUPS, added, need);
+    }
+
+    /** How many segments a log may have before it rolls only large ones. No limit unless segments fill the broker. */
+    public synchronized long maxSmallSegments() {
+        boolean isCrowded = isFull(StateKind.PARTITIONS) && counts.segmentBytes() > usedBytes() / DOMINANT_PART;
+        if (!isCrowded) {
+            return Long.MAX_VALUE;
+        }
+        long each = counts.segmentsOfEach(maxBytes / DOMINANT_PART);
+        long nowMs = clockMs.getAsLong();
+        if (nowMs >= nextSegmentsLogMs) {
+            nextSegmentsLogMs = nowMs + LOG_INTERVAL_MS;
+            LOG.warn(
+                    "{} segments fill highwater.state.max.bytes={}: logs with {} or more roll only segments of 16 MiB."
+                            + " Delete records, or raise segment.ms, segment.bytes or that limit",
+                    counts.segments(),
+                    maxBytes,
+                    each);
+        }
+        return each;
     }
 
     /** Whether existing ones of a kind that {@link #isFull} may still get more offsets or partitions. */

@@ -1,5 +1,6 @@
 package io.highwater.broker.metrics;
 
+import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.storage.dir.DiskSpace;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ public final class DiskMetrics implements SeriesSource {
     private final Histogram flushes = new Histogram();
     private volatile Supplier<Map<Path, Boolean>> directories = Map::of;
     private volatile Supplier<Set<Path>> cordoned = Set::of;
+    private volatile Supplier<List<DirectoryDisk>> disks = List::of;
     private volatile LongSupplier moving = () -> 0;
     private volatile LongSupplier openSegments = () -> 0;
     private volatile LongSupplier evictions = () -> 0;
@@ -54,6 +56,11 @@ public final class DiskMetrics implements SeriesSource {
         asideBytes = bytes;
     }
 
+    /** Sets the source of the disks of the working log directories. */
+    public void watchDisks(Supplier<List<DirectoryDisk>> source) {
+        disks = source;
+    }
+
     /** A log was flushed. */
     public void flushed(long nanos) {
         flushes.record(nanos);
@@ -73,6 +80,13 @@ public final class DiskMetrics implements SeriesSource {
         all.keySet().forEach(path -> out.sample(closed.contains(path) ? 1L : 0L, "logDirectory", path.toString()));
         out.gauge("kafka_log_logmanager_logdirectoryoffline", "1 if the log directory has failed");
         all.forEach((path, online) -> out.sample(online ? 0L : 1L, "logDirectory", path.toString()));
+        List<DirectoryDisk> working = disks.get();
+        out.gauge("highwater_log_directory_stalled", "1 if the disk of a log directory hangs or crawls");
+        working.forEach(disk -> out.sample(
+                disk.state().isStalled() ? 1L : 0L, DIRECTORY, disk.path().toString()));
+        out.gauge("highwater_log_directory_backlog_bytes", "Appended bytes that wait for the disk of a log directory");
+        working.forEach(disk -> out.sample(
+                disk.writeBack().backlogBytes(), DIRECTORY, disk.path().toString()));
         List<Room> rooms = rooms(all);
         room(out, rooms, "size_bytes", "Size of the disk that a log directory is on", Room::totalBytes);
         room(out, rooms, "free_bytes", "Bytes that the disk of a log directory has left for us", Room::freeBytes);

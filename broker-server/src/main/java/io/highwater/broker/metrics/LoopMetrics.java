@@ -5,12 +5,14 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.binder.netty4.NettyEventExecutorMetrics;
 import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.Future;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 
 /**
  * How busy the event loops are, from the CPU time of their threads or, if that is more, their {@link LoopDelay}. Corresponds to the idle ratios of Kafka's thread
@@ -21,6 +23,10 @@ public final class LoopMetrics implements SeriesSource, MeterBinder {
     private static final String SAID = ", from event loops";
 
     private final List<EventExecutor> loops;
+
+    /** Asked for at the start, because a loop that waits for a hung disk would hold up the first scrape. */
+    private final List<Future<Thread>> loopThreads;
+
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
 
     private final LongSupplier nanoClock;
@@ -38,20 +44,23 @@ public final class LoopMetrics implements SeriesSource, MeterBinder {
 
     LoopMetrics(List<EventExecutor> loops, LongSupplier nanoClock) {
         this.loops = loops;
+        this.loopThreads =
+                loops.stream().map(loop -> loop.submit(Thread::currentThread)).toList();
         this.nanoClock = nanoClock;
         this.startedAtNanos = nanoClock.getAsLong();
     }
 
-    /** The first call waits for each loop; not for event loops. */
+    /** The first call waits until each loop has started; not for event loops. */
     private synchronized List<WatchedLoop> watched() {
         if (watched.isEmpty()) {
-            watched = loops.stream().map(this::watch).toList();
+            watched = IntStream.range(0, loops.size()).mapToObj(this::watch).toList();
         }
         return watched;
     }
 
-    private WatchedLoop watch(EventExecutor loop) {
-        Thread thread = loop.submit(Thread::currentThread).syncUninterruptibly().getNow();
+    private WatchedLoop watch(int index) {
+        EventExecutor loop = loops.get(index);
+        Thread thread = loopThreads.get(index).syncUninterruptibly().getNow();
         long nowNanos = nanoClock.getAsLong();
         LoopDelay delay = new LoopDelay(nowNanos);
         // Ends with the loop.

@@ -40,9 +40,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -80,7 +78,7 @@ public final class Listener {
     private final RefusedClientLog failedLogins = new RefusedClientLog("closed connection");
     private final RefusedClientLog refusals = new RefusedClientLog(Connection.LOG, "closed connection");
     private final List<NetServer> servers = new CopyOnWriteArrayList<>();
-    private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
+    private final ConnectionGate gate = new ConnectionGate();
     private final ConnectionQueue.ListenerQueue queue;
     private volatile int port;
     private volatile boolean closed;
@@ -207,7 +205,7 @@ public final class Listener {
 
     /** Like {@link #close}, but resets the connections, as the operating system does when a process dies. */
     public Future<Void> abort() {
-        for (Channel channel : channels) {
+        for (Channel channel : gate.registered()) {
             // With a linger time of 0 the socket sends a reset.
             channel.eventLoop().execute(() -> {
                 if (channel.isOpen()) {
@@ -217,6 +215,11 @@ public final class Listener {
             });
         }
         return close();
+    }
+
+    /** See {@link ConnectionGate#setClosed}. */
+    public void turnClientsAway(boolean away) {
+        gate.setClosed(away);
     }
 
     /** The settings of this listener. */
@@ -241,8 +244,7 @@ public final class Listener {
             EpollHangUps.ignore(channel);
         }
         acceptor = channel.parent();
-        channels.add(channel);
-        channel.closeFuture().addListener(done -> channels.remove(channel));
+        gate.onConnected(channel);
         new AcceptedConnection(
                         channel,
                         remote,

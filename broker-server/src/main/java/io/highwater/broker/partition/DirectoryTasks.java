@@ -2,9 +2,12 @@ package io.highwater.broker.partition;
 
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.disk.SerialTasks;
+import io.highwater.broker.disk.WriteBack;
+import io.highwater.broker.time.Deadlines;
 import io.highwater.storage.log.BackgroundTasks;
 import io.highwater.storage.log.PartitionLog;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -21,6 +24,7 @@ public final class DirectoryTasks implements BackgroundTasks {
     private final DiskWorkers disk;
     private final SerialTasks queue;
     private final ReplicaDirectory directory;
+    private final WriteBack.Log newBytes;
 
     /** Held by the task that runs. */
     private final ReentrantLock running = new ReentrantLock();
@@ -38,6 +42,7 @@ public final class DirectoryTasks implements BackgroundTasks {
         this.disk = disk;
         this.queue = new SerialTasks(disk);
         this.directory = directory;
+        this.newBytes = directory.disk().writeBack().add(this::writeBack);
     }
 
     void onOpened(PartitionLog opened) {
@@ -48,6 +53,43 @@ public final class DirectoryTasks implements BackgroundTasks {
         return directory;
     }
 
+    /** So many bytes are about to be appended. Hot. */
+    void beforeAppend(int sizeBytes) {
+        directory.disk().faults().beforeWrite();
+        newBytes.onAppend(sizeBytes);
+    }
+
+    /** The same result, but later if the disk is slower than its writers. Hot. */
+    <T> Future<T> paced(Future<T> result, int sizeBytes, Deadlines deadlines, long maxWaitMs) {
+        long waitMs = Math.min(maxWaitMs, directory.disk().writeBack().waitMs(sizeBytes));
+        if (waitMs <= 0) {
+            return result;
+        }
+        Promise<Void> waited = Promise.promise();
+        deadlines.set(
+                new Deadlines.Deadline() {
+                    @Override
+                    protected void onPassed() {
+                        waited.complete();
+                    }
+                },
+                waitMs);
+        return waited.future().compose(over -> result);
+    }
+
+    /** Beside the other tasks, because it changes no file. */
+    private void writeBack() {
+        PartitionLog open = log;
+        if (open != null && !ended) {
+            try {
+                directory.disk().faults().beforeSync();
+                open.writeBack();
+            } catch (IOException | RuntimeException e) {
+                directory.failed(open, e);
+            }
+        }
+    }
+
     @Override
     public void soon(String what, Task task) {
         var unused = queue.submit(Executors.callable(() -> run(task)));
@@ -56,6 +98,11 @@ public final class DirectoryTasks implements BackgroundTasks {
     @Override
     public void later(String what, long delayMs, Task task) {
         disk.after(delayMs, what, () -> soon(what, task));
+    }
+
+    @Override
+    public void deleteLater(String what, long delayMs, int files, Task task) {
+        disk.deleteAfter(delayMs, files, what, () -> soon(what, task));
     }
 
     @Override

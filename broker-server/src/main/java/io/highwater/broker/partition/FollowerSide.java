@@ -141,7 +141,8 @@ public final class FollowerSide {
                     .map(FetcherAction.GO_ON)
                     .recover(this::diskFailed);
         }
-        return carryOut(taken.step, asked, cause(taken.answer), taken);
+        Future<FetcherAction> next = carryOut(taken.step, asked, cause(taken.answer), taken);
+        return tasks.paced(next, taken.fetchedBytes, services.deadlines(), Long.MAX_VALUE);
     }
 
     /**
@@ -255,6 +256,7 @@ public final class FollowerSide {
                     step = FollowerAction.IGNORE;
                     return null;
                 }
+                tasks.beforeAppend(fetchedBytes);
                 result = log.appendAsFollower(fetched, wallMs);
             }
             return onAppended(role);
@@ -269,6 +271,7 @@ public final class FollowerSide {
             if (lock.change((role, nowMs) -> isToAppend(role) ? role.lendLog() : null) != null) {
                 try {
                     log.preparation().awaitEnd();
+                    tasks.beforeAppend(fetchedBytes);
                     result = log.appendAsFollower(fetched, services.clock().wallMs());
                 } finally {
                     returnLog((role, nowMs) -> {

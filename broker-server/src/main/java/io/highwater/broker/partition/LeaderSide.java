@@ -155,40 +155,44 @@ public final class LeaderSide {
             countRefusal(validated, records.sizeInBytes());
             return Future.succeededFuture(AppendOutcome.refused(validated, log.logStartOffset()));
         }
-        Append append = new Append(validated, origin, acks, expectedEpoch, timeoutMs, wallMs);
         int sizeBytes = records.sizeInBytes();
+        Append append = new Append(validated, sizeBytes, origin, acks, expectedEpoch, timeoutMs, wallMs);
         // A marker that is sent again must not overtake its first copy, which would then end the next transaction.
         if ((origin.isClient() || queue.isEmpty()) && lock.change(append) != null) {
-            return conclude(append, sizeBytes);
+            return conclude(append);
         }
         return budget.isUnbounded()
-                ? prepareAndAppend(append, sizeBytes)
-                : Future.succeededFuture(
-                        AppendOutcome.waitingForFiles(queue.add(() -> prepareAndAppend(append, sizeBytes))));
+                ? prepareAndAppend(append)
+                : Future.succeededFuture(AppendOutcome.waitingForFiles(queue.add(() -> prepareAndAppend(append))));
     }
 
     /** Waits for the disk. */
-    private Future<AppendOutcome> prepareAndAppend(Append append, int sizeBytes) {
+    private Future<AppendOutcome> prepareAndAppend(Append append) {
         try {
             log.preparation().run(() -> lock.change(append));
         } catch (IOException | RuntimeException e) {
             append.fail(e);
         }
-        return conclude(append, sizeBytes);
+        return conclude(append);
     }
 
-    private Future<AppendOutcome> conclude(Append append, int sizeBytes) {
+    private Future<AppendOutcome> conclude(Append append) {
         if (append.failure != null) {
             tasks.directory().failed(log, append.failure);
         }
         if (append.appendedRecords > 0) {
-            traffic.appended(sizeBytes, append.appendedRecords);
+            traffic.appended(append.sizeBytes, append.appendedRecords);
         } else if (append.committed == null) {
             countFailure(append.outcome.error());
         }
         Future<AppendOutcome> answer =
                 append.committed == null ? Future.succeededFuture(append.outcome) : append.committed;
-        return append.mustFlush ? afterFlush(answer) : answer;
+        if (append.mustFlush) {
+            return afterFlush(answer);
+        }
+        return append.appendedRecords > 0 && append.origin.isClient()
+                ? tasks.paced(answer, append.sizeBytes, services.deadlines(), append.timeoutMs / 2)
+                : answer;
     }
 
     /** Null if that would take too long for this thread. */
@@ -231,6 +235,7 @@ public final class LeaderSide {
     /** One batch: what is done with it under the lock, and what has become of it. */
     private final class Append implements PartitionLock.Transition {
         private final ValidatedRecords validated;
+        private final int sizeBytes;
         private final AppendOrigin origin;
         private final short acks;
         private final int expectedEpoch;
@@ -248,12 +253,14 @@ public final class LeaderSide {
 
         Append(
                 ValidatedRecords validated,
+                int sizeBytes,
                 AppendOrigin origin,
                 short acks,
                 int expectedEpoch,
                 int timeoutMs,
                 long wallMs) {
             this.validated = validated;
+            this.sizeBytes = sizeBytes;
             this.origin = origin;
             this.acks = acks;
             this.expectedEpoch = expectedEpoch;
@@ -275,6 +282,7 @@ public final class LeaderSide {
             if (!log.preparation().isReadyFor(validated, wallMs)) {
                 return null;
             }
+            tasks.beforeAppend(sizeBytes);
             AppendResult result = log.append(validated, origin, leaderEpoch, wallMs);
             outcome = AppendOutcome.of(result, log.logStartOffset());
             if (result.isRefused()) {

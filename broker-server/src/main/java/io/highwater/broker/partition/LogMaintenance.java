@@ -125,6 +125,7 @@ public final class LogMaintenance {
         LeaderReplica leader = lock.ask(ReplicaRole::leader);
         long endOffset = log.logEndOffset();
         long startNanos = System.nanoTime();
+        tasks.directory().disk().faults().beforeSync();
         log.flush();
         services.metrics().disk().flushed(System.nanoTime() - startNanos);
         lock.change((role, nowMs) -> role.asLeader().onFlushed(leader, endOffset, nowMs));

@@ -1,7 +1,9 @@
 package io.highwater.broker.partition;
 
+import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.metrics.TopicTraffic;
+import io.highwater.replication.DiskHealth;
 import io.highwater.replication.Leadership;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.producer.ActiveProducer;
@@ -23,6 +25,7 @@ public final class Partition {
     private final Uuid topicId;
     private final PartitionServices services;
     private final PartitionLog log;
+    private final DirectoryDisk disk;
     private final PublishedState state;
     private final PartitionLock lock;
     private final PartitionReads reads;
@@ -51,6 +54,7 @@ public final class Partition {
         this.topicId = topicId;
         this.services = services;
         this.log = log;
+        this.disk = tasks.directory().disk();
         this.state = role.published();
         this.lock = new PartitionLock(topicPartition, topicId, role, services);
         this.reads = new PartitionReads(log, state, tasks.directory());
@@ -226,6 +230,15 @@ public final class Partition {
         long nowMs = services.clock().monotonicMs();
         long wallMs = services.clock().wallMs();
         return lock.ask(role -> StateReader.read(log, role, followerSide.fetcherLag(), nowMs, wallMs));
+    }
+
+    /** The same, but null instead of a wait for an append to a disk that hangs. */
+    public @Nullable ReplicaState stateUnlessHung() {
+        long nowMs = services.clock().monotonicMs();
+        long wallMs = services.clock().wallMs();
+        return lock.askUnless(
+                () -> disk.state() == DiskHealth.State.HANGS,
+                role -> StateReader.read(log, role, followerSide.fetcherLag(), nowMs, wallMs));
     }
 
     /** Whether the producer is among the {@link #activeProducers}. */

@@ -8,7 +8,7 @@ import io.highwater.replication.InSyncReplicasProposal;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -32,7 +32,7 @@ final class PartitionLock {
     private final DelayedFetches delayedFetches = new DelayedFetches();
     private final List<HighWatermarkListener> listeners = new CopyOnWriteArrayList<>();
     private final EarlyTick earlyTick = new EarlyTick();
-    private final ReentrantLock lock = new WatchedLock();
+    private final WatchedLock lock = new WatchedLock();
 
     PartitionLock(TopicPartition topicPartition, Uuid topicId, ReplicaRole role, PartitionServices services) {
         this.topicPartition = topicPartition;
@@ -77,6 +77,18 @@ final class PartitionLock {
     /** Reads something under the lock. */
     <T extends @Nullable Object> T ask(Function<ReplicaRole, T> question) {
         lock.lock();
+        try {
+            return question.apply(role);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** As {@link #ask}, but null if the lock is held while {@code isHung}: its holder may wait for the disk for ever. */
+    <T> @Nullable T askUnless(BooleanSupplier isHung, Function<ReplicaRole, T> question) {
+        if (!lock.lockUnless(isHung)) {
+            return null;
+        }
         try {
             return question.apply(role);
         } finally {

@@ -1,5 +1,6 @@
 package io.highwater.broker.partition;
 
+import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.storage.dir.AsideFiles;
 import io.highwater.storage.log.PartitionLog;
 import java.io.IOException;
@@ -20,6 +21,9 @@ public interface ReplicaDirectory {
      * the disk; must not throw an exception.
      */
     void failed(Throwable cause);
+
+    /** Its disk. */
+    DirectoryDisk disk();
 
     /** Where bytes are kept that are removed from its logs. */
     AsideFiles aside();

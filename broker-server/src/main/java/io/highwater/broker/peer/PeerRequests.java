@@ -1,6 +1,7 @@
 package io.highwater.broker.peer;
 
 import io.highwater.broker.config.BrokerConfig;
+import io.netty.channel.EventLoopGroup;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -45,6 +46,7 @@ public final class PeerRequests implements AutoCloseable {
     private static final short API_VERSIONS_VERSION = 3;
 
     private final VertxInternal vertx;
+    private final EventLoopGroup loops;
     private final PeerConnector peers;
     private final PeerConnection.Limits limits;
     private final NetClient client;
@@ -58,7 +60,13 @@ public final class PeerRequests implements AutoCloseable {
      *     is one instance for each kind of wait
      */
     public PeerRequests(String purpose, Vertx vertx, BrokerConfig config, PeerConnector peers) {
+        this(purpose, vertx, config, peers, ((VertxInternal) vertx).nettyEventLoopGroup());
+    }
+
+    /** With its connections on these event loops. */
+    public PeerRequests(String purpose, Vertx vertx, BrokerConfig config, PeerConnector peers, EventLoopGroup loops) {
         this.vertx = (VertxInternal) vertx;
+        this.loops = loops;
         this.peers = peers;
         int timeoutMs = config.getInt("request.timeout.ms");
         this.limits = new PeerConnection.Limits(
@@ -108,9 +116,8 @@ public final class PeerRequests implements AutoCloseable {
 
     /** The connection to one broker. Used on its event loop. */
     private final class Link {
-        final Context context = vertx.contextBuilder()
-                .withEventLoop(vertx.nettyEventLoopGroup().next())
-                .build();
+        final Context context =
+                vertx.contextBuilder().withEventLoop(loops.next()).build();
         private final int brokerId;
 
         /** Not sent yet. */

@@ -1,6 +1,7 @@
 package io.highwater.broker.replicas;
 
 import io.highwater.broker.config.LiveConfig;
+import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.disk.DiskErrors;
 import io.highwater.broker.disk.DiskFull;
 import io.highwater.broker.partition.Partition;
@@ -64,6 +65,7 @@ final class DataDirectory implements ReplicaDirectory {
     private final Map<TopicIdPartition, ClosedLog> closedLogs = new ConcurrentHashMap<>();
 
     private final DirectoryCheckpoints checkpoints;
+    private final DirectoryDisk disk;
     private final AtomicBoolean online = new AtomicBoolean(true);
     private final AtomicLong loggedAtMs = new AtomicLong(-LOG_EVERY_MS);
     private volatile boolean cordoned;
@@ -105,6 +107,12 @@ final class DataDirectory implements ReplicaDirectory {
         this.replaced = new ReplacedLogs(files);
         this.caughtUpTimes = new CaughtUpTimes(files.caughtUpTimes());
         this.checkpoints = new DirectoryCheckpoints(files, partitions, closedLogs);
+        this.disk = new DirectoryDisk(files.path(), partitions::size, services.clock());
+    }
+
+    @Override
+    public DirectoryDisk disk() {
+        return disk;
     }
 
     LogDirectory files() {

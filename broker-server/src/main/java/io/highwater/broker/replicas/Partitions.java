@@ -2,6 +2,7 @@ package io.highwater.broker.replicas;
 
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
+import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionServices;
@@ -293,8 +294,9 @@ public final class Partitions implements ImageListener, AutoCloseable {
     public List<ReplicaState> states() {
         List<ReplicaState> states = new ArrayList<>();
         for (Partition partition : map.all()) {
-            if (!partition.isGone()) {
-                states.add(partition.state());
+            ReplicaState state = partition.isGone() ? null : partition.stateUnlessHung();
+            if (state != null) {
+                states.add(state);
             }
         }
         return states;
@@ -336,6 +338,19 @@ public final class Partitions implements ImageListener, AutoCloseable {
                         directory.isCordoned(),
                         List.copyOf(directory.partitions()),
                         moves.arrivingIn(directory)))
+                .toList();
+    }
+
+    /** See {@link OpenSegments#limitSmallSegments}. */
+    public void limitSmallSegments(long ofEachLog) {
+        shared.openSegments().limitSmallSegments(ofEachLog);
+    }
+
+    /** The disks of the working log directories. */
+    public List<DirectoryDisk> disks() {
+        return directories.all().stream()
+                .filter(DataDirectory::isOnline)
+                .map(DataDirectory::disk)
                 .toList();
     }
 

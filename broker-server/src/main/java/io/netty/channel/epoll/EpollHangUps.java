@@ -8,6 +8,11 @@ import java.io.UncheckedIOException;
 public final class EpollHangUps {
     private EpollHangUps() {}
 
+    /** Sends the end of the stream without the channel's event loop. Any thread. */
+    public static void endOutput(Channel channel) throws IOException {
+        ((EpollSocketChannel) channel).socket.shutdown(false, true);
+    }
+
     /**
      * Lets the channel notice the end of its input only by reading it, as with NIO. Otherwise, when the client closes,
      * Netty reads all that is left although reading has stopped, and closes the channel: requests with {@code acks=0}

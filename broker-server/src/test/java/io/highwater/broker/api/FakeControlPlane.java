@@ -122,6 +122,9 @@ public final class FakeControlPlane implements ControlPlane {
     }
 
     @Override
+    public void resign() {}
+
+    @Override
     public boolean isActiveController() {
         return activeController;
     }

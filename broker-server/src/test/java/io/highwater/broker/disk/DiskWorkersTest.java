@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.Future;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -59,5 +60,16 @@ class DiskWorkersTest {
         assertThat(submitted).isTrue();
         assertThat(scheduled).isFalse();
         assertThat(disk.run(() -> {}).failed()).as("closed").isTrue();
+    }
+
+    @Test
+    void aDeletionLosesItsDelayIfTooManyFilesWait() throws Exception {
+        try (DiskWorkers workers = new DiskWorkers(1)) {
+            CompletableFuture<String> first = new CompletableFuture<>();
+            workers.deleteAfter(3_600_000, (int) DiskWorkers.MAX_FILES_TO_DELETE, "many", () -> first.complete("many"));
+            workers.deleteAfter(3_600_000, 1, "one more", () -> first.complete("one more"));
+
+            assertThat(first.get(1, TimeUnit.MINUTES)).isEqualTo("one more");
+        }
     }
 }

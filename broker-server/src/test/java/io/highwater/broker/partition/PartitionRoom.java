@@ -1,5 +1,6 @@
 package io.highwater.broker.partition;
 
+import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.disk.DiskFull;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.metrics.Dialects;
@@ -211,6 +212,11 @@ public final class PartitionRoom implements AutoCloseable, ControllerRequests, P
     @Override
     public void checkpointRecoveryPoints() {
         storedRecoveryPoint = partitions.get(0).log().recoveryPoint();
+    }
+
+    @Override
+    public DirectoryDisk disk() {
+        return new DirectoryDisk(directory, () -> 1, clock);
     }
 
     @Override

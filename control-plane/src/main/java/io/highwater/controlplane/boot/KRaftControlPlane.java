@@ -344,6 +344,14 @@ public final class KRaftControlPlane implements ControlPlane {
     }
 
     @Override
+    public void resign() {
+        Running parts = parts();
+        if (parts != null) {
+            parts.quorum.resign();
+        }
+    }
+
+    @Override
     public CompletionStage<ApiMessage> handleControllerRequest(RequestHeader header, ApiMessage body, Caller caller) {
         return onController(
                 controller -> controller.answer(new ControllerCall(header, body, caller, authorizer(), false)));

@@ -376,6 +376,16 @@ public final class QuorumNode {
                 });
     }
 
+    /** Resigns if it leads and is not the only voter. It stays a voter. Does not wait. */
+    public void resign() {
+        var unused = isWhole().thenAccept(isAlone -> {
+            LeaderAndEpoch now = leader();
+            if (!isAlone && now.isLeader(settings.nodeId())) {
+                client.resign(now.epoch());
+            }
+        });
+    }
+
     /** Resigns and stops the thread. Blocks for little more than {@link #LEAVE_TIMEOUT_MS} at most. Idempotent. */
     public void leave() {
         earlyElection.close();

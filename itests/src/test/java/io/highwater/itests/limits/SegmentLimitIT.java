@@ -1,59 +1,64 @@
 package io.highwater.itests.limits;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.itests.Clients;
+import io.highwater.itests.Scrape;
 import io.highwater.testkit.HighwaterCluster;
 import io.highwater.testkit.HighwaterTestCluster;
+import io.highwater.testkit.TestBroker;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.RecordsToDelete;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.PolicyViolationException;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @HighwaterCluster(
         brokers = 1,
-        config = {
-            "highwater.state.max.bytes=100000",
-            "log.retention.check.interval.ms=200",
-            "log.initial.task.delay.ms=0",
-            "log.retention.ms=-1"
-        })
+        config = {"highwater.state.max.bytes=100000", "highwater.http.port=0", "log.retention.ms=-1"})
 class SegmentLimitIT {
-    private static final TopicPartition TINY = new TopicPartition("tiny", 0);
+    private static final int RECORDS_OF_TURN = 200;
 
-    @Test
-    void aLogWithManySmallSegmentsGetsNoRecordsUntilSomeAreDeleted(HighwaterTestCluster cluster) throws Exception {
-        Admin admin = Clients.admin(cluster);
-        admin.createTopics(List.of(new NewTopic(TINY.topic(), 1, (short) 1).configs(Map.of("segment.ms", "1"))))
-                .all()
-                .get();
-        cluster.createTopic("orders", 1);
+    private final List<String> written = new ArrayList<>();
 
-        try (var producer =
-                Clients.producer(cluster.bootstrapServers(), Map.of("enable.idempotence", "false", "linger.ms", "0"))) {
-            assertThatThrownBy(() -> {
-                        for (long i = 1; i < 20_000; i++) {
-                            producer.send(new ProducerRecord<>(TINY.topic(), 0, 10 * i, null, "a"))
-                                    .get();
-                        }
-                    })
-                    .hasCauseInstanceOf(PolicyViolationException.class)
-                    .hasMessageContainingAll("tiny-0", "small segments", "highwater.state.max.bytes");
-            producer.send(new ProducerRecord<>("orders", "a")).get();
+    /** Each way to make a log roll often. */
+    @ParameterizedTest
+    @CsvSource({"segment.ms, 1", "segment.index.bytes, 4", "internal.segment.bytes, 100"})
+    void smallSegmentsEndAtTheLimitAndNoRecordIsLost(String setting, String value, HighwaterTestCluster cluster)
+            throws Exception {
+        String topic = "tiny-" + value;
+        TestBroker broker = cluster.broker(1);
+        cluster.createTopic(topic, 1, 1, Map.of(setting, value));
 
-            admin.deleteRecords(Map.of(TINY, RecordsToDelete.beforeOffset(-1)))
-                    .all()
-                    .get();
-            await().ignoreException(ExecutionException.class)
-                    .untilAsserted(() -> producer.send(new ProducerRecord<>(TINY.topic(), "a"))
-                            .get());
+        try (var producer = Clients.producer(cluster.bootstrapServers(), Map.of("linger.ms", "0"))) {
+            await().pollInSameThread().until(() -> {
+                long before = segments(broker, topic);
+                for (int i = 0; i < RECORDS_OF_TURN; i++) {
+                    written.add(Integer.toString(written.size()));
+                    long timeMs = 10L * written.size();
+                    producer.send(new ProducerRecord<>(topic, 0, timeMs, null, written.get(written.size() - 1)))
+                            .get();
+                }
+                return segments(broker, topic) == before;
+            });
+        }
+        broker.kill();
+        broker.start();
+
+        assertThat(Clients.readValues(cluster.bootstrapServers(), topic)).isEqualTo(written);
+        cluster.reset();
+        await().until(() -> Scrape.at(broker.httpPort()).value("highwater_state_bytes{kind=\"partitions\"}") == 0);
+    }
+
+    private static long segments(TestBroker broker, String topic) throws IOException {
+        try (Stream<Path> files = Files.list(broker.directory().resolve(topic + "-0"))) {
+            return files.filter(file -> file.toString().endsWith(".log")).count();
         }
     }
 }

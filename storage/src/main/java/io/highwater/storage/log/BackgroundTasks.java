@@ -25,6 +25,11 @@ public interface BackgroundTasks {
      */
     void later(String what, long delayMs, Task task);
 
+    /** As {@link #later}, for the deletion of so many files. It may come sooner if too many files wait. */
+    default void deleteLater(String what, long delayMs, int files, Task task) {
+        later(what, delayMs, task);
+    }
+
     /**
      * Writes the checkpoints of a log that was truncated. When this returns, no checkpoint may have a recovery point,
      * log start or high watermark above the current one: after a crash, records that are appended from now on would be

@@ -64,7 +64,7 @@ final class LogFiles {
             return;
         }
         String what = "delete " + files.size() + " files of " + topicPartition;
-        tasks.later(what, settings.retention().fileDeleteDelayMs(), () -> deleteNow(files));
+        tasks.deleteLater(what, settings.retention().fileDeleteDelayMs(), files.size(), () -> deleteNow(files));
     }
 
     private static void deleteNow(List<Path> files) throws IOException {

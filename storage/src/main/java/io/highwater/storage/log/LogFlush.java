@@ -16,6 +16,8 @@ final class LogFlush {
     /** The directory of a new log is not fsynced before its first flush. */
     private volatile boolean isDirectorySynced;
 
+    private volatile long writtenBackOffset;
+
     LogFlush(LogState state) {
         this.state = state;
         this.isDirectorySynced = state.recoveryPoint() > state.localStartOffset;
@@ -61,6 +63,23 @@ final class LogFlush {
         if (flushEpochs()) {
             state.flushed(recoveryPoint, truncations, System.currentTimeMillis());
         }
+    }
+
+    /** See {@link PartitionLog#writeBack}. One thread at a time. */
+    void writeBack() throws IOException {
+        long endOffset = state.logEndOffset;
+        long from = Math.max(state.recoveryPoint(), Math.min(writtenBackOffset, endOffset));
+        for (Segment segment : state.segments.from(from)) {
+            try (SegmentLease lease = state.closed ? null : segment.lease()) {
+                if (lease != null && lease.isOpen()) {
+                    lease.writeBack();
+                }
+            } catch (IOException e) {
+                state.flushFailed(e); // the system reports a lost page only once
+                throw e;
+            }
+        }
+        writtenBackOffset = endOffset;
     }
 
     /** Trims the indexes of a segment that was rolled. */

@@ -88,7 +88,7 @@ final class LogWriter {
     /** The segment for the next batches: the active one, or a new one. */
     Segment segmentFor(PlannedWrite write) throws IOException {
         Segment active = state.segments.active();
-        return preparation.hasNext() || RollPolicy.mustRoll(active, state.settings, write)
+        return preparation.hasNext() || RollPolicy.mustRoll(active, state, write)
                 ? roll(RollPolicy.nextBaseOffset(active, state.logEndOffset, write), write.nowMs())
                 : active;
     }

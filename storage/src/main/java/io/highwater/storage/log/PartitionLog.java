@@ -478,6 +478,11 @@ public final class PartitionLog implements AutoCloseable {
         flush.upTo(state.logEndOffset);
     }
 
+    /** Waits until the system has written the newest batches. Unlike a flush, it moves no recovery point. */
+    public void writeBack() throws IOException {
+        flush.writeBack();
+    }
+
     /** Whether records have been unflushed for {@code flush.ms}. */
     public boolean isFlushDue(long nowMs) {
         return flush.isDue(nowMs);

@@ -5,13 +5,21 @@ import java.io.IOException;
 
 /** Decides whether an append needs a new segment. */
 final class RollPolicy {
+    /** Segments of this size fill a disk long before they fill the heap. */
+    private static final int LARGE_SEGMENT_BYTES = 16 << 20;
+
     private RollPolicy() {}
 
     /** Called before each append. */
-    static boolean mustRoll(Segment active, LogSettings settings, PlannedWrite write) throws IOException {
+    static boolean mustRoll(Segment active, LogState state, PlannedWrite write) throws IOException {
         if (active.isEmpty()) {
             return !active.fits(write.lastOffset()); // a new segment would be no better in any other respect
         }
+        if (active.sizeBytes() < LARGE_SEGMENT_BYTES
+                && state.segments.size() >= active.shape().cache().maxSmallSegments()) {
+            return !active.fits(write.lastOffset());
+        }
+        LogSettings settings = state.settings;
         return active.sizeBytes() > settings.segment().bytes() - write.sizeBytes()
                 || !active.fits(write.lastOffset())
                 || active.indexIsFull()

@@ -125,7 +125,7 @@ public final class WritePreparation {
         try {
             return state.recentBatches.isPrepared()
                     && active.isReadyFor(write.sizeBytes(), write.aborts())
-                    && !RollPolicy.mustRoll(active, state.settings, write);
+                    && !RollPolicy.mustRoll(active, state, write);
         } catch (IOException e) {
             return false; // the preparation meets it again, and reports it
         }
@@ -134,7 +134,7 @@ public final class WritePreparation {
     private void prepare(PlannedWrite write) throws IOException {
         state.recentBatches.prepare();
         Segment target = state.segments.active();
-        if (RollPolicy.mustRoll(target, state.settings, write)) {
+        if (RollPolicy.mustRoll(target, state, write)) {
             target = createNext(RollPolicy.nextBaseOffset(target, state.logEndOffset, write), write.nowMs());
         }
         target.prepareFor(write.sizeBytes(), write.aborts());

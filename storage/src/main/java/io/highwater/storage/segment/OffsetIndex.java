@@ -85,7 +85,7 @@ final class OffsetIndex extends SparseIndex {
     void append(long lastOffset, int position) throws IOException {
         int entries = entries();
         if (entries >= file().maxEntries()) {
-            return; // only within one large append: the next one rolls the segment
+            return; // within one large append, or while rolls are put off
         }
         ByteBuffer bytes = file().bytes();
         if (entries > 0 && lastOffset <= offset(bytes, entries - 1)) {

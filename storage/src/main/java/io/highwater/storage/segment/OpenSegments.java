@@ -25,10 +25,21 @@ public final class OpenSegments {
     private final Set<SegmentHandles> withTxnIndex = new HashSet<>();
 
     private final LongAdder evictions = new LongAdder();
+    private volatile long maxSmallSegments = Long.MAX_VALUE;
 
     /** Keeps at most {@code max} segments open. */
     public OpenSegments(int max) {
         this.max = max;
+    }
+
+    /** From now on, a log with so many segments, open or not, rolls no small ones: each segment costs heap. */
+    public void limitSmallSegments(long ofEachLog) {
+        maxSmallSegments = ofEachLog;
+    }
+
+    /** See {@link #limitSmallSegments}. */
+    public long maxSmallSegments() {
+        return maxSmallSegments;
     }
 
     /** How many are open. */

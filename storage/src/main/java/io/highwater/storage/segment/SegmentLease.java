@@ -272,6 +272,11 @@ public final class SegmentLease implements AutoCloseable {
         });
     }
 
+    /** Writes the batches to the disk and waits for it, but not the indexes. */
+    public void writeBack() throws IOException {
+        handles().run(() -> segment.logFile().channel().force(false));
+    }
+
     /** Returns the lease. May be called twice. */
     @Override
     public void close() {

@@ -2,6 +2,7 @@ package io.highwater.broker.api.records;
 
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.ArrivingReplica;
@@ -9,6 +10,7 @@ import io.highwater.broker.replicas.DirectoryView;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.SupportedFeatures;
+import io.highwater.replication.DiskHealth;
 import io.highwater.storage.dir.DiskSpace;
 import io.vertx.core.Future;
 import java.io.IOException;
@@ -31,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * disks.
  */
 public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsRequestData> {
+    /** The end of the client id with which brokers ask each other whether their disks are well. */
+    public static final String DISK_WATCH = "disk-watch";
+
     private final Partitions partitions;
     private final DiskWorkers disk;
     private final Supplier<ClusterImage> image;
@@ -44,6 +49,9 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
 
     @Override
     public Future<@Nullable ApiMessage> handle(ApiRequest request, DescribeLogDirsRequestData body) {
+        if (request.clientId().startsWith("broker-") && request.clientId().endsWith(DISK_WATCH)) {
+            return Future.succeededFuture(health());
+        }
         return disk.submit(() -> {
             DescribeLogDirsResponseData response = new DescribeLogDirsResponseData();
             for (DirectoryView directory : partitions.directories()) {
@@ -51,6 +59,19 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
             }
             return response;
         });
+    }
+
+    /** Only for brokers: tools would take a directory with an error for a broken one. */
+    private DescribeLogDirsResponseData health() {
+        DescribeLogDirsResponseData response = new DescribeLogDirsResponseData();
+        for (DirectoryDisk each : partitions.disks()) {
+            Errors error = each.state() == DiskHealth.State.WELL ? Errors.NONE : Errors.REQUEST_TIMED_OUT;
+            response.results()
+                    .add(new DescribeLogDirsResult()
+                            .setLogDir(each.path().toString())
+                            .setErrorCode(error.code()));
+        }
+        return response;
     }
 
     private DescribeLogDirsResult describe(

@@ -16,7 +16,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses new producers, transactional ids and segments while the {@link StateLimit} has no room for them. An idempotent producer
+ * Refuses new producers and transactional ids while the {@link StateLimit} has no room for them. An idempotent producer
  * gets its id from any broker, and costs nothing until it writes, so its records are refused. Any thread. Hot.
  */
 final class ProducerAdmission {
@@ -44,16 +44,9 @@ final class ProducerAdmission {
         this.clockMs = clockMs;
     }
 
-    /** Why the batch is refused, or null. A transaction is refused halfway only for its log's segments. */
+    /** Why the batch is refused, or null. A transaction is never refused halfway. */
     @Nullable
     String refusal(Partition partition, MemoryRecords batch) {
-        if (limit.isFull(StateKind.PARTITIONS) && partition.role().leading()) {
-            var log = partition.log();
-            String tooManySegments = limit.refusalOfLog(partition.topicPartition(), log.segmentCount(), log::sizeBytes);
-            if (tooManySegments != null) {
-                return tooManySegments;
-            }
-        }
         if (!limit.isFull(StateKind.PRODUCERS)
                 || !ProducedBatch.hasProducer(batch)
                 || ProducedBatch.isTransactional(batch)) {

@@ -49,8 +49,11 @@ public final class DeliveryRoom {
 
     /** @param change negative if it gives room back */
     synchronized void add(Object client, long change) {
-        used += change;
-        byClient.merge(client, change, (had, more) -> had + more == 0 ? null : had + more);
+        long before = byClient.getOrDefault(client, 0L);
+        long after = before + change;
+        // Records that need no room can take a client beyond its half. That must not leave others without any.
+        used += Math.min(after, max / 2) - Math.min(before, max / 2);
+        byClient.compute(client, (same, had) -> after == 0 ? null : after);
     }
 
     void onRefusedByCoordinator(SharePartitionId id) {

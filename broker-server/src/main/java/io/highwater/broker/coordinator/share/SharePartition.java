@@ -339,7 +339,10 @@ public final class SharePartition {
     }
 
     private void weigh() {
-        long now = ended == null && records != null ? records.weight() : 0;
+        // The room of its sessions covers the first few.
+        long now = records == null || ended != null
+                ? 0
+                : Math.max(0, records.weight() - InFlightRecords.OFFSETS_WITHOUT_ROOM);
         if (now != weight) {
             services.room().add(client, now - weight);
             weight = now;

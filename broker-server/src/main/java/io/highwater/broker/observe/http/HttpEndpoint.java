@@ -5,6 +5,7 @@ import io.highwater.broker.peer.HostResolver;
 import io.highwater.broker.security.LogText;
 import io.highwater.controlplane.Hosts;
 import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -118,6 +119,11 @@ public final class HttpEndpoint {
      * @return the port; fails with a sentence that names the setting and the address
      */
     public Future<Integer> start(String host, int port) {
+        return start(vertx.getOrCreateContext(), host, port);
+    }
+
+    /** The same on the event loop of a context. */
+    public Future<Integer> start(Context context, String host, int port) {
         HttpServerOptions options;
         try {
             options = securedOptions();
@@ -129,11 +135,15 @@ public final class HttpEndpoint {
         }
         HttpServer newServer = vertx.createHttpServer(options);
         server = newServer;
-        connections.watch(vertx);
         newServer.connectionHandler(connections::opened).requestHandler(this::handleReadable);
-        return new HostResolver(vertx)
+        Promise<HttpServer> listening = Promise.promise();
+        connections.watch(vertx);
+        context.runOnContext(there -> new HostResolver(vertx)
                 .resolve(host)
                 .compose(address -> newServer.listen(port, address))
+                .onComplete(listening));
+        return listening
+                .future()
                 .map(HttpServer::actualPort)
                 .recover(cause -> Future.failedFuture(new IOException(
                         "highwater.http.port: cannot listen on " + Hosts.withPort(host, port) + ": "

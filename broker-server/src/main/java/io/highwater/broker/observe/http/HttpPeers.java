@@ -55,6 +55,7 @@ public final class HttpPeers implements Peers {
     private static final Logger LOG = LoggerFactory.getLogger(HttpPeers.class);
 
     private final Vertx vertx;
+    private final Context context;
     private final HostResolver hosts;
     private final HttpSecurity security;
     private final AnswerThread thread;
@@ -71,7 +72,13 @@ public final class HttpPeers implements Peers {
 
     /** Opens no connection yet. */
     public HttpPeers(Vertx vertx, HttpSecurity security, AnswerThread thread, String clusterId) {
-        this.vertx = vertx;
+        this(vertx.getOrCreateContext(), security, thread, clusterId);
+    }
+
+    /** With its connections on the event loop of a context. */
+    public HttpPeers(Context context, HttpSecurity security, AnswerThread thread, String clusterId) {
+        this.context = context;
+        this.vertx = context.owner();
         this.hosts = new HostResolver(vertx);
         this.security = security;
         this.thread = thread;
@@ -247,7 +254,7 @@ public final class HttpPeers implements Peers {
                     .withConnectHandler(connection -> connection.exceptionHandler(cause ->
                             LOG.debug("{} broke its connection: {}", connection.remoteAddress(), cause.toString())))
                     .build();
-            connected = new Connected(client, vertx.getOrCreateContext());
+            connected = new Connected(client, context);
         }
         return connected;
     }

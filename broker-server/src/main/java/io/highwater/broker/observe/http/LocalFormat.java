@@ -57,7 +57,8 @@ final class LocalFormat {
             List<CoordinatedGroup> groups,
             List<CoordinatedTransaction> transactions,
             List<TopicAcks> acks,
-            @Nullable GroupFacts groupFacts) {}
+            @Nullable GroupFacts groupFacts,
+            List<String> stalledDisks) {}
 
     static Request request(InspectionRequest request) {
         List<Replica> replicas = request.replicas().stream()
@@ -87,7 +88,8 @@ final class LocalFormat {
                 response.groups(),
                 response.transactions(),
                 response.acks(),
-                response.groupFacts());
+                response.groupFacts(),
+                response.stalledDisks());
     }
 
     /** The version in which a request is answered. Releases 151b9bd and b8b1a7e4 name none. */

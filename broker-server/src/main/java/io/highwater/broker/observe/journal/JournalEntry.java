@@ -60,6 +60,10 @@ public record JournalEntry(
         /** Copies to the remote store, or reads or deletions there, have begun to fail. */
         TIERING_FAILED,
         /** They work again. */
-        TIERING_RESUMED
+        TIERING_RESUMED,
+        /** The disk of its log directory hangs or crawls. One replica of the directory has this event for all. */
+        DISK_STALLED,
+        /** That disk works again. */
+        DISK_RECOVERED
     }
 }

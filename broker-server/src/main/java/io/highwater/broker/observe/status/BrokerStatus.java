@@ -1,5 +1,6 @@
 package io.highwater.broker.observe.status;
 
+import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.inspection.CoordinatedGroup;
 import io.highwater.broker.inspection.CoordinatedTransaction;
 import io.highwater.broker.inspection.EventFilter;
@@ -14,6 +15,7 @@ import io.highwater.broker.inspection.InspectionResponse.Unread;
 import io.highwater.broker.inspection.IsrFilter;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.RemoteState;
+import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.inspection.TopicAcks;
 import io.highwater.broker.observe.journal.IsrChange;
 import io.highwater.broker.observe.journal.IsrHistory;
@@ -26,9 +28,11 @@ import io.highwater.broker.replicas.PartitionLookup;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.txn.TransactionCoordination;
+import io.highwater.replication.DiskHealth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -120,11 +124,18 @@ public final class BrokerStatus {
         if (query == null) {
             return rest;
         }
+        List<DirectoryDisk> disks = here == null ? List.of() : here.partitions.disks();
+        List<String> stalled = disks.stream()
+                .map(DirectoryDisk::trouble)
+                .filter(Objects::nonNull)
+                .toList();
+        // A coordinator whose write hangs would never answer.
+        boolean hangs = disks.stream().anyMatch(disk -> disk.state() == DiskHealth.State.HANGS);
         return rest.thenCombine(
-                here == null
+                here == null || hangs
                         ? CompletableFuture.completedFuture(GroupFactSource.NOT_READY)
                         : here.groupFacts.answer(query),
-                InspectionResponse::with);
+                (response, facts) -> response.with(facts).withStalled(stalled));
     }
 
     private CompletionStage<InspectionResponse> answer(@Nullable Hosted here, InspectionRequest request) {
@@ -184,10 +195,14 @@ public final class BrokerStatus {
 
     private ReplicaAnswer replica(PartitionLookup found) {
         Partition partition = found.partition();
-        return partition == null
-                ? new ReplicaAnswer(null, found.error().name())
+        if (partition == null) {
+            return new ReplicaAnswer(null, found.error().name());
+        }
+        ReplicaState state = partition.stateUnlessHung();
+        return state == null
+                ? new ReplicaAnswer(null, Errors.REQUEST_TIMED_OUT.name())
                 : new ReplicaAnswer(
-                        partition.state().with(remoteParts.apply(partition)),
+                        state.with(remoteParts.apply(partition)),
                         null,
                         partition.leaderSide().isDiskFull());
     }

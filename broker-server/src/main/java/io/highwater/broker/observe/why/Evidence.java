@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param leaders the state of the leader of each partition in question, if it answered
  * @param lost the partitions whose leader has its replica offline, and that leader
  * @param full those whose leader has a full disk, and that leader
+ * @param stalled a phrase for each disk that hangs or crawls, by broker
  * @param transactions the open ones, if a leader knows of one
  * @param gaps a sentence for each broker that could not be asked, by broker
  */
@@ -42,6 +43,7 @@ record Evidence(
         Map<PartitionName, ReplicaState> leaders,
         Map<PartitionName, Integer> lost,
         Map<PartitionName, Integer> full,
+        Map<Integer, List<String>> stalled,
         List<CoordinatedTransaction> transactions,
         Map<Integer, String> gaps) {
     /** A transaction holds readers back once it has been open for so long. */

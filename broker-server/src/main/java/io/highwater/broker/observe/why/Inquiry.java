@@ -83,6 +83,7 @@ public record Inquiry(
         private final Map<PartitionName, ReplicaState> leaders = new HashMap<>();
         private final Map<PartitionName, Integer> lost = new TreeMap<>();
         private final Map<PartitionName, Integer> full = new TreeMap<>();
+        private final Map<Integer, List<String>> stalled = new TreeMap<>();
         private final List<CoordinatedTransaction> transactions = new ArrayList<>();
         private final Map<Integer, String> gaps = new TreeMap<>();
 
@@ -100,8 +101,8 @@ public record Inquiry(
                             isTransactionOpen() ? allBrokers() : Set.of(),
                             id -> InspectionRequest.openTransactions(),
                             (id, answer) -> transactions.addAll(answer.transactions())))
-                    .thenApply(done ->
-                            new Evidence(now, wallClockMs.getAsLong(), facts, leaders, lost, full, transactions, gaps));
+                    .thenApply(done -> new Evidence(
+                            now, wallClockMs.getAsLong(), facts, leaders, lost, full, stalled, transactions, gaps));
         }
 
         private Set<Integer> allBrokers() {
@@ -129,8 +130,9 @@ public record Inquiry(
                 return;
             }
             facts.put(broker, known);
+            stalled.put(broker, answer.stalledDisks());
             if (!known.ready() && now.broker(broker) != null) {
-                gap(broker, "is still loading its groups");
+                gap(broker, answer.stalledDisks().isEmpty() ? "is still loading its groups" : "waits for its disk");
             } else if (known.more()) {
                 gap(broker, "has more groups or offsets than it looks at for one answer");
             }

@@ -40,6 +40,7 @@ final class Sentences {
 
     /** Adds findings if some of these partitions have no leader, or one without a working replica. */
     static void addOffline(Evidence evidence, Collection<PartitionName> partitions, List<Finding> findings) {
+        addStalledDisks(evidence, partitions, findings);
         addLeaderless(evidence, partitions, findings);
         List<PartitionName> lost =
                 partitions.stream().filter(evidence.lost()::containsKey).toList();
@@ -86,5 +87,25 @@ final class Sentences {
                 true,
                 null,
                 partitions(offline) + " cannot be read or written: no replica on " + brokers(replicas) + " can lead."));
+    }
+
+    /** A broker whose disk hangs holds back all partitions in whose ISR it is, on whichever disk. */
+    private static void addStalledDisks(Evidence evidence, Collection<PartitionName> names, List<Finding> findings) {
+        List<PartitionView> partitions = names.stream()
+                .map(name -> evidence.image().partition(name.topic(), name.partition()))
+                .filter(Objects::nonNull)
+                .toList();
+        evidence.stalled().forEach((broker, disks) -> {
+            if (!disks.isEmpty() && partitions.stream().anyMatch(each -> each.assignedTo(broker))) {
+                boolean holds = partitions.stream()
+                        .anyMatch(each -> each.inSyncReplicas().contains(broker));
+                findings.add(new Finding(
+                        "DISK_STALLED",
+                        holds,
+                        null,
+                        "On broker " + broker + ", " + String.join(", and ", disks)
+                                + (holds ? "; writes can wait for it." : "; other brokers have taken over.")));
+            }
+        });
     }
 }

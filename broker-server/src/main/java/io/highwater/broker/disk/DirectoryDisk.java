@@ -1,0 +1,52 @@
+package io.highwater.broker.disk;
+
+import io.highwater.broker.time.Clock;
+import io.highwater.replication.DiskHealth;
+import java.nio.file.Path;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The disk under one log directory: what waits to be written, and how the disk does. Any thread. */
+public final class DirectoryDisk {
+    private final Path path;
+    private final WriteBack writeBack;
+    private volatile DiskHealth.State state = DiskHealth.State.WELL;
+    private volatile DiskFaults faults = DiskFaults.NONE;
+
+    public DirectoryDisk(Path path, IntSupplier logCount, Clock clock) {
+        this.path = path;
+        this.writeBack = new WriteBack(logCount, clock);
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    public WriteBack writeBack() {
+        return writeBack;
+    }
+
+    public DiskHealth.State state() {
+        return state;
+    }
+
+    public void setState(DiskHealth.State newState) {
+        state = newState;
+    }
+
+    public DiskFaults faults() {
+        return faults;
+    }
+
+    public void setFaults(DiskFaults newFaults) {
+        faults = newFaults;
+    }
+
+    /** A phrase that names the directory; null unless its disk hangs or crawls. */
+    public @Nullable String trouble() {
+        DiskHealth.State now = state;
+        return now.isStalled()
+                ? "the disk of log directory " + path + (now == DiskHealth.State.HANGS ? " hangs" : " crawls")
+                : null;
+    }
+}

@@ -1,0 +1,70 @@
+package io.highwater.broker.diskwatch;
+
+import io.highwater.broker.disk.DirectoryDisk;
+import io.highwater.broker.observe.journal.Journal;
+import io.highwater.broker.observe.journal.JournalEntry;
+import io.highwater.broker.replicas.Partitions;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Says what has changed, on a thread of its own: the node's log file may be on the disk that hangs. For one thread. */
+final class DiskReports {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
+    private static final int MAX_WAITING_LINES = 100;
+
+    private final Partitions partitions;
+    private final Journal journal;
+    private final Map<Path, String> troubles = new HashMap<>();
+    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
+            0,
+            1,
+            1,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(MAX_WAITING_LINES),
+            task -> {
+                Thread daemon = new Thread(task, "highwater-disk-reports");
+                daemon.setDaemon(true);
+                return daemon;
+            },
+            new ThreadPoolExecutor.DiscardOldestPolicy());
+
+    DiskReports(Partitions partitions, Journal journal) {
+        this.partitions = partitions;
+        this.journal = journal;
+    }
+
+    /** Reports the disk if it has begun or ceased to hang or crawl. */
+    void look(DirectoryDisk disk) {
+        String now = disk.trouble();
+        String before = now == null ? troubles.remove(disk.path()) : troubles.put(disk.path(), now);
+        if (Objects.equals(now, before)) {
+            return;
+        }
+        String text = now == null ? "the disk of log directory " + disk.path() + " works again" : now;
+        // Each event belongs to a replica. One for each replica would push all others out of the journal.
+        partitions.byDirectory().getOrDefault(disk.path(), List.of()).stream()
+                .findFirst()
+                .ifPresent(replica -> journal.add(
+                        now == null ? JournalEntry.Kind.DISK_RECOVERED : JournalEntry.Kind.DISK_STALLED,
+                        replica.topicPartition(),
+                        replica.role().leaderEpoch(),
+                        text));
+        warn(text);
+    }
+
+    void warn(String text) {
+        thread.execute(() -> LOG.warn("{}", text));
+    }
+
+    void close() {
+        thread.shutdown();
+    }
+}

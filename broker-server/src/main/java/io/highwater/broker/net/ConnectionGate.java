@@ -1,0 +1,80 @@
+package io.highwater.broker.net;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.epoll.EpollHangUps;
+import io.netty.channel.nio.AbstractNioChannel;
+import java.io.IOException;
+import java.nio.channels.SocketChannel;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * The connections of a listener, from the moment they are accepted. It can turn all clients away without the event loops
+ * of their connections, which may be waiting for a disk. Any thread.
+ */
+final class ConnectionGate extends ChannelInboundHandlerAdapter {
+    private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean isInstalled = new AtomicBoolean();
+    private volatile boolean isClosed;
+
+    /** Vert.x shows the accepting socket only as the parent of a connection, so the gate begins with the first one. */
+    void onConnected(Channel channel) {
+        add(channel);
+        if (isInstalled.compareAndSet(false, true)) {
+            channel.parent().pipeline().addFirst(this);
+        }
+    }
+
+    /** Those that an event loop has taken. */
+    List<Channel> registered() {
+        return channels.stream().filter(Channel::isRegistered).toList();
+    }
+
+    /** While it is closed, new connections end at once. Closing it ends the open ones. */
+    void setClosed(boolean closed) {
+        boolean closes = closed && !isClosed;
+        isClosed = closed;
+        if (closes) {
+            channels.forEach(ConnectionGate::endOutput);
+        }
+    }
+
+    /** On the loop that accepts; the message is a new connection. */
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        Channel accepted = (Channel) message;
+        if (isClosed) {
+            accepted.unsafe().closeForcibly();
+            return;
+        }
+        ctx.fireChannelRead(accepted);
+        if (accepted.isOpen()) {
+            add(accepted);
+            if (isClosed) {
+                endOutput(accepted);
+            }
+        }
+    }
+
+    private void add(Channel channel) {
+        if (channels.add(channel)) {
+            channel.closeFuture().addListener(done -> channels.remove(channel));
+        }
+    }
+
+    private static void endOutput(Channel channel) {
+        try {
+            if (channel.unsafe() instanceof AbstractNioChannel.NioUnsafe nio) {
+                ((SocketChannel) nio.ch()).shutdownOutput();
+            } else {
+                EpollHangUps.endOutput(channel);
+            }
+        } catch (IOException e) {
+            Connection.LOG.debug("connection {} has ended already", channel, e);
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.highwater.replication;
+
+import static io.highwater.replication.StalledDisks.FAST_MS;
+import static io.highwater.replication.StalledDisks.HUNG;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.highwater.replication.StalledDisks.Node;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class DiskHandoverTest {
+    private static final long SLOW_MS = 200;
+    private static final long[] DISKS = {FAST_MS, SLOW_MS, HUNG};
+
+    private final StalledDisks cluster = new StalledDisks(3, 2);
+    private final Node first = cluster.nodes.get(0);
+
+    /** Each number of replicas, minimum, state of three disks, moment of the fault, and delay between their recoveries. */
+    @Test
+    void aBrokerLeavesExactlyIfEnoughWellReplicasRemain() {
+        for (int replicas = 1; replicas <= 3; replicas++) {
+            for (int minInSync = 1; minInSync <= replicas; minInSync++) {
+                for (int states = 0; states < 27; states++) {
+                    long[] disks = {DISKS[states % 3], DISKS[states / 3 % 3], DISKS[states / 9]};
+                    for (long faultAtMs = 1_000; faultAtMs < 1_500; faultAtMs += 100) {
+                        for (long apartMs : List.of(0L, 200L)) {
+                            walk(replicas, minInSync, disks, faultAtMs, apartMs);
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    private static void walk(int replicas, int minInSync, long[] disks, long faultAtMs, long apartMs) {
+        StalledDisks all = new StalledDisks(replicas, minInSync);
+        all.run(faultAtMs);
+        all.nodes.forEach(node -> node.syncMs = disks[node.id]);
+        all.run(40_000);
+        for (Node node : all.nodes) {
+            node.syncMs = FAST_MS;
+            all.run(apartMs);
+        }
+        all.run(7_000);
+
+        long well =
+                Arrays.stream(disks).limit(replicas).filter(ms -> ms == FAST_MS).count();
+        for (Node node : all.nodes) {
+            boolean leaves = node.id < replicas && disks[node.id] != FAST_MS && well >= minInSync;
+            long latestMs = faultAtMs + (disks[node.id] == HUNG ? 2_300 : 11_000);
+            assertThat(node.leftAtMs)
+                    .as("broker %d of %d, min %d, %s", node.id, replicas, minInSync, Arrays.toString(disks))
+                    .hasSize(leaves ? 1 : 0)
+                    .hasSameSizeAs(node.returnedAtMs)
+                    .allMatch(atMs -> atMs <= latestMs);
+        }
+    }
+
+    @Test
+    void singleSlowSyncsPausesAndABusyDiskStartNothing() {
+        for (int i = 0; i < 20; i++) {
+            first.syncMs = 1_500;
+            cluster.run(2_000);
+            first.syncMs = FAST_MS;
+            cluster.run(1_100);
+        }
+        first.syncMs = HUNG;
+        cluster.run(600);
+        cluster.pass(60_000);
+        assertThat(first.health.state().isStalled()).isFalse();
+
+        first.bytesPerTick = 10 << 20;
+        cluster.run(1_800_000);
+        assertThat(first.leftAtMs).isEmpty();
+    }
+
+    @Test
+    void aFlappingDiskReturnsLaterEachTime() {
+        List<Long> awaySeconds = new ArrayList<>();
+        for (int i = 0; i < 9; i++) {
+            cluster.run(i == 8 ? DiskHandover.FORGET_MS : 1_000);
+            first.syncMs = HUNG;
+            cluster.run(3_000);
+            first.syncMs = FAST_MS;
+            long wellAtMs = cluster.nowMs;
+            while (first.handover.hasHandedOver()) {
+                cluster.run(StalledDisks.TICK_MS);
+            }
+            awaySeconds.add((cluster.nowMs - wellAtMs) / 1_000);
+        }
+        assertThat(awaySeconds).containsExactly(5L, 10L, 20L, 40L, 80L, 160L, 320L, 320L, 5L);
+    }
+
+    @Test
+    void aCrawlingBrokerReturnsWhenAPartitionNeedsItButAHungOneDoesNot() {
+        first.syncMs = SLOW_MS;
+        cluster.run(12_000);
+        var needy = List.of(new DiskHandover.Copy("orders-0", List.of(1), 2));
+
+        first.handover.onTick(DiskHealth.State.HANGS, () -> needy, cluster.nowMs);
+        assertThat(first.handover.hasHandedOver()).isTrue();
+        first.handover.onTick(DiskHealth.State.CRAWLS, () -> needy, cluster.nowMs);
+        assertThat(first.handover.hasHandedOver()).isFalse();
+    }
+}
