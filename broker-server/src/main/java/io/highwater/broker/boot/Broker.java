@@ -487,7 +487,12 @@ public final class Broker {
                     () -> listener.close(node.certificates(), waits, false),
                     () -> listener.close(node.certificates(), waits, true));
             held.release(endpoint.name());
-            waits.opening(listener.toString(), listener.start(node.certificates()));
+            // The controller must go on, and fence this broker, while appends wait for a disk.
+            waits.opening(
+                    listener.toString(),
+                    config.isBroker()
+                            ? listener.startOn(EventLoops.withoutAppends(node.vertx()), node.certificates())
+                            : listener.start(node.certificates()));
         }
     }
 

@@ -33,8 +33,8 @@ final class EventLoops {
     }
 
     /**
-     * The loop that accepts connections. It serves none of Kafka's protocol, so it appends no records, and goes on while a
-     * disk hangs.
+     * The loop that accepts connections. It also serves HTTP and a combined node's controller, but no broker listener. So it
+     * appends no records, and goes on while a disk hangs.
      */
     static EventLoop withoutAppends(Vertx vertx) {
         return ((VertxInternal) vertx).acceptorEventLoopGroup().next();
@@ -45,7 +45,7 @@ final class EventLoops {
         return List.copyOf(withAcceptor);
     }
 
-    /** Those that serve Kafka's protocol. */
+    /** Those of the broker's listeners. */
     List<EventExecutor> executors() {
         return List.copyOf(loops);
     }

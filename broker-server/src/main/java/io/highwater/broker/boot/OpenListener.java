@@ -7,8 +7,10 @@ import io.highwater.broker.net.Listener;
 import io.highwater.broker.security.Certificates;
 import io.highwater.broker.security.ListenerSecurity;
 import io.highwater.controlplane.access.Credentials;
+import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Future;
 import java.io.IOException;
+import java.util.List;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 
 /**
@@ -50,6 +52,11 @@ record OpenListener(ListenerEndpoint endpoint, BrokerConfig config, Listener lis
     Future<Integer> start(Certificates certificates) {
         security.keepUpToDate(certificates);
         return listener.start();
+    }
+
+    Future<Integer> startOn(EventExecutor loop, Certificates certificates) {
+        security.keepUpToDate(certificates);
+        return listener.start(List.of(loop));
     }
 
     /** @param reset whether connections end as they do when a process dies */

@@ -117,20 +117,25 @@ public final class Listener {
      * @return the port. Fails with an {@link IOException} that names the listener and the reason
      */
     public Future<Integer> start() {
+        return start(vertx.nettyEventLoopGroup());
+    }
+
+    /** The same with its connections on these event loops. */
+    public Future<Integer> start(Iterable<EventExecutor> loops) {
         String host = settings.host().isEmpty() ? ALL_ADDRESSES : settings.host();
         return new HostResolver(vertx)
                 .resolve(host)
-                .compose(this::startAt)
+                .compose(address -> startAt(address, loops))
                 .recover(cause -> close().transform(ignored -> Future.failedFuture(explain(cause))));
     }
 
-    private Future<Integer> startAt(String host) {
+    private Future<Integer> startAt(String host, Iterable<EventExecutor> loops) {
         // In Vert.x several servers can share a port: by its number, or, for a free port, by the same id.
         SocketAddress address = settings.port() == 0
                 ? SocketAddress.sharedRandomPort(FREE_PORT_IDS.incrementAndGet(), host)
                 : SocketAddress.inetSocketAddress(settings.port(), host);
         Future<NetServer> started = Future.succeededFuture();
-        for (EventExecutor loop : vertx.nettyEventLoopGroup()) {
+        for (EventExecutor loop : loops) {
             started = started.compose(previous -> startOn((EventLoop) loop, address));
         }
         return started.map(last -> port = last.actualPort());
