@@ -5,6 +5,7 @@ import io.highwater.benchmark.measure.Alternation;
 import io.highwater.benchmark.nodes.ClusterPlan;
 import io.highwater.benchmark.nodes.MeasuredCluster;
 import java.util.List;
+import java.util.Map;
 
 /**
  * One table of the performance page.
@@ -21,10 +22,16 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
 
     /** Whether its data must not be in a memory file system. */
     boolean needsDisk() {
-        return name.equals(Sections.COLD_DISK)
+        return name.equals(Sections.DISK)
+                || name.equals(Sections.COLD_DISK)
                 || name.equals(Sections.VERIFY)
                 || name.equals(Sections.SCRUB)
                 || store() != ClusterPlan.Store.NONE;
+    }
+
+    /** Without this setting, Kafka never looks at {@code flush.ms}. */
+    Map<String, Object> nodeSettings() {
+        return name.equals(Sections.DISK) ? Map.of("log.flush.scheduler.interval.ms", 200) : Map.of();
     }
 
     boolean hasNoBaseline() {

@@ -100,7 +100,9 @@ record SectionRunner(Workspace workspace, Product baseline, Product highwater, i
 
     private MeasuredCluster cluster(Product product, Section section, int port) throws IOException {
         return new MeasuredCluster(
-                workspace, product, new ClusterPlan(section.nodes(), section.tls(), section.store(), port));
+                workspace,
+                product,
+                new ClusterPlan(section.nodes(), section.tls(), section.store(), port, section.nodeSettings()));
     }
 
     private static void verify(MeasuredCluster cluster, Scenario scenario, MeasuredLoad load) throws IOException {

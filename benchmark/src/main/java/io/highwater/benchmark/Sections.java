@@ -17,11 +17,13 @@ import io.highwater.benchmark.load.ProduceLoad;
 import io.highwater.benchmark.load.ScrubLoad;
 import io.highwater.benchmark.load.ShareConsumeLoad;
 import io.highwater.benchmark.load.StartLoad;
+import io.highwater.benchmark.load.SustainedLoad;
 import io.highwater.benchmark.load.TransactionLoad;
 import io.highwater.benchmark.load.VerifyLoad;
 import io.highwater.benchmark.measure.Alternation;
 import io.highwater.benchmark.report.FigureRow;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -32,6 +34,7 @@ import java.util.stream.Stream;
  */
 record Sections(double length, double size) {
     static final String COLD_DISK = "cold-disk";
+    static final String DISK = "disk";
     static final String VERIFY = "verify";
     static final String SCRUB = "scrub";
 
@@ -53,6 +56,14 @@ record Sections(double length, double size) {
                         false,
                         false,
                         List.of(new Scenario("consume", "accept 100 bytes", timed(40, 20), ShareConsumeLoad::new))),
+                new Section(
+                        DISK,
+                        1,
+                        false,
+                        false,
+                        List.of(
+                                sustained("sustained", "100,000 records/s", 180, Map.of()),
+                                sustained("flushed", "the same, flush.ms=200", 45, Map.of("flush.ms", "200")))),
                 new Section(
                         COLD_DISK,
                         1,
@@ -125,6 +136,14 @@ record Sections(double length, double size) {
     private Scenario produce(int warmUpSeconds, int seconds) {
         return new Scenario(
                 "produce", "produce", timed(warmUpSeconds, seconds), cluster -> new ProduceLoad(cluster, 1024));
+    }
+
+    private Scenario sustained(String name, String title, int seconds, Map<String, String> topicSettings) {
+        return new Scenario(
+                name,
+                title,
+                new Alternation(0, 0, 1, 0),
+                cluster -> new SustainedLoad(cluster, 100_000, seconds * length, topicSettings));
     }
 
     private Scenario consume() {

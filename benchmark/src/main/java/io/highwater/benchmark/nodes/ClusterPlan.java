@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
 /** The ports and settings of a cluster whose nodes are broker and controller. Both products get the same. */
-public record ClusterPlan(int nodes, boolean tls, Store store, int firstPort) {
+public record ClusterPlan(int nodes, boolean tls, Store store, int firstPort, Map<String, Object> more) {
     /** Where tiered segments go. */
     public enum Store {
         NONE,
@@ -88,6 +88,7 @@ public record ClusterPlan(int nodes, boolean tls, Store store, int firstPort) {
         // Deleted topics free their space at once, not after a minute.
         settings.put("log.segment.delete.delay.ms", 100);
         settings.put("log.initial.task.delay.ms", 100);
+        settings.putAll(more);
         if (tls) {
             settings.putAll(keys("keystore", keyStore));
             settings.putAll(keys("truststore", keyStore));

@@ -76,7 +76,7 @@ public final class WriteBack {
         }
     }
 
-    /** @param sync waits until the log's new bytes are written; handles its own failures */
+    /** For one more log. {@code sync} waits until its new bytes are written, and handles its own failures. */
     public Log add(Runnable sync) {
         return new Log(sync);
     }

@@ -28,7 +28,7 @@ final class DiskProbe {
         try {
             if (file == null) {
                 file = FileChannel.open(
-                        directory.resolve(".disk-probe"),
+                        directory.resolve(".highwater-watch"),
                         StandardOpenOption.CREATE,
                         StandardOpenOption.WRITE,
                         StandardOpenOption.DELETE_ON_CLOSE);

@@ -62,7 +62,7 @@ public final class DiskWatch implements AutoCloseable {
         this.reports = new DiskReports(partitions, journal);
     }
 
-    /** @param newTurnClientsAway ends and refuses connections without the help of their event loops, or stops that */
+    /** Starts the threads. The argument ends and refuses connections without their event loops, or stops that. */
     public void start(Consumer<Boolean> newTurnClientsAway) {
         turnClientsAway = newTurnClientsAway;
         partitions.disks().forEach(disk -> disks.add(new WatchedDisk(disk, disks.size() + 1)));

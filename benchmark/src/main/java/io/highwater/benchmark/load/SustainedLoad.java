@@ -1,0 +1,78 @@
+package io.highwater.benchmark.load;
+
+import io.highwater.benchmark.measure.Stopwatch;
+import io.highwater.benchmark.measure.Turn;
+import io.highwater.benchmark.nodes.MeasuredCluster;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import org.HdrHistogram.Histogram;
+import org.apache.kafka.common.config.ConfigResource;
+
+/**
+ * Writes at a fixed rate for so long that the page cache cannot take it all. A bystander asks for the topic's settings,
+ * which needs no disk. A turn is one whole run with its own warm-up, and deletes its records.
+ */
+public final class SustainedLoad implements MeasuredLoad {
+    private static final int PARTITIONS = 12;
+    private static final long WARM_UP_MS = 20_000;
+    private static final long ASK_EVERY_NANOS = 10_000_000;
+    private static final Map<String, Object> PRODUCER =
+            Map.of("batch.size", 64 << 10, "linger.ms", 5, "buffer.memory", 256L << 20);
+
+    private final MeasuredCluster cluster;
+    private final int perSecond;
+    private final double seconds;
+    private final Map<String, String> topicSettings;
+
+    public SustainedLoad(MeasuredCluster cluster, int perSecond, double seconds, Map<String, String> topicSettings) {
+        this.cluster = cluster;
+        this.perSecond = perSecond;
+        this.seconds = seconds;
+        this.topicSettings = topicSettings;
+    }
+
+    @Override
+    public Turn turn() throws Exception {
+        var writer = new CountingWriter(
+                cluster.createTopic(PARTITIONS, topicSettings),
+                List.of(cluster.clients().producer(PRODUCER)),
+                CountingWriter.KIB);
+        writer.connect();
+        var unused = run(writer, WARM_UP_MS);
+        Turn turn = run(writer, (long) (seconds * 1000));
+        writer.verify();
+        cluster.clear();
+        return turn;
+    }
+
+    /** Each turn has counted its records. */
+    @Override
+    public void verify() {}
+
+    private Turn run(CountingWriter writer, long ms) throws Exception {
+        Stopwatch watch = cluster.stopwatch();
+        try (PacedWrites writes = new PacedWrites(writer, perSecond)) {
+            Histogram bystander = ask(writer.topic().name(), ms);
+            Histogram latencies = writes.finish();
+            Stopwatch.Cost cost = watch.stop();
+            return Turn.warm(cost)
+                    .percentile("p99, ms", latencies, 99)
+                    .percentile("max, ms", latencies, 100)
+                    .percentile("bystander max, ms", bystander, 100)
+                    .quotient("CPU, cores", cost.brokerCpu(), cost.seconds());
+        }
+    }
+
+    private Histogram ask(String topic, long ms) throws Exception {
+        Histogram micros = Turn.latencies();
+        var resource = List.of(new ConfigResource(ConfigResource.Type.TOPIC, topic));
+        long startNanos = System.nanoTime();
+        for (long dueNanos = startNanos; dueNanos - startNanos < ms * 1_000_000; dueNanos += ASK_EVERY_NANOS) {
+            LockSupport.parkNanos(dueNanos - System.nanoTime());
+            cluster.clients().admin().describeConfigs(resource).all().get();
+            micros.recordValue(Math.max(0, System.nanoTime() - dueNanos) / 1000);
+        }
+        return micros;
+    }
+}
