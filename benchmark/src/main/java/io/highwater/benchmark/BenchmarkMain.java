@@ -81,6 +81,10 @@ public final class BenchmarkMain {
                 progress.print(section.name() + ": left out, because SeaweedFS's program weed is not on the PATH");
                 continue;
             }
+            if (section.hasOwnDisks() && !System.getProperty("user.name").equals("root")) {
+                progress.print(section.name() + ": left out, because only root can mount and freeze a file system");
+                continue;
+            }
             Path data = section.needsDisk() && options.data() == null ? target : place;
             Workspace workspace = new Workspace(data, logs);
             Runtime.getRuntime().addShutdownHook(new Thread(workspace::close));

@@ -23,6 +23,7 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
     /** Whether its data must not be in a memory file system. */
     boolean needsDisk() {
         return name.equals(Sections.DISK)
+                || hasOwnDisks()
                 || name.equals(Sections.COLD_DISK)
                 || name.equals(Sections.VERIFY)
                 || name.equals(Sections.SCRUB)
@@ -32,6 +33,11 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
     /** Without this setting, Kafka never looks at {@code flush.ms}. */
     Map<String, Object> nodeSettings() {
         return name.equals(Sections.DISK) ? Map.of("log.flush.scheduler.interval.ms", 200) : Map.of();
+    }
+
+    /** Whether each node has a file system of its own, which needs root. */
+    boolean hasOwnDisks() {
+        return name.equals(Sections.HUNG_DISK);
     }
 
     boolean hasNoBaseline() {

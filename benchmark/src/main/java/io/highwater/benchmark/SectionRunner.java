@@ -102,7 +102,13 @@ record SectionRunner(Workspace workspace, Product baseline, Product highwater, i
         return new MeasuredCluster(
                 workspace,
                 product,
-                new ClusterPlan(section.nodes(), section.tls(), section.store(), port, section.nodeSettings()));
+                new ClusterPlan(
+                        section.nodes(),
+                        section.tls(),
+                        section.store(),
+                        port,
+                        section.nodeSettings(),
+                        section.hasOwnDisks()));
     }
 
     private static void verify(MeasuredCluster cluster, Scenario scenario, MeasuredLoad load) throws IOException {

@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 record Sections(double length, double size) {
     static final String COLD_DISK = "cold-disk";
     static final String DISK = "disk";
+    static final String HUNG_DISK = "hung-disk";
     static final String VERIFY = "verify";
     static final String SCRUB = "scrub";
 
@@ -89,6 +90,14 @@ record Sections(double length, double size) {
                         true,
                         List.of(new Scenario("empty", "first record", repeated(5), StartLoad::new))),
                 new Section("failover", 3, false, false, failovers()),
+                new Section(
+                        HUNG_DISK,
+                        3,
+                        false,
+                        false,
+                        List.of(
+                                failover("disk of a leader", Victim.LEADER, Outage.HUNG_DISK),
+                                failover("disk of the controller", Victim.ACTIVE_CONTROLLER, Outage.HUNG_DISK))),
                 new Section("growth", 1, false, true, growths()),
                 new TieringSection(length, size).section(),
                 new TieringSection(length, size).s3());

@@ -14,7 +14,7 @@ public final class DiskHandover {
     /** Another broker must have been well for so long: disks that stall together do not recover at the same moment. */
     public static final long PEER_WELL_MS = 1_000;
 
-    /** The disks must be well for so long before the first return, and twice as long before each further one. */
+    /** No disk may stall for so long before the first return, and twice as long before each further one. */
     public static final long FIRST_RETURN_MS = 5_000;
 
     public static final long MAX_RETURN_MS = 320_000;
@@ -43,7 +43,7 @@ public final class DiskHandover {
     private final Map<Integer, WellTime> wellPeers = new HashMap<>();
     private boolean hasHandedOver;
     private @Nullable String neededBy;
-    private long unwellAtMs;
+    private long stalledAtMs;
     private long returnAfterMs;
     private long returnedAtMs;
 
@@ -77,14 +77,14 @@ public final class DiskHandover {
      * @param copies not asked while all is well
      */
     public void onTick(State worst, Copies copies, long nowMs) {
-        if (worst != State.WELL) {
-            unwellAtMs = nowMs;
+        if (worst.isStalled()) {
+            stalledAtMs = nowMs;
         }
         neededBy = null;
         if (hasHandedOver) {
             // A slow replica is better than none; a hung one is not.
             boolean isNeeded = worst != State.HANGS && lacking(copies.get(), false, nowMs) != null;
-            if (isNeeded || nowMs - unwellAtMs >= returnAfterMs) {
+            if (isNeeded || (worst == State.WELL && nowMs - stalledAtMs >= returnAfterMs)) {
                 hasHandedOver = false;
                 returnedAtMs = nowMs;
             }

@@ -55,6 +55,9 @@ public final class DiskHealth {
             onWorking();
         } else {
             slowProbes++;
+            if (state == State.HANGS && tookMs < HUNG_MS) {
+                state = State.CRAWLS;
+            }
         }
     }
 

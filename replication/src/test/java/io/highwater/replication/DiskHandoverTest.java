@@ -94,6 +94,28 @@ class DiskHandoverTest {
     }
 
     @Test
+    void singleSlowSyncsDoNotKeepABrokerAway() {
+        first.syncMs = HUNG;
+        cluster.run(3_000);
+        for (int i = 0; i < 3; i++) {
+            first.syncMs = FAST_MS;
+            cluster.run(2_000);
+            first.syncMs = 600;
+            cluster.run(1_000);
+        }
+        assertThat(first.returnedAtMs).hasSize(1);
+    }
+
+    @Test
+    void aDiskThatAnswersSlowlyAfterAHangOnlyCrawls() {
+        first.syncMs = HUNG;
+        cluster.run(3_000);
+        first.syncMs = SLOW_MS;
+        cluster.run(1_000);
+        assertThat(first.health.state()).isEqualTo(DiskHealth.State.CRAWLS);
+    }
+
+    @Test
     void aCrawlingBrokerReturnsWhenAPartitionNeedsItButAHungOneDoesNot() {
         first.syncMs = SLOW_MS;
         cluster.run(12_000);

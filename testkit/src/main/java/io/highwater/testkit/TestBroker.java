@@ -5,6 +5,7 @@ import io.highwater.broker.boot.NodeInspection;
 import io.highwater.broker.boot.StopRequest;
 import io.highwater.broker.boot.TestHooks;
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.disk.DiskFaults;
 import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.access.Authorizer;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -293,6 +294,10 @@ public final class TestBroker {
             events.record(id, "disk works");
             brake.release();
             brake = null;
+            NodeInspection inside = inside();
+            if (inside != null) {
+                inside.setDiskFaults(DiskFaults.NONE);
+            }
         }
     }
 
@@ -301,8 +306,8 @@ public final class TestBroker {
         if (inside == null) {
             throw new IllegalStateException("broker " + id + " does not run");
         }
-        inside.setDiskFaults(next);
         resumeDisk();
+        inside.setDiskFaults(next);
         events.record(id, event);
         brake = next;
     }

@@ -16,6 +16,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 public final class FailoverLoad implements MeasuredLoad {
     private static final int PARTITIONS = 12;
     private static final int PER_SECOND = PARTITIONS * 50;
+    private static final int HANG_MS = 40_000;
 
     /** How long the writes go on before the fault, and after all partitions accept them again. */
     private static final int MARGIN_MS = 500;
@@ -32,7 +33,8 @@ public final class FailoverLoad implements MeasuredLoad {
     public enum Outage {
         KILL,
         CLEAN_STOP,
-        FREEZE
+        FREEZE,
+        HUNG_DISK
     }
 
     private final MeasuredCluster cluster;
@@ -69,7 +71,7 @@ public final class FailoverLoad implements MeasuredLoad {
         return cluster.node(victim == Victim.ACTIVE_CONTROLLER ? controller : controller % cluster.size() + 1);
     }
 
-    /** Lets the node fail, and leaves it so. */
+    /** Lets the node fail, and leaves it so, unless its disk hangs. */
     double longestWaitSeconds(MeasuredNode node) throws Exception {
         try (PacedWrites writes = new PacedWrites(writer, PER_SECOND)) {
             Thread.sleep(MARGIN_MS);
@@ -77,6 +79,11 @@ public final class FailoverLoad implements MeasuredLoad {
                 case KILL -> node.kill();
                 case CLEAN_STOP -> node.stop();
                 case FREEZE -> node.signal("STOP");
+                case HUNG_DISK -> {
+                    cluster.diskOf(node).freeze();
+                    Thread.sleep(HANG_MS);
+                    cluster.diskOf(node).thaw();
+                }
             }
             writes.awaitAllPartitions();
             Thread.sleep(MARGIN_MS);
@@ -93,7 +100,7 @@ public final class FailoverLoad implements MeasuredLoad {
     private void restore(MeasuredNode node) throws Exception {
         if (outage == Outage.FREEZE) {
             node.signal("CONT");
-        } else {
+        } else if (outage != Outage.HUNG_DISK) {
             node.start();
         }
         cluster.awaitReady();

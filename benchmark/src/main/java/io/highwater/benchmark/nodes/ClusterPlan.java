@@ -15,7 +15,8 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
 /** The ports and settings of a cluster whose nodes are broker and controller. Both products get the same. */
-public record ClusterPlan(int nodes, boolean tls, Store store, int firstPort, Map<String, Object> more) {
+public record ClusterPlan(
+        int nodes, boolean tls, Store store, int firstPort, Map<String, Object> more, boolean ownDisks) {
     /** Where tiered segments go. */
     public enum Store {
         NONE,

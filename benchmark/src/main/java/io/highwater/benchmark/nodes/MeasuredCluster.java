@@ -25,6 +25,7 @@ public final class MeasuredCluster implements AutoCloseable {
     private final OpenClients clients;
     private final S3Server s3;
     private final List<MeasuredNode> nodes = new ArrayList<>();
+    private final List<LoopDisk> disks = new ArrayList<>();
     private final List<String> topics = new ArrayList<>();
     private int topicsCreated;
 
@@ -51,8 +52,12 @@ public final class MeasuredCluster implements AutoCloseable {
         }
         for (int id = 1; id <= plan.nodes(); id++) {
             Path log = workspace.log(label + "-" + name().replace(' ', '-') + "-node-" + id);
-            MeasuredNode node =
-                    new MeasuredNode(workspace, product, directory.resolve("node-" + id), log, plan.port(id));
+            Path data = directory.resolve("node-" + id);
+            if (plan.ownDisks()) {
+                disks.add(LoopDisk.mount(workspace, data));
+                data = data.resolve("data");
+            }
+            MeasuredNode node = new MeasuredNode(workspace, product, data, log, plan.port(id));
             node.configure(plan.nodeSettings(id, node.data(), keyStore, store()));
             node.format();
             nodes.add(node);
@@ -103,6 +108,10 @@ public final class MeasuredCluster implements AutoCloseable {
         }
     }
 
+    public LoopDisk diskOf(MeasuredNode node) {
+        return disks.get(nodes.indexOf(node));
+    }
+
     public String name() {
         return product.name();
     }
@@ -149,6 +158,7 @@ public final class MeasuredCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        disks.forEach(LoopDisk::release);
         nodes.forEach(MeasuredNode::kill);
         s3.kill();
         Thread.interrupted(); // set by a crash; clients cannot close with it

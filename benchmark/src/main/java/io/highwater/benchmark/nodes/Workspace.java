@@ -22,6 +22,7 @@ public final class Workspace implements AutoCloseable {
     private final Path data;
     private final Path logs;
     private final List<Process> processes = new ArrayList<>();
+    private final List<Runnable> beforeClose = new ArrayList<>();
     private boolean closed;
 
     /** Keeps the data in a new directory in {@code parent}. */
@@ -51,6 +52,10 @@ public final class Workspace implements AutoCloseable {
 
     public Path log(String name) {
         return logs.resolve(name + ".log");
+    }
+
+    synchronized void beforeClose(Runnable step) {
+        beforeClose.add(step);
     }
 
     synchronized Path newDirectory() throws IOException {
@@ -86,6 +91,7 @@ public final class Workspace implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
+        beforeClose.forEach(Runnable::run);
         processes.forEach(Workspace::kill);
         delete(data);
     }

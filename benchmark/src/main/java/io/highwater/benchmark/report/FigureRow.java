@@ -33,7 +33,7 @@ public record FigureRow(String scenario, String figure, String baseline, String 
     /** The rows of turns that the baseline has not had. */
     public static List<FigureRow> alone(String scenario, List<Turn> turns) {
         return of(scenario, new Alternation.Rounds(turns, turns)).stream()
-                .map(row -> new FigureRow(scenario, row.figure, "not run", row.highwater, "–"))
+                .map(row -> new FigureRow(scenario, row.figure, "", row.highwater, ""))
                 .toList();
     }
 

@@ -12,16 +12,18 @@ public record FigureTable(String baseline, List<FigureRow> rows, String command,
     private static final Pattern FOOTER = Pattern.compile("`(.+)`: (.+); other load ([\\d.]+) cores");
 
     public String markdown() {
-        StringBuilder text = new StringBuilder(line("Scenario", "Figure", baseline, "Highwater", "Ratio"));
-        text.append("|---|---|--:|--:|--:|\n");
+        boolean isAlone = rows.stream().allMatch(row -> row.baseline().isEmpty());
+        StringBuilder text = new StringBuilder(
+                isAlone
+                        ? line("Scenario", "Figure", "Highwater") + "|---|---|--:|\n"
+                        : line("Scenario", "Figure", baseline, "Highwater", "Ratio") + "|---|---|--:|--:|--:|\n");
         String previous = "";
         for (FigureRow row : rows) {
-            text.append(line(
-                    row.scenario().equals(previous) ? "" : row.scenario(),
-                    row.figure(),
-                    row.baseline(),
-                    row.highwater(),
-                    row.ratio()));
+            String scenario = row.scenario().equals(previous) ? "" : row.scenario();
+            text.append(
+                    isAlone
+                            ? line(scenario, row.figure(), row.highwater())
+                            : line(scenario, row.figure(), row.baseline(), row.highwater(), row.ratio()));
             previous = row.scenario();
         }
         return text + String.format(Locale.ROOT, "\n`%s`: %s; other load %.2f cores.\n", command, machine, otherCores);

@@ -52,7 +52,7 @@ final class EventLoops {
 
     /** The event loop of the current thread; any one if the thread is not an event loop. */
     Executor here() {
-        for (EventExecutor loop : loops) {
+        for (EventExecutor loop : withAcceptor) {
             if (loop.inEventLoop()) {
                 return loop;
             }

@@ -109,9 +109,10 @@ public final class WriteBack {
         return Math.max(0, backlogBytes.get());
     }
 
-    /** Since the start. */
+    /** Since the start, with an estimate for the sync that runs. */
     public long writtenBytes() {
-        return writtenBytes.get();
+        Sync sync = running;
+        return writtenBytes.get() + (sync == null ? 0 : sync.doneBytes(clock.monotonicMs()));
     }
 
     private void write(Log log) {

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.epoll.EpollHangUps;
 import io.netty.channel.nio.AbstractNioChannel;
 import java.io.IOException;
+import java.nio.channels.NotYetConnectedException;
 import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.Set;
@@ -73,7 +74,7 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
             } else {
                 EpollHangUps.endOutput(channel);
             }
-        } catch (IOException e) {
+        } catch (IOException | NotYetConnectedException e) {
             Connection.LOG.debug("connection {} has ended already", channel, e);
         }
     }

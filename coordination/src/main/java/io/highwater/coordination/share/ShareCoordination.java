@@ -1,5 +1,6 @@
 package io.highwater.coordination.share;
 
+import io.highwater.coordination.delivery.InFlightRecords;
 import io.highwater.coordination.runtime.Coordinator;
 import io.highwater.coordination.runtime.RecordWeight;
 import io.highwater.coordination.runtime.StateAccount;
@@ -8,10 +9,12 @@ import io.highwater.coordination.runtime.StateTopic;
 import io.highwater.coordination.runtime.StateTopicSettings;
 import io.highwater.coordination.runtime.WriteBuffers;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
@@ -20,6 +23,7 @@ import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.InitializeShareGroupStateResponse;
@@ -30,6 +34,8 @@ import org.apache.kafka.coordinator.share.ShareCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.share.ShareCoordinatorService;
 import org.apache.kafka.coordinator.share.generated.CoordinatorRecordType;
 import org.apache.kafka.coordinator.share.generated.ShareSnapshotKey;
+import org.apache.kafka.coordinator.share.generated.ShareSnapshotValue;
+import org.apache.kafka.coordinator.share.generated.ShareUpdateValue;
 import org.apache.kafka.coordinator.share.metrics.ShareCoordinatorMetrics;
 import org.apache.kafka.coordinator.share.metrics.ShareCoordinatorRuntimeMetrics;
 import org.apache.kafka.image.MetadataDelta;
@@ -54,8 +60,8 @@ public final class ShareCoordination extends Coordinator<ShareCoordinatorService
     /** Consecutive records in the same state. */
     private static final long STORED_BATCH_BYTES = 20;
 
-    /** A state with so many batches is never refused, so that groups get on while the broker is full. */
-    private static final int USUAL_BATCHES = 16;
+    /** {@link #PARTITION_BYTES} covers so many. */
+    private static final int FREE_BATCHES = 16;
 
     private final int nodeId;
     private final Map<String, String> settings;
@@ -113,7 +119,31 @@ public final class ShareCoordination extends Coordinator<ShareCoordinatorService
 
     @Override
     protected RecordWeight weigh(ByteBuffer key, ByteBuffer value) {
-        return RecordWeight.of(partitionBytes(key.remaining()) + BYTES_PER_STORED_BYTE * value.remaining());
+        long bytes = partitionBytes(key.remaining());
+        if (value.remaining() <= FREE_BATCHES * STORED_BATCH_BYTES) {
+            return RecordWeight.of(bytes);
+        }
+        short version = value.getShort();
+        ByteBufferAccessor fields = new ByteBufferAccessor(value);
+        short type = key.getShort(key.position());
+        if (type == CoordinatorRecordType.SHARE_SNAPSHOT.id()
+                && version <= ShareSnapshotValue.HIGHEST_SUPPORTED_VERSION) {
+            var state = new ShareSnapshotValue(fields, version);
+            bytes += batchBytes(state.startOffset(), state.stateBatches(), ShareSnapshotValue.StateBatch::firstOffset);
+        } else if (type == CoordinatorRecordType.SHARE_UPDATE.id()
+                && version <= ShareUpdateValue.HIGHEST_SUPPORTED_VERSION) {
+            var state = new ShareUpdateValue(fields, version);
+            bytes += batchBytes(state.startOffset(), state.stateBatches(), ShareUpdateValue.StateBatch::firstOffset);
+        }
+        return RecordWeight.of(bytes);
+    }
+
+    /** Batches of the oldest offsets are free too, so a partition that delivers only those is never refused. */
+    private static <B> long batchBytes(long startOffset, List<B> batches, ToLongFunction<B> firstOffset) {
+        long counted = batches.stream()
+                .filter(batch -> firstOffset.applyAsLong(batch) - startOffset > InFlightRecords.OFFSETS_WITHOUT_ROOM)
+                .count();
+        return Math.max(0, counted - FREE_BATCHES) * STORED_BATCH_BYTES * BYTES_PER_STORED_BYTE;
     }
 
     /** Our leaders send the whole state in each update. Those of Kafka do not, so theirs counts with the next snapshot. */
@@ -142,8 +172,9 @@ public final class ShareCoordination extends Coordinator<ShareCoordinatorService
         for (WriteShareGroupStateRequestData.WriteStateData topic : request.topics()) {
             for (WriteShareGroupStateRequestData.PartitionData one : topic.partitions()) {
                 var id = new SharePartitionId(request.groupId(), topic.topicId(), one.partition());
-                int batches = one.stateBatches().size();
-                added += batches > USUAL_BATCHES ? growth(id, batches) : 0;
+                long bytes = batchBytes(
+                        one.startOffset(), one.stateBatches(), WriteShareGroupStateRequestData.StateBatch::firstOffset);
+                added += bytes > 0 ? growth(id, bytes) : 0;
             }
         }
         if (added == 0) {
@@ -160,15 +191,14 @@ public final class ShareCoordination extends Coordinator<ShareCoordinatorService
         }
     }
 
-    /** What a state with so many batches needs beyond the one that the share partition has. */
-    private long growth(SharePartitionId id, int batches) {
+    /** What a state with batches of this weight needs beyond the one that the share partition has. */
+    private long growth(SharePartitionId id, long batchBytes) {
         StateAccount account = account(StateTopic.partitionFor(id.coordinatorKey(), statePartitions), id.group());
-        var key = new ShareSnapshotKey().setTopicId(id.topicId()).setPartition(id.partition());
-        long bytes = partitionBytes(id.group().length()) + BYTES_PER_STORED_BYTE * STORED_BATCH_BYTES * batches;
-        return account == null
-                ? 0
-                : account.growth(
-                        ByteBuffer.wrap(MessageUtil.toCoordinatorTypePrefixedBytes(key)), RecordWeight.of(bytes));
+        ByteBuffer key = ByteBuffer.wrap(MessageUtil.toCoordinatorTypePrefixedBytes(new ShareSnapshotKey()
+                .setGroupId(id.group())
+                .setTopicId(id.topicId())
+                .setPartition(id.partition())));
+        return account == null ? 0 : account.growth(key, RecordWeight.of(partitionBytes(key.remaining()) + batchBytes));
     }
 
     private CompletableFuture<ApiMessage> pass(ApiMessage request) {

@@ -9,6 +9,7 @@ import io.highwater.coordination.delivery.StateUpdate;
 import io.highwater.coordination.runtime.FixedTopics;
 import io.highwater.coordination.runtime.MemoryStateTopic;
 import io.highwater.coordination.runtime.StateTopicSettings;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
@@ -62,8 +63,11 @@ class ShareCoordinationTest {
         coordinator.limitBy((bytes, need) -> {
             throw new PolicyViolationException("full");
         });
-        assertThat(write(0, 1_100)).isEqualTo(Errors.POLICY_VIOLATION);
+        assertThat(write(0, 1_001)).isEqualTo(Errors.POLICY_VIOLATION);
         assertThat(write(2, 1_000)).isEqualTo(Errors.NONE);
+        assertThat(write(2, 1_000, 0))
+                .as("more batches among the oldest offsets")
+                .isEqualTo(Errors.NONE);
         assertThat(write(5_000, 0)).isEqualTo(Errors.NONE);
         assertThat(coordinator.stateBytes()).isLessThan(empty + 100);
         assertThat(write(5_000, 16)).isEqualTo(Errors.NONE);
@@ -71,12 +75,19 @@ class ShareCoordinationTest {
         assertThat(coordinator.stateBytes()).isZero();
     }
 
-    /** Every second record is finished. */
     private Errors write(long startOffset, int finished) {
-        List<StateBatch> batches = LongStream.range(0, finished)
+        return write(startOffset, finished, -1);
+    }
+
+    /** Every second record is finished; {@code released} records after the start, one has come back. */
+    private Errors write(long startOffset, int finished, int released) {
+        List<StateBatch> batches = new ArrayList<>();
+        if (released >= 0) {
+            batches.add(new StateBatch(startOffset + released, startOffset + released, RecordState.AVAILABLE, 1));
+        }
+        LongStream.range(0, finished)
                 .map(i -> startOffset + 1 + 2 * i)
-                .mapToObj(offset -> new StateBatch(offset, offset, RecordState.ACKNOWLEDGED, 1))
-                .toList();
+                .forEach(offset -> batches.add(new StateBatch(offset, offset, RecordState.ACKNOWLEDGED, 1)));
         var update = new StateUpdate(1, startOffset, finished, batches);
         return ask(StateRequest.WRITE, ShareState.of(new SharePartitionId("workers", JOBS, 0), 0, 0, update));
     }

@@ -63,7 +63,13 @@ final class TimeIndex extends SparseIndex {
         int entries = entries();
         ByteBuffer bytes = file().bytes();
         long last = entries == 0 ? RecordBatch.NO_TIMESTAMP : timestamp(bytes, entries - 1);
-        if (timestampMs <= last || entries >= file().maxEntries() - (forced ? 0 : 1)) {
+        if (timestampMs <= last) {
+            return;
+        }
+        if (forced && entries > 0 && entries == file().maxEntries()) {
+            file().truncate(--entries); // a stop took the last slot, and the roll was put off
+        }
+        if (entries >= file().maxEntries() - (forced ? 0 : 1)) {
             return;
         }
         bytes.putLong(entries * ENTRY_SIZE, timestampMs);

@@ -152,6 +152,10 @@ class IndexTest {
         assertThat(index.floorOffset(9)).isEqualTo(BASE);
         assertThat(index.floorOffset(29)).isEqualTo(BASE + 2);
         assertThat(index.floorOffset(99)).isEqualTo(BASE + 3);
+
+        index.maybeAppend(40, BASE + 4, true);
+        assertThat(index.lastTimestamp()).as("the largest one is never dropped").isEqualTo(40);
+        assertThat(index.floorOffset(39)).isEqualTo(BASE + 2);
         index.file().close();
     }
 

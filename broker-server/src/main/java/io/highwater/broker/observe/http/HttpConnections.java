@@ -29,7 +29,7 @@ final class HttpConnections {
     private final HttpMemory memory;
     private final RefusedClientLog closings = new RefusedClientLog(LOG, "closed an HTTP connection of");
     private final Map<HttpConnection, Use> open = new ConcurrentHashMap<>();
-    private long timer = -1;
+    private volatile long timer = -1;
 
     /**
      * The limits.

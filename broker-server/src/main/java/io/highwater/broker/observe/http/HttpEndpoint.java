@@ -137,7 +137,7 @@ public final class HttpEndpoint {
         server = newServer;
         newServer.connectionHandler(connections::opened).requestHandler(this::handleReadable);
         Promise<HttpServer> listening = Promise.promise();
-        connections.watch(vertx);
+        context.runOnContext(there -> connections.watch(vertx));
         context.runOnContext(there -> new HostResolver(vertx)
                 .resolve(host)
                 .compose(address -> newServer.listen(port, address))
