@@ -44,6 +44,7 @@ final class ExpectedLog {
 
     private boolean tombstonesExpire;
     private boolean hasTransactions;
+    private long firstRecordOffset;
 
     /** Whether an offset may have no record for consumers. */
     private boolean hasGaps;
@@ -103,8 +104,14 @@ final class ExpectedLog {
                 .orElse(0);
     }
 
+    /** Above 0 only in an aged log, whose first batch is far wider than any that a client can write. */
+    long firstRecordOffset() {
+        return firstRecordOffset;
+    }
+
     /** The log holds only this record, the last of very many. */
     void onAged(long offset, SentRecord last) {
+        firstRecordOffset = offset;
         onSent(last);
         onAcknowledged(offset, last);
         hasGaps = true;

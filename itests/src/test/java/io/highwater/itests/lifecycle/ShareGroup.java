@@ -80,9 +80,9 @@ final class ShareGroup {
                     .all());
         }
         if (logs.putIfAbsent(log, new Progress()) == null) {
-            ClientFutures.await("the group begins at offset 0 of " + log.name(), () -> {
+            ClientFutures.await("the group begins at the first record of " + log.name(), () -> {
                 ClientFutures.of(tested.admin()
-                        .alterShareGroupOffsets(GROUP, Map.of(log.name(), 0L))
+                        .alterShareGroupOffsets(GROUP, Map.of(log.name(), log.firstRecordOffset()))
                         .all());
                 return true;
             });

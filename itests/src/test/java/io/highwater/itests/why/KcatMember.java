@@ -45,6 +45,13 @@ final class KcatMember implements AutoCloseable {
         return awaitOutput("assigned:");
     }
 
+    /** Sends a signal such as STOP or CONT. */
+    void signal(String name) throws IOException, InterruptedException {
+        new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
+                .start()
+                .waitFor();
+    }
+
     void kill() {
         process.destroyForcibly();
     }

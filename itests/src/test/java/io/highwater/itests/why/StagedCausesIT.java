@@ -89,9 +89,7 @@ class StagedCausesIT {
         scripts.put("join-and-leave-kcat", StagedCausesIT::kcatJoinsAndLeaves);
         scripts.put("session-timeout-kcat", StagedCausesIT::kcatIsKilled);
         scripts.put("session-timeout-consumer", StagedCausesIT::heartbeatsAreLost);
-        scripts.put(
-                "partitions-added-kcat",
-                stage -> partitionsAreAdded(stage, () -> stage.kcat("a").awaitAssignment()));
+        scripts.put("partitions-added-kcat", StagedCausesIT::partitionsAreAddedForKcat);
         scripts.put("flapping-kcat", StagedCausesIT::kcatFlaps);
         scripts.put("records-deleted-kcat", StagedCausesIT::recordsAreDeletedWhileNobodyReads);
         scripts.put("missing-source-streams", StagedCausesIT::aSourceTopicIsMissing);
@@ -211,11 +209,32 @@ class StagedCausesIT {
         stage.createTopic();
         stage.cluster.awaitSameMetadata();
         join.run();
+        addAPartition(stage);
+        awaitGrowth(stage);
+    }
 
+    /** It asks for metadata twice a second, and could join again before its coordinator knows the cause. */
+    private static void partitionsAreAddedForKcat(Stage stage) throws Exception {
+        stage.createTopic();
+        stage.cluster.awaitSameMetadata();
+        KcatMember member = stage.kcat("a").awaitAssignment();
+        member.signal("STOP");
+        try {
+            addAPartition(stage);
+            stage.cluster.awaitSameMetadata();
+        } finally {
+            member.signal("CONT");
+        }
+        awaitGrowth(stage);
+    }
+
+    private static void addAPartition(Stage stage) throws Exception {
         get(Clients.admin(stage.cluster)
                 .createPartitions(Map.of(stage.name, NewPartitions.increaseTo(3)))
                 .all());
+    }
 
+    private static void awaitGrowth(Stage stage) {
         stage.awaitCause("PARTITIONS_ADDED", "topic \"" + stage.name + "\" grew from 2 to 3 partitions");
     }
 
