@@ -56,7 +56,7 @@ final class ControllerRouter {
         if (request.api() == ApiKeys.BROKER_HEARTBEAT) {
             // The controller checks this, too, but answers later.
             if (request.wouldAllow(Access.toCluster(AclOperation.CLUSTER_ACTION))) {
-                fencing.onHeartbeat(request);
+                fencing.onHeartbeat(request, answer);
             }
         } else if (request.api() == ApiKeys.BROKER_REGISTRATION) {
             return answer.onSuccess(body -> {

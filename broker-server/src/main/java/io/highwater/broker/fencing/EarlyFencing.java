@@ -46,6 +46,7 @@ public final class EarlyFencing implements AutoCloseable, FencingEffect.Performe
     private final Clock clock;
     private final ListenerProbe probe;
     private final FailureDetector detector;
+    private final UnansweredHeartbeats unanswered = new UnansweredHeartbeats();
     private long timer = -1;
     private long lastCheckMs;
     private boolean closed;
@@ -63,12 +64,16 @@ public final class EarlyFencing implements AutoCloseable, FencingEffect.Performe
     }
 
     /** A BrokerHeartbeat request came in. Any thread; does not block. */
-    public void onHeartbeat(ApiRequest request) {
+    public void onHeartbeat(ApiRequest request, Future<?> answer) {
         BrokerHeartbeatRequestData heartbeat = (BrokerHeartbeatRequestData) request.body();
         int brokerId = heartbeat.brokerId();
         long brokerEpoch = heartbeat.brokerEpoch();
         Client client = request.client();
-        context.runOnContext(onLoop -> handleHeartbeat(brokerId, brokerEpoch, client));
+        context.runOnContext(onLoop -> {
+            unanswered.onArrived(clock.monotonicMs());
+            answer.onComplete(done -> context.runOnContext(back -> unanswered.onAnswered(clock.monotonicMs())));
+            handleHeartbeat(brokerId, brokerEpoch, client);
+        });
     }
 
     private void handleHeartbeat(int brokerId, long brokerEpoch, Client client) {
@@ -111,7 +116,7 @@ public final class EarlyFencing implements AutoCloseable, FencingEffect.Performe
             return;
         }
         long nowMs = clock.monotonicMs();
-        if (nowMs - lastCheckMs > OWN_PAUSE_FROM_MS) {
+        if (nowMs - lastCheckMs > OWN_PAUSE_FROM_MS || unanswered.isStalled(nowMs)) {
             detector.onOwnPause(nowMs - lastCheckMs, nowMs);
         }
         lastCheckMs = nowMs;
