@@ -136,22 +136,23 @@ public final class StateLimit implements SeriesSource {
         return reserve(StateKind.GROUPS, added, need);
     }
 
-    /** How many segments a log may have before it rolls only large ones. No limit unless segments fill the broker. */
+    /** How many segments a log may have before it rolls only large ones. No limit unless segments or the heap are full. */
     public synchronized long maxSmallSegments() {
         boolean isCrowded = isFull(StateKind.PARTITIONS) && counts.segmentBytes() > usedBytes() / DOMINANT_PART;
-        if (!isCrowded) {
+        if (!isCrowded && !isHeapFull) {
             return Long.MAX_VALUE;
         }
-        long each = counts.segmentsOfEach(maxBytes / DOMINANT_PART);
+        long each = isHeapFull ? 1 : counts.segmentsOfEach(maxBytes / DOMINANT_PART);
         long nowMs = clockMs.getAsLong();
         if (nowMs >= nextSegmentsLogMs) {
             nextSegmentsLogMs = nowMs + LOG_INTERVAL_MS;
             LOG.warn(
-                    "{} segments fill highwater.state.max.bytes={}: logs with {} or more roll only segments of 16 MiB."
-                            + " Delete records, or raise segment.ms, segment.bytes or that limit",
-                    counts.segments(),
-                    maxBytes,
-                    each);
+                    "logs with {} or more segments roll only those of 16 MiB, because {}",
+                    each,
+                    isHeapFull
+                            ? "the heap is almost full"
+                            : counts.segments() + " segments fill highwater.state.max.bytes=" + maxBytes
+                                    + "; delete records, or raise segment.ms, segment.bytes or that limit");
         }
         return each;
     }

@@ -40,6 +40,9 @@ import org.slf4j.LoggerFactory;
 final class ReplicaStore {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaStore.class);
 
+    /** A directory that waits for its deletion needs the heap of so many files. */
+    private static final int FILES_OF_DIRECTORY = 2;
+
     private final PartitionMap map;
     private final DataDirectories directories;
     private final ReplicaPlacement placement;
@@ -342,7 +345,7 @@ final class ReplicaStore {
      * Any thread.
      */
     void deleteLater(Path path, long delayMs) {
-        services.disk().after(delayMs, "deletion of " + path, () -> FileTree.delete(path));
+        services.disk().deleteAfter(delayMs, FILES_OF_DIRECTORY, "deletion of " + path, () -> FileTree.delete(path));
     }
 
     /** Removes the replica from this broker's partitions and from its directory's list. Its files stay. Any thread. */

@@ -110,6 +110,18 @@ class StateLimitTest {
                 .hasMessageContainingAll("highwater.state.max.bytes", "leaves one group 52428800");
     }
 
+    @Test
+    void smallSegmentsAreLimitedOnlyIfTheyFillTheBrokerOrItsHeapIsFull() {
+        limit.update(partitions(1_000), MAX_BYTES, false);
+        assertThat(limit.maxSmallSegments()).isEqualTo(Long.MAX_VALUE);
+
+        limit.update(new StateCounts(10, 10, 1_000, 0, 0, 0), MAX_BYTES, false);
+        assertThat(limit.maxSmallSegments()).isEqualTo(34);
+
+        limit.update(partitions(1), MAX_BYTES, true);
+        assertThat(limit.maxSmallSegments()).isOne();
+    }
+
     private static boolean hasRoom(StateRoom room, long bytes, Need need) {
         try {
             room.reserve(bytes, need).release();
