@@ -155,19 +155,20 @@ public final class TopicAutoCreation {
             LOG.warn("could not create the topics {}: {}", names, failure.toString());
             names.forEach(name -> onFailure.accept(name, failure.toString()));
         } else if (answer instanceof CreateTopicsResponseData created) {
-            created.topics().stream()
+            var failed = created.topics().stream()
                     .filter(topic -> topic.errorCode() != Errors.NONE.code()
                             && topic.errorCode() != Errors.TOPIC_ALREADY_EXISTS.code())
-                    .forEach(topic -> {
-                        LOG.warn(
-                                "could not create the topic {}: {} ({})",
-                                topic.name(),
-                                Errors.forCode(topic.errorCode()),
-                                topic.errorMessage());
-                        onFailure.accept(
-                                topic.name(),
-                                new ApiError(topic.errorCode(), topic.errorMessage()).messageWithFallback());
-                    });
+                    .toList();
+            failed.stream()
+                    .findFirst()
+                    .ifPresent(topic -> LOG.warn(
+                            "could not create the topic {}{}: {} ({})",
+                            topic.name(),
+                            failed.size() > 1 ? " and " + (failed.size() - 1) + " more" : "",
+                            Errors.forCode(topic.errorCode()),
+                            topic.errorMessage()));
+            failed.forEach(topic -> onFailure.accept(
+                    topic.name(), new ApiError(topic.errorCode(), topic.errorMessage()).messageWithFallback()));
         }
     }
 

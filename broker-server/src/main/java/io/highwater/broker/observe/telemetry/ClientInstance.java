@@ -71,6 +71,10 @@ final class ClientInstance {
         return source.equals(current);
     }
 
+    Subscriptions source() {
+        return source;
+    }
+
     Subscription subscription() {
         return subscription;
     }

@@ -24,6 +24,9 @@ final class ClientInstances {
     /** The newest instance of each open connection; it is forgotten when the connection ends. */
     private final Map<String, Uuid> byConnection = new HashMap<>();
 
+    /** Of all instances. */
+    private Subscriptions source = new Subscriptions();
+
     /** Null if it is unknown, has expired, or is from other subscriptions. */
     synchronized @Nullable ClientInstance find(Uuid id, Subscriptions current, long nowMs) {
         ClientInstance found = byId.get(id);
@@ -34,6 +37,10 @@ final class ClientInstances {
         String connection = client.connectionId();
         boolean isNewConnection;
         synchronized (this) {
+            if (!instance.isFrom(source)) {
+                byId.clear(); // they are of no use any more, and would keep their subscriptions
+                source = instance.source();
+            }
             byId.put(id, instance);
             isNewConnection = byConnection.put(connection, id) == null;
         }

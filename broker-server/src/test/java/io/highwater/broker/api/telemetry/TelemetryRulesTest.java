@@ -74,6 +74,16 @@ class TelemetryRulesTest {
     }
 
     @Test
+    void instancesOfFormerSubscriptionsAreForgottenWithThem() {
+        for (int i = 0; i < 5; i++) {
+            room.subscribe("changing", Map.of("metrics", "prefix" + i));
+            var unused = client.get();
+        }
+
+        assertThat(room.value(INSTANCES)).isOne();
+    }
+
+    @Test
     void aClientIdThatMakesAPatternBacktrackIsLeftOutOfThatSubscription() {
         room.subscribe("costly", Map.of("metrics", "a.", "match", "client_id=(.*a){20}"));
         room.subscribe("deep", Map.of("metrics", "b.", "match", "client_id=(a|aa)*"));
