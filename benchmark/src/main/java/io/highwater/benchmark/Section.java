@@ -30,9 +30,11 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
                 || store() != ClusterPlan.Store.NONE;
     }
 
-    /** Without this setting, Kafka never looks at {@code flush.ms}. */
+    /** Without the first, Kafka never looks at {@code flush.ms}. Without the second, it would flush every topic. */
     Map<String, Object> nodeSettings() {
-        return name.equals(Sections.DISK) ? Map.of("log.flush.scheduler.interval.ms", 200) : Map.of();
+        return name.equals(Sections.DISK)
+                ? Map.of("log.flush.scheduler.interval.ms", 200, "log.flush.interval.ms", Long.MAX_VALUE)
+                : Map.of();
     }
 
     /** Whether each node has a file system of its own, which needs root. */

@@ -64,7 +64,7 @@ record Sections(double length, double size) {
                         false,
                         List.of(
                                 sustained("sustained", "100,000 records/s", 180, Map.of()),
-                                sustained("flushed", "the same, flush.ms=200", 45, Map.of("flush.ms", "200")))),
+                                sustained("flushed", "flush.ms=200", 45, Map.of("flush.ms", "200")))),
                 new Section(
                         COLD_DISK,
                         1,
