@@ -14,7 +14,7 @@ public final class DiskHandover {
     /** Another broker must have been well for so long: disks that stall together do not recover at the same moment. */
     public static final long PEER_WELL_MS = 1_000;
 
-    /** No disk may stall for so long before the first return, and twice as long before each further one. */
+    /** The broker returns when no disk has stalled for so long. The time doubles with each further hand-over. */
     public static final long FIRST_RETURN_MS = 5_000;
 
     public static final long MAX_RETURN_MS = 320_000;

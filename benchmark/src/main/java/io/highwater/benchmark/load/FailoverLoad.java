@@ -81,7 +81,7 @@ public final class FailoverLoad implements MeasuredLoad {
                 case FREEZE -> node.signal("STOP");
                 case HUNG_DISK -> {
                     cluster.diskOf(node).freeze();
-                    Thread.sleep(HANG_MS);
+                    Thread.sleep(HANG_MS); // the length of the fault
                     cluster.diskOf(node).thaw();
                 }
             }

@@ -9,8 +9,8 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the system write the new records of one log directory early and in small steps. Left alone, it collects gigabytes,
- * and then blocks whoever appends. A log is synced when it has enough new bytes, so idle ones cost nothing. Any thread.
+ * Has the system write the new records of one log directory early and in small steps. Otherwise the system collects
+ * gigabytes, and then blocks appends. A log is synced when it has enough new bytes, so idle ones cost nothing. Any thread.
  * Hot: {@link Log#onAppend}, {@link #waitMs}.
  */
 public final class WriteBack {

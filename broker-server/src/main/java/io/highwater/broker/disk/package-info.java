@@ -1,6 +1,6 @@
 /**
  * Runs everything that may wait for a disk, so that no event loop has to wait: flushes, recovery, deletion, reads that
- * are not in memory, and periodic tasks.
+ * are not in memory, and periodic tasks. {@link io.highwater.broker.disk.WriteBack} counts what waits for each disk.
  *
  * <p>Has its own threads, {@code highwater-disk-N}. Used by {@code broker.partition} and {@code broker.replicas}.
  */

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class DiskWatch implements AutoCloseable {
     private static final long TICK_MS = 100;
 
-    /** Without the controller's answer, it has fenced this broker after so long, or its successor has. */
+    /** After so long, the broker assumes that it is fenced: the controller's answer may never reach it. */
     private static final long FENCED_AFTER_MS = 1_500;
 
     private final LiveConfig config;

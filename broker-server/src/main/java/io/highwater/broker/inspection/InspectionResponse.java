@@ -68,7 +68,7 @@ public record InspectionResponse(
         this(replicas, unread, events, isrChanges, groups, transactions, acks, null);
     }
 
-    /** The same with these. */
+    /** The same with these stalled disks. */
     public InspectionResponse withStalled(List<String> disks) {
         return new InspectionResponse(
                 replicas, unread, events, isrChanges, groups, transactions, acks, groupFacts, notLoaded, disks);
