@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
@@ -72,6 +71,7 @@ import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.group.GroupCoordinatorService;
+import org.apache.kafka.coordinator.group.GroupShardBuilder;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorRuntimeMetrics;
 import org.apache.kafka.image.MetadataDelta;
@@ -250,19 +250,20 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     protected GroupCoordinatorService start(int partitionCount) {
         GroupCoordinatorConfig config = settings.coordinator();
         statePartitions = partitionCount;
-        GroupCoordinatorService service = new GroupCoordinatorService.Builder(nodeId, config)
-                .withTime(Time.SYSTEM)
-                .withTimer(newTimer())
-                .withLoader(history.observe(
-                        newLoader(new GroupCoordinatorRecordSerde(), config.offsetsLoadBufferSize()), partitionCount))
-                .withWriter(history.observe(newWriter()))
-                .withCoordinatorRuntimeMetrics(new GroupCoordinatorRuntimeMetrics(registry()))
-                .withGroupCoordinatorMetrics(new GroupCoordinatorMetrics(groupCounts, registry()))
-                .withGroupConfigManager(new GroupConfigManager(config, settings.shareGroups()))
-                .withPersister(new StatePersister(shareGroups.states(), this::reserve))
-                .withAuthorizerPlugin(Optional.of(Plugin.wrapInstance(topicFilter, null, "")))
-                .withPartitionMetadataClient(shareGroups.asMetadataClient())
-                .build();
+        var shared = new GroupShardBuilder.Shared(
+                config,
+                new GroupConfigManager(config, settings.shareGroups()),
+                new GroupCoordinatorMetrics(groupCounts, registry()),
+                Plugin.wrapInstance(topicFilter, null, ""));
+        GroupCoordinatorService service = new GroupEngine(
+                        nodeId, shared, newTimer(), new GroupCoordinatorRuntimeMetrics(registry()))
+                .service(
+                        history.observe(
+                                newLoader(new GroupCoordinatorRecordSerde(), config.offsetsLoadBufferSize()),
+                                partitionCount),
+                        history.observe(newWriter()),
+                        new StatePersister(shareGroups.states(), this::reserve),
+                        shareGroups.asMetadataClient());
         service.startup(() -> partitionCount);
         return service;
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.coordination.runtime.StateRoom.Need;
 import io.highwater.coordination.share.ShareCoordination;
+import java.lang.ref.WeakReference;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -130,6 +131,32 @@ class GroupSizeTest extends GroupsFixture {
         assertThat(List.of("g", "streams", "offsets"))
                 .allMatch(id -> new GroupClient(next, id).delete() == Errors.NONE);
         assertThat(next.stateBytes()).isZero();
+    }
+
+    @Test
+    void aDeletedStreamsGroupLeavesNoNameOfItsTopics() {
+        GroupCoordination groups = leader(1);
+        WeakReference<String> topic = joinWithAnotherTopic(groups);
+        send(
+                groups,
+                new StreamsGroupHeartbeatRequestData()
+                        .setGroupId("g")
+                        .setMemberId("m")
+                        .setMemberEpoch(-1));
+
+        assertThat(new GroupClient(groups, "g").delete()).isEqualTo(Errors.NONE);
+
+        Awaitility.await().until(() -> {
+            System.gc();
+            return topic.get() == null;
+        });
+    }
+
+    private static WeakReference<String> joinWithAnotherTopic(GroupCoordination groups) {
+        String topic = "x".repeat(100);
+        assertThat(send(groups, streams(part("0").setSourceTopics(List.of(topic)))))
+                .isEqualTo(Errors.NONE);
+        return new WeakReference<>(topic);
     }
 
     @Test
