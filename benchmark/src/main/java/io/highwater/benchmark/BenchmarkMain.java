@@ -75,14 +75,12 @@ public final class BenchmarkMain {
         progress.print("logs in " + logs);
         List<String> failed = new ArrayList<>();
         for (Section section : options.sections()) {
-            boolean runsAll =
-                    options.sections().size() == options.factors().all().size();
-            if (runsAll && section.store() == ClusterPlan.Store.S3 && !S3Server.isInstalled()) {
+            if (options.sections().size() > 1 && section.store() == ClusterPlan.Store.S3 && !S3Server.isInstalled()) {
                 progress.print(section.name() + ": left out, because SeaweedFS's program weed is not on the PATH");
                 continue;
             }
-            if (section.hasOwnDisks() && !System.getProperty("user.name").equals("root")) {
-                progress.print(section.name() + ": left out, because only root can mount and freeze a file system");
+            if (section.needsRoot() && !System.getProperty("user.name").equals("root")) {
+                progress.print(section.name() + ": left out, because only root can mount a file system");
                 continue;
             }
             Path data = section.needsDisk() && options.data() == null ? target : place;

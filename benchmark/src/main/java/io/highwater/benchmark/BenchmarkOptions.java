@@ -101,7 +101,8 @@ record BenchmarkOptions(
             for (Section.Scenario scenario : section.scenarios()) {
                 String name = section.name() + "/" + scenario.name();
                 known.add(name);
-                if (names.isEmpty() || names.contains(section.name()) || names.contains(name)) {
+                boolean isUsual = names.isEmpty() && !section.name().equals(DiskSections.OVERLOAD);
+                if (isUsual || names.contains(section.name()) || names.contains(name)) {
                     scenarios.add(scenario);
                 }
             }

@@ -28,11 +28,11 @@ record LargeSections(double size) {
                 section("large-cluster", 3, title(large), cluster -> new LargeClusterLoad(cluster, large)));
     }
 
-    private int scaled(int partitions) {
+    int scaled(int partitions) {
         return (int) Math.max(1, Math.round(partitions * size / GrowthLoad.STEP)) * GrowthLoad.STEP;
     }
 
-    private static String title(int partitions) {
+    static String title(int partitions) {
         return FigureRow.number(partitions) + " partitions";
     }
 

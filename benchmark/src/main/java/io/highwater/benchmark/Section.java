@@ -22,28 +22,39 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
 
     /** Whether its data must not be in a memory file system. */
     boolean needsDisk() {
-        return name.equals(Sections.DISK)
-                || hasOwnDisks()
+        return DiskSections.NAMES.contains(name)
+                || needsRoot()
                 || name.equals(Sections.COLD_DISK)
                 || name.equals(Sections.VERIFY)
                 || name.equals(Sections.SCRUB)
                 || store() != ClusterPlan.Store.NONE;
     }
 
-    /** Without the first, Kafka never looks at {@code flush.ms}. Without the second, it would flush every topic. */
     Map<String, Object> nodeSettings() {
-        return name.equals(Sections.DISK)
-                ? Map.of("log.flush.scheduler.interval.ms", 200, "log.flush.interval.ms", Long.MAX_VALUE)
-                : Map.of();
+        return switch (name) {
+            // Without the first, Kafka never looks at flush.ms. Without the second, it would flush every topic.
+            case DiskSections.ONE_REPLICA, DiskSections.THREE_REPLICAS ->
+                Map.of("log.flush.scheduler.interval.ms", 200, "log.flush.interval.ms", Long.MAX_VALUE);
+            case DiskSections.OVERLOAD -> Map.of("log.retention.check.interval.ms", 1_000);
+            default -> Map.of();
+        };
     }
 
-    /** Whether each node has a file system of its own, which needs root. */
-    boolean hasOwnDisks() {
-        return name.equals(Sections.HUNG_DISK);
+    ClusterPlan.Disks disks() {
+        return switch (name) {
+            case Sections.HUNG_DISK, DiskSections.QUIET -> ClusterPlan.Disks.OWN;
+            case DiskSections.SLOW -> ClusterPlan.Disks.ONE_SLOW;
+            default -> ClusterPlan.Disks.SHARED;
+        };
+    }
+
+    /** Whether it mounts file systems. */
+    boolean needsRoot() {
+        return disks() != ClusterPlan.Disks.SHARED;
     }
 
     boolean hasNoBaseline() {
-        return List.of(LargeSections.CAPACITY, Sections.VERIFY, TieringSection.S3)
+        return List.of(LargeSections.CAPACITY, Sections.VERIFY, TieringSection.S3, DiskSections.OVERLOAD)
                 .contains(name);
     }
 

@@ -108,7 +108,7 @@ record SectionRunner(Workspace workspace, Product baseline, Product highwater, i
                         section.store(),
                         port,
                         section.nodeSettings(),
-                        section.hasOwnDisks()));
+                        section.disks()));
     }
 
     private static void verify(MeasuredCluster cluster, Scenario scenario, MeasuredLoad load) throws IOException {

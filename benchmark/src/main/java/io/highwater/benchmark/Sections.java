@@ -13,17 +13,16 @@ import io.highwater.benchmark.load.GrowingPartitions;
 import io.highwater.benchmark.load.GrowingProducerIds;
 import io.highwater.benchmark.load.GrowingSegments;
 import io.highwater.benchmark.load.GrowthLoad;
+import io.highwater.benchmark.load.PipelineLoad;
 import io.highwater.benchmark.load.ProduceLoad;
 import io.highwater.benchmark.load.ScrubLoad;
 import io.highwater.benchmark.load.ShareConsumeLoad;
 import io.highwater.benchmark.load.StartLoad;
-import io.highwater.benchmark.load.SustainedLoad;
 import io.highwater.benchmark.load.TransactionLoad;
 import io.highwater.benchmark.load.VerifyLoad;
 import io.highwater.benchmark.measure.Alternation;
 import io.highwater.benchmark.report.FigureRow;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -34,7 +33,6 @@ import java.util.stream.Stream;
  */
 record Sections(double length, double size) {
     static final String COLD_DISK = "cold-disk";
-    static final String DISK = "disk";
     static final String HUNG_DISK = "hung-disk";
     static final String VERIFY = "verify";
     static final String SCRUB = "scrub";
@@ -42,7 +40,8 @@ record Sections(double length, double size) {
     private static final int GROWTH_TURNS = 10;
 
     List<Section> all() {
-        return Stream.concat(usual().stream(), new LargeSections(size).all().stream())
+        return Stream.of(usual(), new DiskSections(length, size).all(), new LargeSections(size).all())
+                .flatMap(List::stream)
                 .toList();
     }
 
@@ -50,21 +49,25 @@ record Sections(double length, double size) {
         return List.of(
                 new Section("one-node", 1, false, false, oneNode()),
                 new Section("tls", 1, true, false, List.of(produce(28, 12), consume())),
-                new Section("replicas", 3, false, false, List.of(produce(50, 15), latency(1000, 15))),
+                new Section(
+                        "replicas",
+                        3,
+                        false,
+                        false,
+                        List.of(
+                                produce(50, 15),
+                                new Scenario(
+                                        "pipeline",
+                                        "64 KiB batches, with a consumer",
+                                        timed(15, 15),
+                                        PipelineLoad::new),
+                                latency(1000, 15))),
                 new Section(
                         "share-groups",
                         1,
                         false,
                         false,
                         List.of(new Scenario("consume", "accept 100 bytes", timed(40, 20), ShareConsumeLoad::new))),
-                new Section(
-                        DISK,
-                        1,
-                        false,
-                        false,
-                        List.of(
-                                sustained("sustained", "100,000 records/s", 180, Map.of()),
-                                sustained("flushed", "flush.ms=200", 45, Map.of("flush.ms", "200")))),
                 new Section(
                         COLD_DISK,
                         1,
@@ -145,14 +148,6 @@ record Sections(double length, double size) {
     private Scenario produce(int warmUpSeconds, int seconds) {
         return new Scenario(
                 "produce", "produce", timed(warmUpSeconds, seconds), cluster -> new ProduceLoad(cluster, 1024));
-    }
-
-    private Scenario sustained(String name, String title, int seconds, Map<String, String> topicSettings) {
-        return new Scenario(
-                name,
-                title,
-                new Alternation(0, 0, 1, 0),
-                cluster -> new SustainedLoad(cluster, 100_000, seconds * length, topicSettings));
     }
 
     private Scenario consume() {

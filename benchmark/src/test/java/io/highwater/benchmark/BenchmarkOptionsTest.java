@@ -20,9 +20,11 @@ class BenchmarkOptionsTest {
         List<String> names = options.sections().stream().map(Section::name).toList();
 
         assertThat(options.whyPrintOnly()).isNull();
-        assertThat(Files.readString(Path.of("../bin/benchmark")))
-                .contains("Sections: " + String.join(", ", names) + ".");
-        new PerformancePage(Path.of("..")).checkMarkers(names);
+        List<String> all = options.factors().all().stream().map(Section::name).toList();
+        assertThat(all).filteredOn(name -> !names.contains(name)).containsExactly("overload");
+        assertThat(Files.readString(Path.of("../bin/benchmark")).replace("\n#", ""))
+                .contains("Sections: " + String.join(", ", all) + ".");
+        new PerformancePage(Path.of("..")).checkMarkers(all);
     }
 
     @Test

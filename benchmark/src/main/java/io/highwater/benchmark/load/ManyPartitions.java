@@ -27,6 +27,14 @@ final class ManyPartitions {
         writers.forEach(CountingWriter::flush);
     }
 
+    /** One topic after the other, evenly over so much time. */
+    void writeToEachWithin(long ms) throws InterruptedException {
+        for (CountingWriter writer : writers) {
+            writer.connect();
+            Thread.sleep(ms / writers.size());
+        }
+    }
+
     void verify() throws Exception {
         for (CountingWriter writer : writers) {
             writer.verify();

@@ -15,9 +15,12 @@ import org.apache.kafka.common.config.ConfigResource;
  */
 public final class SustainedLoad implements MeasuredLoad {
     private static final int PARTITIONS = 12;
-    private static final long WARM_UP_MS = 20_000;
+    private static final long WARM_UP_MS_PER_NODE = 20_000;
+    private static final long FLOOR_MS = 10_000;
     private static final long ASK_EVERY_NANOS = 10_000_000;
-    private static final Map<String, Object> PRODUCER =
+
+    /** The producer's settings. */
+    static final Map<String, Object> LARGE_BATCHES =
             Map.of("batch.size", 64 << 10, "linger.ms", 5, "buffer.memory", 256L << 20);
 
     private final MeasuredCluster cluster;
@@ -36,19 +39,31 @@ public final class SustainedLoad implements MeasuredLoad {
     public Turn turn() throws Exception {
         var writer = new CountingWriter(
                 cluster.createTopic(PARTITIONS, topicSettings),
-                List.of(cluster.clients().producer(PRODUCER)),
+                List.of(cluster.clients().producer(LARGE_BATCHES)),
                 CountingWriter.KIB);
         writer.connect();
-        var unused = run(writer, WARM_UP_MS);
+        var unused = run(writer, isFirst() ? WARM_UP_MS_PER_NODE * cluster.size() : WARM_UP_MS_PER_NODE / 2);
         Turn turn = run(writer, (long) (seconds * 1000));
         writer.verify();
         cluster.clear();
-        return turn;
+        if (!isFirst()) {
+            return turn;
+        }
+        long bytesPerSecond = (long) perSecond * CountingWriter.KIB * cluster.size();
+        return turn.percentile(
+                "p99 of plain writes, ms",
+                PlainWrites.floor(cluster.scratch().resolve("floor"), bytesPerSecond, FLOOR_MS),
+                99);
     }
 
     /** Each turn has counted its records. */
     @Override
     public void verify() {}
+
+    /** The run with default settings comes first, and warms the brokers up for the other. */
+    private boolean isFirst() {
+        return topicSettings.isEmpty();
+    }
 
     private Turn run(CountingWriter writer, long ms) throws Exception {
         Stopwatch watch = cluster.stopwatch();
@@ -60,7 +75,8 @@ public final class SustainedLoad implements MeasuredLoad {
                     .percentile("p99, ms", latencies, 99)
                     .percentile("max, ms", latencies, 100)
                     .percentile("bystander max, ms", bystander, 100)
-                    .quotient("CPU, cores", cost.brokerCpu(), cost.seconds());
+                    .quotient("CPU, cores", cost.brokerCpu(), cost.seconds())
+                    .value("memory, MiB", cluster.memoryMiB());
         }
     }
 

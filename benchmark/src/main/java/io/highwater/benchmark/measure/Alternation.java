@@ -6,9 +6,17 @@ import java.util.concurrent.Callable;
 
 /**
  * Lets two clusters take turns: first to warm up, then to be measured. A round is one turn of each. A phase ends when
- * it has had both its rounds and its seconds.
+ * it has had both its rounds and its seconds. A warm-up that has seconds goes on until the JIT compilers rest.
  */
 public record Alternation(int warmUpRounds, double warmUpSeconds, int rounds, double seconds) {
+    /** Brokers are warm when their compilers took less in the last rounds. Half of what marks a figure, for a margin. */
+    private static final double WARM_JIT_CORES = 0.05;
+
+    private static final int WARM_ROUNDS = 8;
+
+    /** A warm-up takes at most so many times its seconds. */
+    private static final int MAX_WARM_UP_FACTOR = 8;
+
     public record Rounds(List<Turn> baseline, List<Turn> highwater) {}
 
     public interface RoundListener {
@@ -39,16 +47,23 @@ public record Alternation(int warmUpRounds, double warmUpSeconds, int rounds, do
             double elapsed = (System.nanoTime() - startNanos) / 1e9;
             double done = Math.min(
                     share(round, warmUp ? warmUpRounds : rounds), share(elapsed, warmUp ? warmUpSeconds : seconds));
-            if (done >= 1) {
+            boolean isCold = warmUp
+                    && elapsed < MAX_WARM_UP_FACTOR * warmUpSeconds
+                    && result.stream().anyMatch(Alternation::isCold);
+            if (done >= 1 && !isCold) {
                 return result;
             }
-            listener.onRound(warmUp ? "warming up" : "measuring", (int) (done * 100));
+            listener.onRound(warmUp ? "warming up" : "measuring", (int) Math.min(99, done * 100));
             // The order changes, so that a machine that gets steadily faster or slower favours neither.
             for (int turn = 0; turn < clusters.size(); turn++) {
                 int next = (round + turn) % clusters.size();
                 result.get(next).add(clusters.get(next).call());
             }
         }
+    }
+
+    private static boolean isCold(List<Turn> turns) {
+        return Turn.jitCores(turns.subList(Math.max(0, turns.size() - WARM_ROUNDS), turns.size())) > WARM_JIT_CORES;
     }
 
     private static double share(double part, double whole) {

@@ -15,8 +15,16 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
 /** The ports and settings of a cluster whose nodes are broker and controller. Both products get the same. */
-public record ClusterPlan(
-        int nodes, boolean tls, Store store, int firstPort, Map<String, Object> more, boolean ownDisks) {
+public record ClusterPlan(int nodes, boolean tls, Store store, int firstPort, Map<String, Object> more, Disks disks) {
+    /** Where the nodes' logs are. */
+    public enum Disks {
+        SHARED,
+        /** Each has a {@link LoopDisk}. */
+        OWN,
+        /** Only the last one has, and it can be slowed down. */
+        ONE_SLOW
+    }
+
     /** Where tiered segments go. */
     public enum Store {
         NONE,

@@ -6,8 +6,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -25,7 +27,7 @@ public final class MeasuredCluster implements AutoCloseable {
     private final OpenClients clients;
     private final S3Server s3;
     private final List<MeasuredNode> nodes = new ArrayList<>();
-    private final List<LoopDisk> disks = new ArrayList<>();
+    private final Map<Integer, LoopDisk> disks = new HashMap<>();
     private final List<String> topics = new ArrayList<>();
     private int topicsCreated;
 
@@ -53,8 +55,9 @@ public final class MeasuredCluster implements AutoCloseable {
         for (int id = 1; id <= plan.nodes(); id++) {
             Path log = workspace.log(label + "-" + name().replace(' ', '-') + "-node-" + id);
             Path data = directory.resolve("node-" + id);
-            if (plan.ownDisks()) {
-                disks.add(LoopDisk.mount(workspace, data));
+            boolean canBeSlow = plan.disks() == ClusterPlan.Disks.ONE_SLOW && id == size();
+            if (canBeSlow || plan.disks() == ClusterPlan.Disks.OWN) {
+                disks.put(id, LoopDisk.mount(workspace, data, canBeSlow));
                 data = data.resolve("data");
             }
             MeasuredNode node = new MeasuredNode(workspace, product, data, log, plan.port(id));
@@ -109,7 +112,7 @@ public final class MeasuredCluster implements AutoCloseable {
     }
 
     public LoopDisk diskOf(MeasuredNode node) {
-        return disks.get(nodes.indexOf(node));
+        return Objects.requireNonNull(disks.get(nodes.indexOf(node) + 1), "the node has no disk of its own");
     }
 
     public String name() {
@@ -123,6 +126,11 @@ public final class MeasuredCluster implements AutoCloseable {
     /** Ids begin at 1. */
     public MeasuredNode node(int id) {
         return nodes.get(id - 1);
+    }
+
+    /** For other files, on the file system of the nodes. */
+    public Path scratch() throws IOException {
+        return Files.createDirectories(directory.resolve("scratch"));
     }
 
     /** The directory of tiered segments, which all nodes share. */
@@ -158,7 +166,7 @@ public final class MeasuredCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        disks.forEach(LoopDisk::release);
+        disks.values().forEach(LoopDisk::release);
         nodes.forEach(MeasuredNode::kill);
         s3.kill();
         Thread.interrupted(); // set by a crash; clients cannot close with it

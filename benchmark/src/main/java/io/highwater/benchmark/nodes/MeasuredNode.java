@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -100,6 +101,13 @@ public final class MeasuredNode {
     /** Runs a command, with its output in this node's log. Fails unless it exits with 0. */
     public void run(List<String> command) throws Exception {
         workspace.run(command, log);
+    }
+
+    /** How many lines of its log contain a match. */
+    public long countLogged(Pattern pattern) throws IOException {
+        try (Stream<String> lines = Files.lines(log)) {
+            return lines.filter(pattern.asPredicate()).count();
+        }
     }
 
     public String launcher() {

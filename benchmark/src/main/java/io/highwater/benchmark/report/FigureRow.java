@@ -39,7 +39,7 @@ public record FigureRow(String scenario, String figure, String baseline, String 
 
     /** At least three significant digits. */
     public static String number(double value) {
-        return String.format(Locale.ROOT, value >= 100 ? "%,.0f" : "%.3g", value);
+        return String.format(Locale.ROOT, value >= 100 || value == 0 ? "%,.0f" : "%.3g", value);
     }
 
     static double value(String cell) {

@@ -1,0 +1,85 @@
+package io.highwater.benchmark.load;
+
+import io.highwater.benchmark.measure.Turn;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Random;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.HdrHistogram.Histogram;
+
+/** Writes files without a broker. */
+final class PlainWrites {
+    private static final int BATCH_BYTES = 64 << 10;
+    private static final long SYNC_EVERY_MS = 200;
+    private static final int FLOOD_BLOCK_BYTES = 1 << 20;
+    private static final int FLOOD_BLOCKS = 256;
+
+    private PlainWrites() {}
+
+    /** The latencies of appending at a fixed rate to a file that another thread syncs: the best that this machine can do. */
+    static Histogram floor(Path path, long bytesPerSecond, long ms) throws Exception {
+        Histogram micros = Turn.latencies();
+        ByteBuffer batch = random(BATCH_BYTES);
+        ScheduledExecutorService syncs = Executors.newSingleThreadScheduledExecutor();
+        try (FileChannel file = open(path)) {
+            Future<?> syncing = syncs.scheduleWithFixedDelay(() -> sync(file), 0, SYNC_EVERY_MS, TimeUnit.MILLISECONDS);
+            long startNanos = System.nanoTime();
+            for (long dueNanos = 0;
+                    dueNanos < ms * 1_000_000;
+                    dueNanos += BATCH_BYTES * 1_000_000_000L / bytesPerSecond) {
+                LockSupport.parkNanos(startNanos + dueNanos - System.nanoTime());
+                file.write(batch.clear());
+                micros.recordValue(Math.max(0, System.nanoTime() - startNanos - dueNanos) / 1000);
+            }
+            if (!syncing.cancel(false)) {
+                syncing.get(); // it has failed
+            }
+            return micros;
+        } finally {
+            syncs.shutdown();
+        }
+    }
+
+    /** Overwrites and syncs a file as fast as the disk allows, while that is wanted. Returns the bytes. */
+    static long flood(Path path, BooleanSupplier goesOn) throws IOException {
+        ByteBuffer block = random(FLOOD_BLOCK_BYTES);
+        long bytes = 0;
+        try (FileChannel file = open(path)) {
+            while (goesOn.getAsBoolean()) {
+                for (long i = 0; i < FLOOD_BLOCKS; i++) {
+                    bytes += file.write(block.clear(), i * FLOOD_BLOCK_BYTES);
+                }
+                sync(file);
+            }
+        }
+        return bytes;
+    }
+
+    private static void sync(FileChannel file) {
+        try {
+            file.force(false);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static ByteBuffer random(int bytes) {
+        byte[] data = new byte[bytes];
+        new Random(0).nextBytes(data);
+        return ByteBuffer.allocateDirect(bytes).put(data);
+    }
+
+    private static FileChannel open(Path path) throws IOException {
+        return FileChannel.open(
+                path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
+    }
+}

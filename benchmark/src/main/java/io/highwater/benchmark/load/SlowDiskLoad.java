@@ -1,0 +1,58 @@
+package io.highwater.benchmark.load;
+
+import io.highwater.benchmark.measure.Stopwatch;
+import io.highwater.benchmark.measure.Turn;
+import io.highwater.benchmark.nodes.LoopDisk;
+import io.highwater.benchmark.nodes.MeasuredCluster;
+import java.util.List;
+import java.util.Map;
+import org.HdrHistogram.Histogram;
+
+/** Three nodes get 5,000 records/s. Then the disk of the last one becomes slow. Has one turn, which ends the nodes. */
+public final class SlowDiskLoad implements MeasuredLoad {
+    private static final int PER_SECOND = 5_000;
+    private static final long WARM_UP_MS = 60_000;
+    private static final long PHASE_MS = 30_000;
+
+    private final MeasuredCluster cluster;
+
+    public SlowDiskLoad(MeasuredCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    @Override
+    public Turn turn() throws Exception {
+        var writer = new CountingWriter(
+                cluster.createTopic(12, Map.of()), List.of(cluster.clients().producer(Map.of())), CountingWriter.KIB);
+        writer.connect();
+        var unused = write(writer, WARM_UP_MS);
+        Stopwatch watch = cluster.stopwatch();
+        Histogram healthy = write(writer, PHASE_MS);
+        Stopwatch.Cost cost = watch.stop();
+        LoopDisk disk = cluster.diskOf(cluster.node(cluster.size()));
+        disk.slowDown();
+        Histogram first = write(writer, PHASE_MS);
+        Histogram later = write(writer, PHASE_MS);
+        disk.speedUp();
+        writer.verify();
+        cluster.clients().closeAll();
+        for (int id = 1; id <= cluster.size(); id++) {
+            cluster.node(id).kill(); // catching up would disturb the other cluster
+        }
+        return Turn.warm(cost)
+                .percentile("p99 before, ms", healthy, 99)
+                .percentile("max of the first 30 s, ms", first, 100)
+                .percentile("p99 of the next 30 s, ms", later, 99);
+    }
+
+    /** The turn has counted its records. */
+    @Override
+    public void verify() {}
+
+    private static Histogram write(CountingWriter writer, long ms) throws Exception {
+        try (PacedWrites writes = new PacedWrites(writer, PER_SECOND)) {
+            Thread.sleep(ms);
+            return writes.finish();
+        }
+    }
+}
