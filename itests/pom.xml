@@ -18,6 +18,7 @@
     <!-- How often KilledBrokerIT kills a broker under load. -->
     <highwater.kills>3</highwater.kills>
     <!-- SoakIT: number of faults, seconds between them, records per second. -->
+    <highwater.soak.disks>false</highwater.soak.disks>
     <highwater.soak.faults>4</highwater.soak.faults>
     <highwater.soak.period>6</highwater.soak.period>
     <highwater.soak.rate>1000</highwater.soak.rate>
@@ -118,6 +119,7 @@
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <highwater.kills>${highwater.kills}</highwater.kills>
+            <highwater.soak.disks>${highwater.soak.disks}</highwater.soak.disks>
             <highwater.soak.faults>${highwater.soak.faults}</highwater.soak.faults>
             <highwater.soak.period>${highwater.soak.period}</highwater.soak.period>
             <highwater.soak.rate>${highwater.soak.rate}</highwater.soak.rate>
@@ -219,6 +221,7 @@
         <surefire.timeout>0</surefire.timeout>
         <test.skipped.tag />
         <highwater.kills>50</highwater.kills>
+        <highwater.soak.disks>true</highwater.soak.disks>
         <highwater.soak.faults>90</highwater.soak.faults>
         <highwater.soak.period>20</highwater.soak.period>
         <highwater.soak.rate>5000</highwater.soak.rate>

@@ -2,13 +2,15 @@ package io.highwater.replication;
 
 import io.highwater.replication.DiskHealth.State;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a broker with a stalled disk gives up all its work, and when it takes it back. It gives up nothing
- * unless each of its partitions keeps enough in-sync replicas on brokers that say that their disks are well. For one thread.
+ * Decides what a broker with a stalled disk gives up, and when it takes it back. It gives up a replica only if the partition
+ * keeps enough in-sync replicas on brokers that say that their disks are well. If all do, the whole broker leaves. For one thread.
  */
 public final class DiskHandover {
     /** Another broker must have been well for so long: disks that stall together do not recover at the same moment. */
@@ -22,6 +24,9 @@ public final class DiskHandover {
     /** After so long without a hand-over, the next one counts as the first. */
     public static final long FORGET_MS = 600_000;
 
+    /** Single replicas go only after this: the answer that lets the whole broker go may be on its way. */
+    private static final long SINGLE_AFTER_MS = 500;
+
     /** An older answer of another broker says nothing. */
     private static final long ANSWER_HOLDS_MS = 750;
 
@@ -30,8 +35,9 @@ public final class DiskHandover {
      *
      * @param othersInSync the other brokers in its ISR
      * @param minInSync at least 1, and at most the number of its replicas
+     * @param canGoAlone whether the controller can take this replica out while the broker stays
      */
-    public record Copy(String partition, List<Integer> othersInSync, int minInSync) {}
+    public record Copy(String partition, List<Integer> othersInSync, int minInSync, boolean canGoAlone) {}
 
     /** All of the broker, by its latest metadata. */
     public interface Copies {
@@ -42,16 +48,29 @@ public final class DiskHandover {
 
     private final Map<Integer, WellTime> wellPeers = new HashMap<>();
     private boolean hasHandedOver;
+    private Set<String> givenUp = Set.of();
     private @Nullable String neededBy;
+    private long notStalledAtMs;
     private long stalledAtMs;
     private long returnAfterMs;
     private long returnedAtMs;
 
+    /** Whether the whole broker is away. */
     public boolean hasHandedOver() {
         return hasHandedOver;
     }
 
-    /** The partition for which the broker stays although a disk is stalled; null if there is none. */
+    /** The partitions whose replicas are away while the broker stays. */
+    public Set<String> givenUp() {
+        return givenUp;
+    }
+
+    /** Whether anything is given up. */
+    public boolean isAway() {
+        return hasHandedOver || !givenUp.isEmpty();
+    }
+
+    /** A partition for which the broker stays although a disk is stalled; null if there is none. */
     public @Nullable String neededBy() {
         return neededBy;
     }
@@ -79,24 +98,44 @@ public final class DiskHandover {
     public void onTick(State worst, Copies copies, long nowMs) {
         if (worst.isStalled()) {
             stalledAtMs = nowMs;
+        } else {
+            notStalledAtMs = nowMs;
         }
         neededBy = null;
-        if (hasHandedOver) {
+        boolean wasAway = isAway();
+        if (worst == State.WELL && nowMs - stalledAtMs >= returnAfterMs) {
+            hasHandedOver = false;
+            givenUp = Set.of();
+        } else if (hasHandedOver) {
             // A slow replica is better than none; a hung one is not.
-            boolean isNeeded = worst != State.HANGS && lacking(copies.get(), false, nowMs) != null;
-            if (isNeeded || (worst == State.WELL && nowMs - stalledAtMs >= returnAfterMs)) {
-                hasHandedOver = false;
-                returnedAtMs = nowMs;
-            }
-        } else if (worst.isStalled()) {
-            List<Copy> all = copies.get();
-            neededBy = lacking(all, true, nowMs);
-            if (neededBy == null && !all.isEmpty()) {
-                boolean flaps = returnAfterMs > 0 && nowMs - returnedAtMs < FORGET_MS;
-                returnAfterMs = flaps ? Math.min(2 * returnAfterMs, MAX_RETURN_MS) : FIRST_RETURN_MS;
-                hasHandedOver = true;
+            hasHandedOver = worst == State.HANGS || lacking(copies.get(), false, nowMs) == null;
+        } else if (wasAway || worst.isStalled()) {
+            giveUp(worst, copies.get(), nowMs);
+        }
+        if (wasAway && !isAway()) {
+            returnedAtMs = nowMs;
+        } else if (!wasAway && isAway()) {
+            boolean flaps = returnAfterMs > 0 && nowMs - returnedAtMs < FORGET_MS;
+            returnAfterMs = flaps ? Math.min(2 * returnAfterMs, MAX_RETURN_MS) : FIRST_RETURN_MS;
+        }
+    }
+
+    private void giveUp(State worst, List<Copy> copies, long nowMs) {
+        neededBy = worst.isStalled() ? lacking(copies, true, nowMs) : null;
+        if (givenUp.isEmpty() && neededBy == null) {
+            hasHandedOver = !copies.isEmpty();
+            return;
+        }
+        boolean mayAdd = nowMs - notStalledAtMs > SINGLE_AFTER_MS;
+        Set<String> next = new HashSet<>();
+        for (Copy copy : copies) {
+            boolean isAway = givenUp.contains(copy.partition());
+            boolean canGo = (isAway || mayAdd) && copy.canGoAlone() && hasEnough(copy, !isAway, nowMs);
+            if (canGo || (isAway && worst == State.HANGS)) {
+                next.add(copy.partition());
             }
         }
+        givenUp = next;
     }
 
     private boolean isWell(int brokerId, long nowMs) {
@@ -106,14 +145,18 @@ public final class DiskHandover {
 
     private @Nullable String lacking(List<Copy> copies, boolean onlyWell, long nowMs) {
         for (Copy copy : copies) {
-            int others = 0;
-            for (int id : copy.othersInSync()) {
-                others += !onlyWell || isWell(id, nowMs) ? 1 : 0;
-            }
-            if (others < copy.minInSync()) {
+            if (!hasEnough(copy, onlyWell, nowMs)) {
                 return copy.partition();
             }
         }
         return null;
+    }
+
+    private boolean hasEnough(Copy copy, boolean onlyWell, long nowMs) {
+        int others = 0;
+        for (int id : copy.othersInSync()) {
+            others += !onlyWell || isWell(id, nowMs) ? 1 : 0;
+        }
+        return others >= copy.minInSync();
     }
 }

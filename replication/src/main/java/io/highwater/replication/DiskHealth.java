@@ -11,7 +11,7 @@ public final class DiskHealth {
     /** A probe that took longer is slow. */
     public static final long SLOW_MS = 100;
 
-    /** A disk crawls if it had only slow probes for so long. */
+    /** A disk crawls if it had slow probes for so long. Time with fast ones takes back three times as much. */
     public static final long CRAWLING_MS = 10_000;
 
     /** A longer time between two ticks is a pause of the process or the machine, which says nothing of the disk. */
@@ -19,7 +19,7 @@ public final class DiskHealth {
 
     private static final long DOUBTFUL_WAIT_MS = 300;
     private static final int DOUBTFUL_PROBES = 2;
-    private static final int CRAWLING_PROBES = 5;
+    private static final int WEIGHT_OF_FAST_TIME = 3;
     private static final long BUSY_BYTES = 4 << 20;
     private static final long BUSY_WINDOW_MS = 500;
 
@@ -70,19 +70,22 @@ public final class DiskHealth {
     public void onTick(long elapsedMs, boolean isProbing, long movedBytes) {
         long ms = Math.min(elapsedMs, MAX_TICK_MS);
         waitedMs += isProbing ? ms : 0;
-        slowForMs += slowProbes > 0 ? ms : 0;
+        slowForMs = slowProbes > 0
+                ? Math.min(CRAWLING_MS, slowForMs + ms)
+                : Math.max(0, slowForMs - WEIGHT_OF_FAST_TIME * ms);
         windowMs += ms;
         windowBytes += movedBytes;
         if (windowMs >= BUSY_WINDOW_MS) {
             if (windowBytes >= BUSY_BYTES) {
                 onWorking();
+                slowForMs = 0;
             }
             windowMs = 0;
             windowBytes = 0;
         }
         if (waitedMs >= HUNG_MS) {
             state = State.HANGS;
-        } else if (slowProbes >= CRAWLING_PROBES && slowForMs >= CRAWLING_MS) {
+        } else if (slowForMs >= CRAWLING_MS) {
             state = State.CRAWLS;
         } else if (state == State.WELL && (waitedMs >= DOUBTFUL_WAIT_MS || slowProbes >= DOUBTFUL_PROBES)) {
             state = State.DOUBTFUL;
@@ -92,7 +95,6 @@ public final class DiskHealth {
     private void onWorking() {
         state = State.WELL;
         waitedMs = 0;
-        slowForMs = 0;
         slowProbes = 0;
     }
 }

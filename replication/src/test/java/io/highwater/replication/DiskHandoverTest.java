@@ -4,11 +4,14 @@ import static io.highwater.replication.StalledDisks.FAST_MS;
 import static io.highwater.replication.StalledDisks.HUNG;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.replication.DiskHandover.Copy;
 import io.highwater.replication.StalledDisks.Node;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class DiskHandoverTest {
     private static final long SLOW_MS = 200;
@@ -77,6 +80,83 @@ class DiskHandoverTest {
     }
 
     @Test
+    void aFastSyncNowAndThenDoesNotHideThatADiskCrawls() {
+        for (int i = 0; i < 6; i++) {
+            first.syncMs = SLOW_MS;
+            cluster.run(4_500);
+            first.syncMs = FAST_MS;
+            cluster.run(500);
+        }
+
+        assertThat(first.leftAtMs).hasSize(1);
+        assertThat(first.returnedAtMs).isEmpty();
+    }
+
+    /** Beside a partition with one replica: each set of other replicas, minimum, and set of well brokers. */
+    @ParameterizedTest
+    @EnumSource(names = {"HANGS", "CRAWLS"})
+    void aBrokerThatIsNeededGivesUpExactlyTheReplicasThatAreNot(DiskHealth.State stalled) {
+        List<List<Integer>> sets = List.of(List.of(), List.of(1), List.of(2), List.of(1, 2));
+        List<Copy> copies = new ArrayList<>();
+        for (List<Integer> others : sets) {
+            for (int minInSync = 1; minInSync <= 3; minInSync++) {
+                copies.add(new Copy(others + " " + minInSync, others, minInSync, true));
+                copies.add(new Copy(others + " " + minInSync + " old", others, minInSync, false));
+            }
+        }
+        for (List<Integer> well : sets) {
+            DiskHandover handover = new DiskHandover();
+
+            long nowMs = tick(handover, stalled, copies, well, 0, 2_000);
+
+            assertThat(handover.hasHandedOver()).isFalse();
+            assertThat(handover.givenUp())
+                    .containsExactlyInAnyOrderElementsOf(copies.stream()
+                            .filter(copy -> copy.canGoAlone()
+                                    && copy.othersInSync().stream()
+                                                    .filter(well::contains)
+                                                    .count()
+                                            >= copy.minInSync())
+                            .map(Copy::partition)
+                            .toList());
+            nowMs = tick(handover, DiskHealth.State.WELL, copies, well, nowMs, 4_000);
+            assertThat(handover.isAway()).isEqualTo(!well.isEmpty());
+            tick(handover, DiskHealth.State.WELL, copies, well, nowMs, 1_100);
+            assertThat(handover.isAway()).isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"HANGS", "CRAWLS"})
+    void aSingleReplicaReturnsWhenItIsNeededUnlessItsDiskHangs(DiskHealth.State stalled) {
+        DiskHandover handover = new DiskHandover();
+        Copy alone = new Copy("alone", List.of(), 1, true);
+        long nowMs = tick(
+                handover, stalled, List.of(alone, new Copy("orders", List.of(1, 2), 2, true)), List.of(1, 2), 0, 2_000);
+        assertThat(handover.givenUp()).containsExactly("orders");
+
+        tick(handover, stalled, List.of(alone, new Copy("orders", List.of(1), 2, true)), List.of(1), nowMs, 100);
+
+        assertThat(handover.isAway()).isEqualTo(stalled == DiskHealth.State.HANGS);
+    }
+
+    private static long tick(
+            DiskHandover handover,
+            DiskHealth.State state,
+            List<Copy> copies,
+            List<Integer> well,
+            long fromMs,
+            long ms) {
+        for (long nowMs = fromMs; nowMs < fromMs + ms; nowMs += StalledDisks.TICK_MS) {
+            for (int id : well) {
+                handover.onPeer(id, true, nowMs);
+            }
+            handover.onTick(state, () -> copies, nowMs);
+        }
+        return fromMs + ms;
+    }
+
+    @Test
     void aFlappingDiskReturnsLaterEachTime() {
         List<Long> awaySeconds = new ArrayList<>();
         for (int i = 0; i < 9; i++) {
@@ -119,7 +199,7 @@ class DiskHandoverTest {
     void aCrawlingBrokerReturnsWhenAPartitionNeedsItButAHungOneDoesNot() {
         first.syncMs = SLOW_MS;
         cluster.run(12_000);
-        var needy = List.of(new DiskHandover.Copy("orders-0", List.of(1), 2));
+        var needy = List.of(new Copy("orders-0", List.of(1), 2, true));
 
         first.handover.onTick(DiskHealth.State.HANGS, () -> needy, cluster.nowMs);
         assertThat(first.handover.hasHandedOver()).isTrue();

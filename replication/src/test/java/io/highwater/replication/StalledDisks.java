@@ -52,7 +52,7 @@ final class StalledDisks {
         private List<Copy> copies() {
             List<Integer> others =
                     inSync().stream().filter(other -> other != id).toList();
-            return id < replicas ? List.of(new Copy("orders-0", others, minInSync)) : List.of();
+            return id < replicas ? List.of(new Copy("orders-0", others, minInSync, true)) : List.of();
         }
     }
 

@@ -11,6 +11,7 @@ import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.config.PluginSettings;
 import io.highwater.broker.disk.FatalErrors;
+import io.highwater.broker.diskwatch.ControllerDiskWatch;
 import io.highwater.broker.fencing.EarlyFencing;
 import io.highwater.broker.fencing.FencingSettings;
 import io.highwater.broker.metrics.ClusterMetrics;
@@ -302,8 +303,7 @@ public final class Broker {
             if (config.isBroker()) {
                 startBroker(node, status, directories, held);
             } else {
-                var unused = controlPlane.listen(new DynamicConfigListener(node.live()));
-                readiness.setNotReadyWhile(controlPlane::whyBehind);
+                startOnlyController(node);
             }
             readiness.setReady();
             String otlpUrl = config.getString("highwater.metrics.otlp.url");
@@ -376,6 +376,17 @@ public final class Broker {
                 testHooks);
         failedReporters = PluginAssembly.start(node, controlPlane, steps)::failures;
         return node;
+    }
+
+    private void startOnlyController(NodeParts node) {
+        var unused = node.controlPlane().listen(new DynamicConfigListener(node.live()));
+        ControllerDiskWatch diskWatch = new ControllerDiskWatch(config.metadataLogDir());
+        steps.done("the watch of the disk", diskWatch::close);
+        node.metrics().disk().watchDisks(() -> List.of(diskWatch.disk()));
+        readiness.setNotReadyWhile(() -> {
+            String disk = diskWatch.whyNotReady();
+            return disk == null ? node.controlPlane().whyBehind() : disk;
+        });
     }
 
     private void startBroker(NodeParts node, StatusAssembly status, List<LogDirectory> directories, ReservedPorts held)

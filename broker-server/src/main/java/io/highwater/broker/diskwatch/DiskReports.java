@@ -1,12 +1,9 @@
 package io.highwater.broker.diskwatch;
 
 import io.highwater.broker.disk.DirectoryDisk;
-import io.highwater.broker.observe.journal.Journal;
 import io.highwater.broker.observe.journal.JournalEntry;
-import io.highwater.broker.replicas.Partitions;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -20,8 +17,7 @@ final class DiskReports {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
     private static final int MAX_WAITING_LINES = 100;
 
-    private final Partitions partitions;
-    private final Journal journal;
+    private final Events events;
     private final Map<Path, String> troubles = new HashMap<>();
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
             0,
@@ -36,9 +32,13 @@ final class DiskReports {
             },
             new ThreadPoolExecutor.DiscardOldestPolicy());
 
-    DiskReports(Partitions partitions, Journal journal) {
-        this.partitions = partitions;
-        this.journal = journal;
+    /** Also gets each change of a disk. Must not wait. */
+    interface Events {
+        void add(DirectoryDisk disk, JournalEntry.Kind kind, String text);
+    }
+
+    DiskReports(Events events) {
+        this.events = events;
     }
 
     /** Reports the disk if it has begun or ceased to hang or crawl. */
@@ -49,14 +49,7 @@ final class DiskReports {
             return;
         }
         String text = now == null ? "the disk of log directory " + disk.path() + " works again" : now;
-        // Each event belongs to a replica. One for each replica would push all others out of the journal.
-        partitions.byDirectory().getOrDefault(disk.path(), List.of()).stream()
-                .findFirst()
-                .ifPresent(replica -> journal.add(
-                        now == null ? JournalEntry.Kind.DISK_RECOVERED : JournalEntry.Kind.DISK_STALLED,
-                        replica.topicPartition(),
-                        replica.role().leaderEpoch(),
-                        text));
+        events.add(disk, now == null ? JournalEntry.Kind.DISK_RECOVERED : JournalEntry.Kind.DISK_STALLED, text);
         warn(text);
     }
 

@@ -4,36 +4,34 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.observe.journal.Journal;
-import io.highwater.broker.partition.Partition;
+import io.highwater.broker.observe.journal.JournalEntry;
 import io.highwater.broker.peer.PeerRequests;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.BrokerView;
-import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ControlPlane;
-import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.DiskHandover;
-import io.highwater.replication.DiskHandover.Copy;
 import io.highwater.replication.DiskHealth.State;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Looks at all disks ten times a second, and gives up or takes back the broker's work. It takes no partition's lock. */
 public final class DiskWatch implements AutoCloseable {
-    private static final long TICK_MS = 100;
 
-    /** After so long, the broker assumes that it is fenced: the controller's answer may never reach it. */
-    private static final long FENCED_AFTER_MS = 1_500;
+    /** After so long, the broker assumes that others lead: the controller's answer may never reach it. */
+    private static final long CONFIRMED_AFTER_MS = 1_500;
 
     private final LiveConfig config;
     private final Partitions partitions;
     private final ControlPlane controlPlane;
     private final Consumer<Boolean> wantFence;
     private final PeerDisks peers;
+    private final OwnReplicas replicas;
     private final DiskReports reports;
     private final DiskHandover handover = new DiskHandover();
     private final List<WatchedDisk> disks = new ArrayList<>();
@@ -59,7 +57,8 @@ public final class DiskWatch implements AutoCloseable {
         this.controlPlane = controlPlane;
         this.wantFence = wantFence;
         this.peers = new PeerDisks(requests);
-        this.reports = new DiskReports(partitions, journal);
+        this.replicas = new OwnReplicas(config.current().nodeId(), partitions, controlPlane);
+        this.reports = new DiskReports((disk, kind, text) -> addEvent(journal, disk, kind, text));
     }
 
     /** Starts the threads. The argument ends and refuses connections without their event loops, or stops that. */
@@ -67,7 +66,7 @@ public final class DiskWatch implements AutoCloseable {
         turnClientsAway = newTurnClientsAway;
         partitions.disks().forEach(disk -> disks.add(new WatchedDisk(disk, disks.size() + 1)));
         lastTickMs = Clock.SYSTEM.monotonicMs();
-        thread = new Repeater("highwater-disk-watch", TICK_MS, this::onTick, () -> {});
+        thread = new Repeater("highwater-disk-watch", WatchedDisk.TICK_MS, this::onTick, () -> {});
     }
 
     /** Why the broker cannot serve; null if no disk is the cause. One that only crawls still serves. Any thread. */
@@ -106,38 +105,43 @@ public final class DiskWatch implements AutoCloseable {
         if (state != State.WELL && !handover.hasHandedOver()) {
             peers.ask(otherBrokers(), handover, nowMs);
         }
-        boolean hadHandedOver = handover.hasHandedOver();
-        handover.onTick(state, this::copies, nowMs);
+        boolean wasAway = handover.isAway();
+        handover.onTick(state, () -> replicas.copies(nowMs), nowMs);
+        replicas.giveUp(handover.givenUp(), nowMs);
         String trouble = worst == null ? null : worst.trouble();
-        if (handover.hasHandedOver() != hadHandedOver) {
+        if (handover.isAway() != wasAway) {
             onDecided(trouble, nowMs);
         }
         followHandover(state, nowMs);
         if (handover.neededBy() != null && !hasToldWhyItStays) {
-            reports.warn(trouble + ", but this broker keeps its work for now: " + handover.neededBy()
-                    + " has too few other in-sync replicas on brokers that say that their disks are well");
+            reports.warn(
+                    trouble + ", but this broker keeps " + handover.neededBy() + " and all other partitions that have"
+                            + " too few other in-sync replicas on brokers that say that their disks are well");
         }
         hasToldWhyItStays = handover.neededBy() != null;
     }
 
     private void onDecided(@Nullable String trouble, long nowMs) {
         wantFence.accept(handover.hasHandedOver());
-        if (handover.hasHandedOver()) {
-            handedOverFor = "it has given up its work because " + trouble;
-            handedOverAtMs = nowMs;
-            hasResigned = false;
-            reports.warn(trouble + ": this broker asks to be fenced, so that others take over. It returns when its"
-                    + " disks have worked for " + handover.returnAfterMs() / 1_000 + " s");
-        } else {
-            handedOverFor = null;
-            reports.warn("this broker asks to be unfenced: its disks work again, or a partition needs it");
+        handedOverFor = handover.hasHandedOver() ? "it has given up its work because " + trouble : null;
+        if (!handover.isAway()) {
+            reports.warn("this broker takes back its work: its disks work again, or a partition needs it");
+            return;
         }
+        handedOverAtMs = nowMs;
+        hasResigned = false;
+        String step = handover.hasHandedOver()
+                ? "asks to be fenced"
+                : "gives up " + handover.givenUp().size() + " of its replicas";
+        reports.warn(trouble + ": this broker " + step + ", so that others take over. It returns when its"
+                + " disks have worked for " + handover.returnAfterMs() / 1_000 + " s");
     }
 
-    /** Only once it is fenced: before, clients would come back here, and a new controller would have to be found first. */
+    /** Only once others lead: before, clients would come back here, and a new controller would have to be found first. */
     private void followHandover(State state, long nowMs) {
-        boolean isAway = handover.hasHandedOver()
-                && (controlPlane.lifecycle().fenced() || nowMs - handedOverAtMs >= FENCED_AFTER_MS);
+        boolean isConfirmed =
+                handover.hasHandedOver() ? controlPlane.lifecycle().fenced() : replicas.areOut();
+        boolean isAway = handover.isAway() && (isConfirmed || nowMs - handedOverAtMs >= CONFIRMED_AFTER_MS);
         turnClientsAway.accept(isAway && state == State.HANGS); // or they would wait for their timeouts
         if (isAway && !hasResigned && controlPlane.isActiveController()) {
             hasResigned = true;
@@ -153,23 +157,13 @@ public final class DiskWatch implements AutoCloseable {
                 .toList();
     }
 
-    private List<Copy> copies() {
-        ClusterImage image = controlPlane.image();
-        int nodeId = config.current().nodeId();
-        List<Copy> copies = new ArrayList<>();
-        for (Partition partition : partitions.hosted()) {
-            PartitionView view = image.partition(
-                    partition.topicId(), partition.topicPartition().partition());
-            if (view != null && !partition.isGone()) {
-                int minInSync = partition.log().settings().replication().minInSyncReplicas();
-                copies.add(new Copy(
-                        partition.topicPartition().toString(),
-                        view.inSyncReplicas().stream()
-                                .filter(id -> id != nodeId)
-                                .toList(),
-                        Math.max(1, Math.min(minInSync, view.replicas().size()))));
-            }
-        }
-        return copies;
+    /** Each event belongs to a replica. One for each replica would push all others out of the journal. */
+    private void addEvent(Journal journal, DirectoryDisk disk, JournalEntry.Kind kind, String text) {
+        Stream.concat(
+                        partitions.byDirectory().getOrDefault(disk.path(), List.of()).stream(),
+                        partitions.hosted().stream())
+                .findFirst()
+                .ifPresent(replica -> journal.add(
+                        kind, replica.topicPartition(), replica.role().leaderEpoch(), text));
     }
 }

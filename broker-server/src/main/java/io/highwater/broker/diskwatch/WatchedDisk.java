@@ -8,6 +8,9 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The two threads that wait for one disk, and the judgement of their progress. */
 final class WatchedDisk {
+    /** The time between two calls of {@link #onTick}. */
+    static final long TICK_MS = 100;
+
     private static final long PROBE_EVERY_MS = 500;
     private static final long WRITE_BACK_EVERY_MS = 100;
     private static final long NONE = -1;

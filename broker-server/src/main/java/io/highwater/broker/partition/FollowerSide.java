@@ -46,6 +46,8 @@ public final class FollowerSide {
     private volatile long fetcherLag = -1;
     private volatile FollowerListener listener = FollowerListener.NONE;
 
+    private volatile boolean isPaused;
+
     /** The leader epoch in which the listener was told that the log has caught up. */
     private volatile int caughtUpInEpoch = -1;
 
@@ -79,6 +81,15 @@ public final class FollowerSide {
      */
     public @Nullable FetchPosition next() {
         return lock.ask(ReplicaRole::nextFetch);
+    }
+
+    /** While it is paused, nothing is fetched for it, so it does not join the ISR. Takes no lock. */
+    public void setPaused(boolean paused) {
+        isPaused = paused;
+    }
+
+    public boolean isPaused() {
+        return isPaused;
     }
 
     /** This replica follows in a new leader epoch, and is about to be fetched for. Never fails. */

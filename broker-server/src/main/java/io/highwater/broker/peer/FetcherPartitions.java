@@ -18,7 +18,7 @@ final class FetcherPartitions {
     private static final int MAX_LOGGED_PARTITIONS = 10;
     private static final int PARTITIONS_PER_GATHER_MS = 100;
 
-    /** Time until a throttled partition is checked again. */
+    /** Time until a throttled or paused partition is checked again. */
     private static final long THROTTLED_RETRY_MS = 100;
 
     private final LeaderConnector connector;
@@ -85,7 +85,8 @@ final class FetcherPartitions {
             }
             if (followed.retryAtMs() > nowMs) {
                 nextMs = Math.min(nextMs, Math.max(followed.retryAtMs(), nowMs + gatherMs()));
-            } else if (isThrottled(followed)) {
+            } else if (isThrottled(followed)
+                    || followed.partition().followerSide().isPaused()) {
                 nextMs = Math.min(nextMs, nowMs + THROTTLED_RETRY_MS);
             } else {
                 wanted.add(followed);

@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -62,6 +63,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
     private final LoadProgress loadProgress = new LoadProgress();
     private final Promise<Void> loaded = Promise.promise();
     private final ExecutorService applier;
+    private final @Nullable DirectoryDisk metadataDisk;
 
     /** Whether the logs have been opened. The applier's. */
     private boolean opened;
@@ -95,6 +97,10 @@ public final class Partitions implements ImageListener, AutoCloseable {
             ExecutorService applier) {
         this.applier = applier;
         this.config = config;
+        Path metadata = config.current().metadataLogDir();
+        this.metadataDisk = config.current().logDirs().contains(metadata)
+                ? null
+                : new DirectoryDisk(metadata, () -> 0, services.clock());
         this.map = new PartitionMap(image);
         this.directories = new DataDirectories(onAllDirectoriesFailed);
         CurrentSettings settings = new CurrentSettings(config, image);
@@ -346,11 +352,13 @@ public final class Partitions implements ImageListener, AutoCloseable {
         shared.openSegments().limitSmallSegments(ofEachLog);
     }
 
-    /** The disks of the working log directories. */
+    /** The disks of the working log directories, and that of the metadata log if it has a directory of its own. */
     public List<DirectoryDisk> disks() {
-        return directories.all().stream()
-                .filter(DataDirectory::isOnline)
-                .map(DataDirectory::disk)
+        return Stream.concat(
+                        directories.all().stream()
+                                .filter(DataDirectory::isOnline)
+                                .map(DataDirectory::disk),
+                        Stream.ofNullable(metadataDisk))
                 .toList();
     }
 

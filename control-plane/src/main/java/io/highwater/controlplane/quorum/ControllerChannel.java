@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -28,15 +27,24 @@ public final class ControllerChannel implements AutoCloseable {
     private static final long FIRST_BACKOFF_MS = 10;
     private static final long MAX_BACKOFF_MS = 500;
 
+    /** How often a request without a response looks whether its target has changed. Not every change is announced. */
+    private static final long LOOK_AGAIN_MS = 250;
+
     private final NodeClient client;
-    private final Supplier<Optional<Node>> activeController;
+    private final Target target;
     private final ControlExecutor executor;
     private final Set<Question> waiting = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    public ControllerChannel(NodeClient client, Supplier<Optional<Node>> activeController, ControlExecutor executor) {
+    /** Where requests go. */
+    public interface Target {
+        /** The controller to ask after so many attempts in vain; empty if none is known. */
+        Optional<Node> after(int refusals);
+    }
+
+    public ControllerChannel(NodeClient client, Target target, ControlExecutor executor) {
         this.client = client;
-        this.activeController = activeController;
+        this.target = target;
         this.executor = executor;
     }
 
@@ -92,6 +100,7 @@ public final class ControllerChannel implements AutoCloseable {
         private long backoffMs = FIRST_BACKOFF_MS;
         private int tries;
         private int asks;
+        private int refusals;
 
         /** The controller that has not answered yet; null if there is none. */
         private @Nullable Node asked;
@@ -107,7 +116,7 @@ public final class ControllerChannel implements AutoCloseable {
         }
 
         void attemptElsewhere() {
-            Node active = activeController.get().orElse(null);
+            Node active = target.after(refusals).orElse(null);
             if (asked != null && active != null && active.id() != asked.id()) {
                 asked = null;
             }
@@ -124,7 +133,7 @@ public final class ControllerChannel implements AutoCloseable {
                 fail(new TimeoutException("no active controller answered in time"));
                 return;
             }
-            Optional<Node> controller = activeController.get();
+            Optional<Node> controller = target.after(refusals);
             if (controller.isEmpty()) {
                 tryLater();
                 return;
@@ -137,6 +146,16 @@ public final class ControllerChannel implements AutoCloseable {
                             onResponse(response, failure);
                         }
                     }));
+            lookAgain(thisAsk);
+        }
+
+        private void lookAgain(int thisAsk) {
+            executor.after(LOOK_AGAIN_MS, () -> {
+                if (asks == thisAsk && asked != null && !answer.isDone()) {
+                    attemptElsewhere();
+                    lookAgain(thisAsk);
+                }
+            });
         }
 
         private void onResponse(@Nullable AbstractResponse response, @Nullable Throwable failure) {
@@ -146,6 +165,7 @@ public final class ControllerChannel implements AutoCloseable {
             } else if (failure instanceof UnsupportedVersionException || failure instanceof AuthenticationException) {
                 fail(failure);
             } else {
+                refusals++;
                 tryLater();
             }
         }

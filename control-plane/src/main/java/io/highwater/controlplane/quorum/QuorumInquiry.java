@@ -139,7 +139,8 @@ public final class QuorumInquiry {
                 .toList();
     }
 
-    private List<Node> others() {
+    /** The other controllers of the settings. Those that are only known by their addresses have negative ids. */
+    List<Node> others() {
         List<Node> nodes = new ArrayList<>();
         config.staticVoters().forEach((id, address) -> {
             if (id != settings.nodeId()) {

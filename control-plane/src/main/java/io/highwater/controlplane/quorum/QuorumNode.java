@@ -68,6 +68,9 @@ public final class QuorumNode {
      */
     static final int LEAVE_AS_FOLLOWER_TIMEOUT_MS = 150;
 
+    /** In a working quorum, a fetch or its response comes twice in this time. */
+    private static final long STUCK_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private static final Logger LOG = LoggerFactory.getLogger(QuorumNode.class);
 
     private final NodeSettings settings;
@@ -85,6 +88,7 @@ public final class QuorumNode {
     private final RivalCandidates rivals;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile boolean started;
+    private volatile long polledAtNanos = System.nanoTime();
     private volatile boolean ignoresStaticVoters;
 
     /**
@@ -246,6 +250,7 @@ public final class QuorumNode {
         try {
             while (client.isRunning()) {
                 client.poll();
+                polledAtNanos = System.nanoTime();
             }
         } catch (Throwable broken) { // also errors, because they end the quorum's thread
             faults.fatal("metadata quorum").handleFault("its thread failed", broken);
@@ -266,6 +271,10 @@ public final class QuorumNode {
         return client.highWatermark();
     }
 
+    int nodeId() {
+        return settings.nodeId();
+    }
+
     public LeaderAndEpoch leader() {
         return client.leaderAndEpoch();
     }
@@ -281,6 +290,11 @@ public final class QuorumNode {
             return appliedOffset >= 0 ? null : "it is reading the metadata log";
         }
         return catchUp.whyBehind(appliedOffset, System.nanoTime());
+    }
+
+    /** Whether its thread has learned nothing for a while, as when the metadata log hangs. Then {@link #leader} may be old. */
+    boolean isStuck() {
+        return System.nanoTime() - polledAtNanos > STUCK_AFTER_NANOS;
     }
 
     /** The active controller and its address, if both are known. */

@@ -12,14 +12,22 @@ import io.highwater.testkit.TestBroker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three nodes, of which the test kit hangs or slows down the disks. */
 @Tag("long")
@@ -58,11 +66,7 @@ class StalledDiskIT {
         var producer = Clients.producer(cluster.bootstrapServers(), PATIENT);
         try {
             send(producer, values.subList(0, 100));
-            if (fault.equals("hangs")) {
-                stalled.hangDisk();
-            } else {
-                stalled.slowDisk(Duration.ofMillis(200));
-            }
+            stall(stalled, fault);
             send(producer, values.subList(100, 200));
         } finally {
             producer.close(Duration.ZERO);
@@ -87,6 +91,56 @@ class StalledDiskIT {
         assertThat(Clients.readValues(cluster.bootstrapServers(), TOPIC)).isEqualTo(values);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"hangs", "crawls"})
+    void aBrokerThatIsNeededGivesUpItsOtherReplicasOnly(String fault) throws Exception {
+        TestBroker stalled = cluster.broker(1);
+        cluster.createTopic(TOPIC, List.of(List.of(1, 2, 3), List.of(2, 3, 1)), Map.of("min.insync.replicas", "2"));
+        cluster.createTopic("alone", List.of(List.of(1)), Map.of());
+        PartitionState alone = cluster.await("alone", 0, PartitionCondition.fullyReplicated());
+        List<String> values =
+                IntStream.range(0, 200).mapToObj(Integer::toString).toList();
+
+        var producer = Clients.producer(cluster.bootstrapServers(), PATIENT);
+        try {
+            send(producer, values.subList(0, 100));
+            stall(stalled, fault);
+            for (int partition : List.of(0, 1)) {
+                cluster.await(TOPIC, partition, PartitionCondition.inSyncReplicas(2, 3));
+            }
+            send(producer, values.subList(100, 200));
+        } finally {
+            producer.close(Duration.ZERO);
+        }
+        await().during(Duration.ofSeconds(1))
+                .until(() -> cluster.state(TOPIC, 1).inSyncReplicas().size() == 2);
+        stalled.resumeDisk();
+
+        for (int partition : List.of(0, 1)) {
+            cluster.await(TOPIC, partition, PartitionCondition.inSyncReplicas(1, 2, 3));
+        }
+        assertThat(cluster.state("alone", 0).leaderEpoch()).isEqualTo(alone.leaderEpoch());
+        assertThat(Clients.readValues(cluster.bootstrapServers(), TOPIC)).containsExactlyInAnyOrderElementsOf(values);
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
+            await().until(() -> admin.electLeaders(ElectionType.PREFERRED, null).partitions().get().values().stream()
+                            .allMatch(Optional::isEmpty)
+                    && cluster.state(TOPIC, 0).leader() == 1);
+        }
+    }
+
+    @Test
+    void nothingIsGivenUpWithTheHandoverTurnedOff() throws Exception {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
+            var off = new AlterConfigOp(
+                    new ConfigEntry("highwater.disk.handover.enable", "false"), AlterConfigOp.OpType.SET);
+            admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(off)))
+                    .all()
+                    .get();
+        }
+
+        nothingIsGivenUpWithoutEnoughOthers(2, 1);
+    }
+
     /** The brokers that are left hang too, or the topic needs all three. */
     @ParameterizedTest
     @CsvSource({"2, 3", "3, 1"})
@@ -102,6 +156,14 @@ class StalledDiskIT {
         }
 
         assertThat(cluster.state(TOPIC, 0).partitionEpoch()).isEqualTo(before.partitionEpoch());
+    }
+
+    private static void stall(TestBroker broker, String fault) {
+        if (fault.equals("hangs")) {
+            broker.hangDisk();
+        } else {
+            broker.slowDisk(Duration.ofMillis(200));
+        }
     }
 
     private static void send(KafkaProducer<String, String> producer, List<String> values) throws Exception {

@@ -13,7 +13,9 @@ final class FaultInjector {
         KILL,
         STOP,
         PAUSE,
-        CUT
+        CUT,
+        HUNG_DISK,
+        SLOW_DISK
     }
 
     private static final Duration SHORTEST = Duration.ofSeconds(2);
@@ -23,6 +25,8 @@ final class FaultInjector {
     private final Duration period;
     private final CountDownLatch never = new CountDownLatch(1);
     private final List<String> log = new ArrayList<>();
+    private List<Kind> kinds = List.of(Kind.KILL, Kind.STOP, Kind.PAUSE, Kind.CUT);
+    private SoakDisks disks;
     private int done;
 
     /** @param period time from one fault to the next; a fault lasts up to three quarters of it */
@@ -32,6 +36,13 @@ final class FaultInjector {
         this.period = period;
     }
 
+    /** Lets these disks hang and be slow too, if they can. */
+    FaultInjector with(SoakDisks newDisks) {
+        disks = newDisks;
+        kinds = disks.canStall() ? List.of(Kind.values()) : kinds;
+        return this;
+    }
+
     /** Runs this number of faults, and returns when the last one has ended. */
     void run(int faults) throws InterruptedException {
         long startNs = System.nanoTime();
@@ -39,9 +50,7 @@ final class FaultInjector {
             long atMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
             pass(period.toMillis() * i - atMs);
             // All kinds in turn, so that a short run has each of them.
-            fault(
-                    Kind.values()[done++ % Kind.values().length],
-                    TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs));
+            fault(kinds.get(done++ % kinds.size()), TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs));
         }
     }
 
@@ -72,6 +81,14 @@ final class FaultInjector {
                 node.pause();
                 pass(ms);
                 node.resume();
+            }
+            case HUNG_DISK -> {
+                say(second, "hang the disk of " + node.id(), ms);
+                disks.hang(node.id(), ms);
+            }
+            case SLOW_DISK -> {
+                say(second, "slow down the disk of " + node.id(), ms);
+                disks.slow(node.id(), ms);
             }
             case CUT -> {
                 int other = (node.id() + random.nextInt(SoakCluster.SIZE - 1)) % SoakCluster.SIZE + 1;

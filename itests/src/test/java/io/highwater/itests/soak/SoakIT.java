@@ -35,7 +35,8 @@ class SoakIT {
 
     @Test
     void noRecordIsLostDuplicatedReorderedOrAPhantom(@TempDir Path directory) throws Exception {
-        try (SoakCluster cluster = new SoakCluster(directory, 2);
+        try (SoakDisks disks = new SoakDisks(directory);
+                SoakCluster cluster = new SoakCluster(directory, 2);
                 Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
             cluster.awaitBrokers(admin);
             admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) SoakCluster.SIZE)
@@ -43,7 +44,7 @@ class SoakIT {
                     .all()
                     .get();
             Load load = new Load(cluster.bootstrapServers(), TOPIC, PARTITIONS, RATE);
-            FaultInjector faults = new FaultInjector(cluster, SEED, PERIOD);
+            FaultInjector faults = new FaultInjector(cluster, SEED, PERIOD).with(disks);
             AdminChanges changes = new AdminChanges(admin, cluster, load, SEED, PERIOD.dividedBy(2));
             load.start();
             changes.start();

@@ -7,6 +7,7 @@ import io.highwater.replication.simulation.Image.Registration;
 import io.highwater.replication.simulation.Network.Channel;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class Controller extends SimulatedNode {
     private final Map<Integer, Registration> brokers = new HashMap<>();
     private final Map<Integer, Long> lastHeartbeatMs = new HashMap<>();
+    private final Set<Long> epochsWantingFence = new HashSet<>();
     private PartitionRegistration partition;
 
     /** Replicas that a reassignment adds and removes; both are empty if there is none. */
@@ -95,7 +97,10 @@ final class Controller extends SimulatedNode {
             brokers.put(id, new Registration(brokerEpoch, known.life(), known.fenced(), true));
             change(without(id), Set.of(), false);
             publish();
-        } else if (known.fenced() && !wantsToStop && version >= brokerEpoch) {
+        } else if (known.fenced()
+                && !wantsToStop
+                && version >= brokerEpoch
+                && !epochsWantingFence.contains(brokerEpoch)) {
             brokers.put(id, new Registration(brokerEpoch, known.life(), false, false));
             cluster.say("controller unfences %d", id);
             change(partition.inSync(), Set.of(), false);
@@ -109,6 +114,16 @@ final class Controller extends SimulatedNode {
             inform(id);
         }
         return new Pulse(mayStop);
+    }
+
+    /** What the heartbeats of a registration wish from now on. */
+    void onFenceWish(int id, long brokerEpoch, boolean wanted) {
+        if (!wanted) {
+            epochsWantingFence.remove(brokerEpoch);
+        } else if (brokers.getOrDefault(id, Image.UNKNOWN).epoch() == brokerEpoch) {
+            epochsWantingFence.add(brokerEpoch);
+            fence(id);
+        }
     }
 
     /** A leader proposes other in-sync replicas. */

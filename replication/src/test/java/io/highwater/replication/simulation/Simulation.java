@@ -14,6 +14,9 @@ final class Simulation {
     /** Seeds from this one on also damage disks. */
     static final long DAMAGING_SEEDS = 1_000_000;
 
+    /** Seeds from this one on let disks hang and crawl instead. */
+    static final long STALLING_SEEDS = 2_000_000;
+
     private static final long FAULTS_MS = 60_000;
     private static final long RECOVERY_MS = 40_000;
 
@@ -43,7 +46,9 @@ final class Simulation {
     /** Runs to the end. */
     void run() {
         cluster.say("%s", cluster.settings);
-        if (seed >= DAMAGING_SEEDS) {
+        if (seed >= STALLING_SEEDS) {
+            StallingDisk.stallAtRandom(cluster, FAULTS_MS);
+        } else if (seed >= DAMAGING_SEEDS) {
             cluster.hasDamagedDisks = true;
             BitRot.start(cluster, FAULTS_MS);
         }

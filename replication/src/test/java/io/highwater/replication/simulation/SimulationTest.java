@@ -35,17 +35,18 @@ class SimulationTest {
     /** The first seeds, or only the seed N with {@code -Dseed=N}. */
     static LongStream seeds() {
         Long only = Long.getLong("seed");
-        return only != null ? LongStream.of(only) : withDamage(LongStream.range(0, 15));
+        return only != null ? LongStream.of(only) : withBadDisks(LongStream.range(0, 15));
     }
 
     /** The others of 150, or of N with {@code -Dseeds=N}. */
     static LongStream moreSeeds() {
-        return Long.getLong("seed") != null ? LongStream.empty() : withDamage(LongStream.range(15, SEEDS));
+        return Long.getLong("seed") != null ? LongStream.empty() : withBadDisks(LongStream.range(15, SEEDS));
     }
 
-    /** Every third one again, with damaged disks. */
-    private static LongStream withDamage(LongStream seeds) {
-        return seeds.flatMap(
-                seed -> seed % 3 == 0 ? LongStream.of(seed, Simulation.DAMAGING_SEEDS + seed) : LongStream.of(seed));
+    /** Every third one again with damaged disks, and another third with disks that stall. */
+    private static LongStream withBadDisks(LongStream seeds) {
+        long[] first = {Simulation.DAMAGING_SEEDS, Simulation.STALLING_SEEDS, 0};
+        return seeds.flatMap(seed ->
+                LongStream.of(seed, first[(int) (seed % 3)] + seed).distinct());
     }
 }
