@@ -272,7 +272,7 @@ final class BrokerAssembly {
         limits = new LimitAssembly(
                 node,
                 new StateCensus(atStart.nodeId(), controlPlane::image, partitions, groups, transactions),
-                partitions::limitSmallSegments,
+                partitions,
                 steps);
         limits.include(StateKind.GROUPS, List.of(groups, shares.coordinator()));
         limits.include(StateKind.TRANSACTIONAL_IDS, List.of(transactions));

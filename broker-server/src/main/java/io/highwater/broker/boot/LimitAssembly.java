@@ -7,6 +7,8 @@ import io.highwater.broker.limits.StateCounts;
 import io.highwater.broker.limits.StateKind;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.observe.status.StateCensus;
+import io.highwater.broker.partition.Partition;
+import io.highwater.broker.replicas.Partitions;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.LogDirectoryIdentity;
 import io.highwater.coordination.runtime.Coordinator;
@@ -17,7 +19,6 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,7 @@ final class LimitAssembly {
     private final NodeParts node;
     private final StateLimit limit;
     private final LimitWatch watch;
-    private final LongConsumer limitSmallSegments;
+    private final Partitions partitions;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread daemon = new Thread(task, "highwater-limits");
         daemon.setDaemon(true);
@@ -39,8 +40,8 @@ final class LimitAssembly {
     });
     private @Nullable Set<Uuid> cordoned;
 
-    LimitAssembly(NodeParts node, StateCensus census, LongConsumer limitSmallSegments, StartSteps steps) {
-        this.limitSmallSegments = limitSmallSegments;
+    LimitAssembly(NodeParts node, StateCensus census, Partitions partitions, StartSteps steps) {
+        this.partitions = partitions;
         this.node = node;
         limit = new StateLimit(node.config().nodeId(), Clock.SYSTEM::monotonicMs);
         limit.update(StateCounts.NONE, maxBytes(), false);
@@ -80,7 +81,10 @@ final class LimitAssembly {
     private void tick() {
         try {
             watch.onTick(Clock.SYSTEM.monotonicMs(), maxBytes());
-            limitSmallSegments.accept(limit.maxSmallSegments());
+            partitions.limitSmallSegments(limit.maxSmallSegments());
+            if (limit.isFull(StateKind.PRODUCERS)) {
+                partitions.hosted().forEach(Partition::forgetProducersWithoutRecords);
+            }
             cordon(node.live().current());
         } catch (RuntimeException e) {
             LOG.error("could not check highwater.state.max.bytes", e);

@@ -106,7 +106,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.decoding = new RequestDecoding(this, router.support(), workers);
         this.metrics = network.metrics();
         this.software = new ClientSoftware(metrics, client.listener());
-        this.memory = new FrameMemory(network.memory(), metrics, this::retryAdmission);
+        this.memory = new FrameMemory(network.memory(), client.owner(), metrics, this::retryAdmission);
         this.workers = workers;
         this.nodeCosts = network.nodeCosts();
         this.costs = network.costs();
@@ -144,6 +144,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     void loggedIn(Client known) {
         client = known;
         mayBeNode = known.privileged();
+        memory.onLogin(known.owner());
     }
 
     /** Whether to stop reading, because the last frame belongs to a login and is still being handled. */
@@ -179,7 +180,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
             memory.onOtherDelay();
             return FrameGate.NOT_NOW;
         }
-        return memory.take(frameBytes, arrivedBytes, mayBeNode ? apiKey : FrameGate.UNKNOWN);
+        int roomBytes = memory.take(frameBytes, arrivedBytes, mayBeNode ? apiKey : FrameGate.UNKNOWN);
+        if (memory.isOneTooMany()) {
+            close(
+                    context(),
+                    "too many connections of its user and address wait for their third of queued.max.request.bytes");
+        }
+        return roomBytes;
     }
 
     /** Any thread. */

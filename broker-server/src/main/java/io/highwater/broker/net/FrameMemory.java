@@ -1,13 +1,16 @@
 package io.highwater.broker.net;
 
+import io.highwater.broker.api.Client;
 import io.highwater.broker.metrics.NetworkMetrics;
 import io.highwater.broker.net.MemoryBudget.Use;
 import io.highwater.wire.frame.FrameGate;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The memory of one connection's requests, as a part of the {@link MemoryBudget}. Used on the event loop of the
+ * The memory of one connection's requests, as a part of its client's {@link MemoryBudget} and of that of all. Used on the event loop of the
  * connection; {@link #release} may be called from any thread. Hot.
  *
  * <p>A large frame gets its memory in steps while its bytes arrive, so that a client cannot reserve memory by only
@@ -24,6 +27,15 @@ final class FrameMemory {
     private final NetworkMetrics metrics;
     private final Runnable retry;
 
+    private Client.Owner owner;
+    private Client.@Nullable Owner nextOwner;
+
+    /** That of {@link #owner}. */
+    private volatile MemoryBudget own;
+
+    /** Reserved in its client's budget only, while it waits for that of all. */
+    private int aheadBytes;
+
     /** Reserved and not released yet. */
     private final AtomicLong heldBytes = new AtomicLong();
 
@@ -36,7 +48,9 @@ final class FrameMemory {
     /** Whether the budget has called and now expects that memory is used. */
     private volatile boolean woken;
 
-    FrameMemory(MemoryBudget budget, NetworkMetrics metrics, Runnable retry) {
+    FrameMemory(MemoryBudget budget, Client.Owner owner, NetworkMetrics metrics, Runnable retry) {
+        this.owner = owner;
+        this.own = budget.clients().join(owner);
         this.budget = budget;
         this.metrics = metrics;
         this.retry = retry;
@@ -51,21 +65,61 @@ final class FrameMemory {
         if (waiting) {
             return FrameGate.NOT_NOW;
         }
+        if (nextOwner != null && !woken && heldBytes.get() + aheadBytes == 0) {
+            changeOwner(nextOwner);
+        }
         woken = false;
         int wantedBytes = wantedBytes(frameBytes, arrivedBytes);
         int newBytes = wantedBytes - receivingBytes;
         long held = heldBytes.get();
         Use use = isReplication(frameBytes, apiKey) ? Use.REPLICATION : MemoryBudget.use(held + newBytes);
-        if (!budget.tryReserve(this, use, held, newBytes)) {
-            metrics.throttledByMemory();
-            // Set before the call, because the budget may call back at once.
-            waiting = true;
-            budget.onRoom(this, use, newBytes, this::onRoom);
+        if (newBytes > aheadBytes && !reserveOrWait(own, use, held + aheadBytes, newBytes - aheadBytes)) {
             return FrameGate.NOT_NOW;
         }
+        aheadBytes = Math.max(aheadBytes, newBytes);
+        if (!reserveOrWait(budget, use, held, newBytes)) {
+            return FrameGate.NOT_NOW;
+        }
+        aheadBytes -= newBytes;
+        releaseAhead();
         heldBytes.addAndGet(newBytes);
         receivingBytes = wantedBytes;
         return wantedBytes;
+    }
+
+    /** The client has logged in. It gets its budget at the next frame that begins without other memory. */
+    void onLogin(Client.Owner known) {
+        nextOwner = known;
+    }
+
+    private void changeOwner(Client.Owner next) {
+        nextOwner = null;
+        budget.clients().leave(owner);
+        owner = next;
+        own = budget.clients().join(next);
+    }
+
+    /** Whether it waits, like too many other connections of its client. */
+    boolean isOneTooMany() {
+        return waiting && own.hasTooManyWaiting();
+    }
+
+    private boolean reserveOrWait(MemoryBudget in, Use use, long held, int sizeBytes) {
+        if (in.tryReserve(this, use, held, sizeBytes)) {
+            return true;
+        }
+        metrics.throttledByMemory();
+        // Set before the call, because the budget may call back at once.
+        waiting = true;
+        in.onRoom(this, use, sizeBytes, this::onRoom);
+        return false;
+    }
+
+    private void releaseAhead() {
+        if (aheadBytes > 0) {
+            own.release(aheadBytes);
+            aheadBytes = 0;
+        }
     }
 
     private int wantedBytes(int frameBytes, int arrivedBytes) {
@@ -75,12 +129,17 @@ final class FrameMemory {
         long roomBytes;
         if (arrivedBytes >= MemoryBudget.ORDINARY_BYTES) {
             roomBytes = (long) GROWTH * arrivedBytes;
-        } else if (arrivedBytes >= MemoryBudget.SMALL_BYTES || budget.hasPlentyOfRoomFor(MemoryBudget.ORDINARY_BYTES)) {
+        } else if (arrivedBytes >= MemoryBudget.SMALL_BYTES || hasPlentyOfRoom()) {
             roomBytes = MemoryBudget.ORDINARY_BYTES;
         } else {
             roomBytes = MemoryBudget.SMALL_BYTES;
         }
         return (int) Math.min(frameBytes, roomBytes);
+    }
+
+    private boolean hasPlentyOfRoom() {
+        return own.hasPlentyOfRoomFor(MemoryBudget.ORDINARY_BYTES)
+                && budget.hasPlentyOfRoomFor(MemoryBudget.ORDINARY_BYTES);
     }
 
     private static boolean isReplication(int frameBytes, int apiKey) {
@@ -101,6 +160,7 @@ final class FrameMemory {
     void onOtherDelay() {
         if (woken) {
             woken = false;
+            own.wakeWaiting();
             budget.wakeWaiting();
         }
     }
@@ -112,9 +172,12 @@ final class FrameMemory {
 
     /** Releases the memory of a frame. Any thread. */
     void release(int sizeBytes) {
+        MemoryBudget its = own; // it can change as soon as nothing is held
         long left = heldBytes.addAndGet(-sizeBytes);
+        its.release(sizeBytes);
         budget.release(sizeBytes);
         if (left == 0) {
+            its.endExemption(this);
             budget.endExemption(this);
         }
     }
@@ -123,14 +186,18 @@ final class FrameMemory {
     void cleanUp() {
         release(receivingBytes);
         receivingBytes = 0;
-        budget.endExemption(this);
-        if (waiting || woken) {
-            budget.forget(this);
+        releaseAhead();
+        for (MemoryBudget each : List.of(own, budget)) {
+            each.endExemption(this);
+            if (waiting || woken) {
+                each.forget(this);
+            }
         }
+        budget.clients().leave(owner);
     }
 
-    /** Whether any connection waits for memory. */
+    /** Whether a connection waits for memory that this one may have. */
     boolean isShort() {
-        return budget.isShort();
+        return own.isShort() || budget.isShort();
     }
 }

@@ -33,6 +33,7 @@ public final class MemoryBudget {
     private final long limitBytes;
     private final AtomicLong usedBytes = new AtomicLong();
     private final UnreadResponses unreadResponses;
+    private final ClientBudgets clients;
     private final Map<Use, Share> shares = new EnumMap<>(Use.class);
 
     /** Written under the lock. */
@@ -82,6 +83,7 @@ public final class MemoryBudget {
         }
         this.limitBytes = limitBytes;
         this.unreadResponses = new UnreadResponses(limitBytes);
+        this.clients = new ClientBudgets(limitBytes);
         for (Use use : Use.values()) {
             shares.put(use, new Share((long) (use.partOfLimit * limitBytes)));
         }
@@ -225,6 +227,16 @@ public final class MemoryBudget {
 
     private Share share(Use use) {
         return Objects.requireNonNull(shares.get(use));
+    }
+
+    /** Whether the last reads of the waiting connections, which are not reserved, may be as large as the limit. */
+    boolean hasTooManyWaiting() {
+        return (long) waiting * SMALL_BYTES > limitBytes;
+    }
+
+    /** The parts of single clients. */
+    ClientBudgets clients() {
+        return clients;
     }
 
     /** The limit for unread responses, which have the same size. */

@@ -86,6 +86,16 @@ public final class LeaderSide {
                 : log.producers().beginVerification(producerId, epoch, sequence, adds, wallMs));
     }
 
+    /** The coordinator has refused the question of a {@link #beginVerification}, or could not be asked. */
+    public void cancelVerification(long producerId, long guard) {
+        lock.change((role, nowMs) -> {
+            if (!role.isLogLent()) {
+                log.producers().cancelVerification(producerId, guard);
+            }
+            return Completions.NOTHING;
+        });
+    }
+
     /**
      * Ends a transaction here. Completes as a write with acks=all.
      *

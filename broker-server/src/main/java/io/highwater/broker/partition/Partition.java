@@ -246,6 +246,21 @@ public final class Partition {
         return lock.ask(role -> !role.isLogLent() && log.producers().knows(producerId));
     }
 
+    /** The same, unless it is only known from markers. */
+    public boolean hasRecordsOf(long producerId) {
+        return lock.ask(role -> !role.isLogLent() && log.producers().hasRecordsOf(producerId));
+    }
+
+    /** Forgets the producers that are only known from markers. */
+    public void forgetProducersWithoutRecords() {
+        lock.change((role, nowMs) -> {
+            if (!role.isLogLent()) {
+                log.producers().removeThoseWithoutRecords();
+            }
+            return Completions.NOTHING;
+        });
+    }
+
     /** What this replica knows of the idempotent and transactional producers that write to the partition. */
     public List<ActiveProducer> activeProducers() {
         return lock.ask(role -> role.isLogLent() ? List.of() : log.producers().active());

@@ -91,7 +91,8 @@ public final class ControllerNode {
         feed.install(new RegistrationMetricsPublisher(seen, faults.survivable("controller metrics")));
         ControllerRegistrationsPublisher controllers = new ControllerRegistrationsPublisher();
         feed.install(controllers);
-        MetadataRoom room = new MetadataRoom(Runtime.getRuntime().maxMemory());
+        MetadataRoom room = new MetadataRoom(
+                Runtime.getRuntime().maxMemory(), () -> quorum.highWatermark().orElse(0));
         feed.install(room);
         requests = new ControllerApis(controller::isActive, new Envelopes(), room);
         new QuorumRequests(quorum, executor).addTo(requests);

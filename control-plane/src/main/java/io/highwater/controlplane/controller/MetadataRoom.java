@@ -1,9 +1,12 @@
 package io.highwater.controlplane.controller;
 
 import io.highwater.controlplane.controller.MetadataWeights.Kind;
+import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -24,10 +27,19 @@ final class MetadataRoom implements MetadataPublisher {
 
     private final long maxBytes;
     private final Map<Kind, Long> reserved = new EnumMap<>(Kind.class);
+    private final LongSupplier highWatermark;
+
+    /** Answered, but maybe not in the image yet; oldest first. */
+    private final Queue<Answered> unpublished = new ArrayDeque<>();
+
     private Map<Kind, Long> used = Map.of();
     private volatile MetadataImage image = MetadataImage.EMPTY;
 
-    MetadataRoom(long heapBytes) {
+    private record Answered(long endOffset, Map<Kind, Long> added) {}
+
+    /** @param highWatermark of the metadata log */
+    MetadataRoom(long heapBytes, LongSupplier highWatermark) {
+        this.highWatermark = highWatermark;
         this.maxBytes = heapBytes / PART_OF_HEAP;
     }
 
@@ -45,6 +57,7 @@ final class MetadataRoom implements MetadataPublisher {
             }
         }
         image = next;
+        releasePublished();
     }
 
     @Override
@@ -61,7 +74,7 @@ final class MetadataRoom implements MetadataPublisher {
         }
         reserve(added);
         try {
-            return api.answer(call).whenComplete((answer, failure) -> release(added));
+            return api.answer(call).whenComplete((answer, failure) -> onAnswered(added));
         } catch (RuntimeException | Error e) {
             release(added);
             throw e;
@@ -83,6 +96,18 @@ final class MetadataRoom implements MetadataPublisher {
             }
         });
         added.forEach((kind, bytes) -> reserved.merge(kind, bytes, Long::sum));
+    }
+
+    /** Images can be far behind the controller, so the room stays reserved until one counts it. */
+    private synchronized void onAnswered(Map<Kind, Long> added) {
+        unpublished.add(new Answered(highWatermark.getAsLong(), added));
+        releasePublished();
+    }
+
+    private synchronized void releasePublished() {
+        while (!unpublished.isEmpty() && unpublished.element().endOffset() <= image.offset() + 1) {
+            release(unpublished.remove().added());
+        }
     }
 
     private synchronized void release(Map<Kind, Long> added) {

@@ -8,6 +8,7 @@ import io.highwater.controlplane.access.Caller;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
@@ -42,7 +43,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MetadataRoomTest {
     private static final String LONG = "x".repeat(30_000);
 
-    private final MetadataRoom room = new MetadataRoom(8 << 20);
+    private final AtomicLong highWatermark = new AtomicLong();
+    private final MetadataRoom room = new MetadataRoom(8 << 20, highWatermark::get);
     private MetadataImage image = MetadataImage.EMPTY;
 
     /** A request that stores a name, and the record that it becomes. */
@@ -113,6 +115,17 @@ class MetadataRoomTest {
 
         underWay.completeExceptionally(new IllegalStateException("refused"));
         assertThat(admit(way.request.apply(LONG + "b"))).isNotNull();
+    }
+
+    @ParameterizedTest
+    @MethodSource("ways")
+    void whatIsAnsweredCountsUntilTheImageHasIt(Way way) {
+        highWatermark.set(1_000);
+        for (int i = 0; i < 11; i++) {
+            admit(way.request.apply(LONG + i)).complete(null);
+        }
+
+        assertThatThrownBy(() -> admit(way.request.apply(LONG + "a"))).isInstanceOf(PolicyViolationException.class);
     }
 
     @Test

@@ -90,6 +90,9 @@ final class StallingDisk {
         }
         handover.onTick(health.state(), () -> copies(known.partition()), nowMs);
         tellController(known);
+        if (handover.hasHandedOver() && syncMs == HUNG) {
+            broker.cluster.producers.forEach(client -> broker.cluster.network.reset(client, broker));
+        }
     }
 
     private boolean runs() {

@@ -36,6 +36,21 @@ public final class LogProducers {
         return states.beginVerification(producerId, epoch, sequence, adds, nowMs);
     }
 
+    /** Owner. See {@link ProducerStates#cancelVerification}. */
+    public void cancelVerification(long producerId, long guard) {
+        states.cancelVerification(producerId, guard);
+    }
+
+    /** Owner. See {@link ProducerStates#hasRecordsOf}. */
+    public boolean hasRecordsOf(long producerId) {
+        return states.hasRecordsOf(producerId);
+    }
+
+    /** Owner. See {@link ProducerStates#removeThoseWithoutRecords}. */
+    public void removeThoseWithoutRecords() {
+        states.removeThoseWithoutRecords();
+    }
+
     /** Owner. See {@link ProducerStates#oldestTransaction}. */
     public @Nullable OpenTransaction oldestTransaction(long nowMs) {
         return states.oldestTransaction(nowMs);

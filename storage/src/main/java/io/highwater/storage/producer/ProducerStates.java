@@ -9,9 +9,11 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,9 @@ public final class ProducerStates {
     private volatile long expirationMs;
     private final Map<Long, ProducerState> producers = new HashMap<>();
     private final VerificationGuards guards = new VerificationGuards();
+
+    /** The producers that are only known from markers. Snapshots do not tell them from others. */
+    private final Set<Long> withoutRecords = new HashSet<>();
 
     /** Open transactions: first offset to producer id. */
     private final TreeMap<Long, Long> open = new TreeMap<>();
@@ -101,6 +106,11 @@ public final class ProducerStates {
         return isNeeded ? guards.begin(producerId, epoch, sequence, adds, nowMs) : VerificationGuards.NONE;
     }
 
+    /** Nothing will be written after a call of {@link #beginVerification}. */
+    public void cancelVerification(long producerId, long guard) {
+        guards.onRefused(producerId, guard);
+    }
+
     /**
      * Checks whether a producer's batch may be written. The batch needs no offsets yet.
      *
@@ -141,6 +151,9 @@ public final class ProducerStates {
     /** A data batch of a producer was written. */
     public void appended(ProducerBatch batch) {
         ProducerState state = findOrCreate(batch.producerId());
+        if (!withoutRecords.isEmpty()) {
+            withoutRecords.remove(batch.producerId());
+        }
         state.add(batch.producerEpoch(), AppendedBatch.of(batch));
         TransactionWatch watching = watch;
         if (watching != null && batch.transactional()) {
@@ -165,6 +178,9 @@ public final class ProducerStates {
         if (watching != null) {
             watching.ended.add(marker.producerId());
             watching.hasAborts |= marker.abort();
+        }
+        if (find(marker.producerId()) == null) {
+            withoutRecords.add(marker.producerId());
         }
         ProducerState state = findOrCreate(marker.producerId());
         long firstOffset = state.transactionFirstOffset;
@@ -464,8 +480,21 @@ public final class ProducerStates {
             }
         }
         producers.values().removeIf(state -> isExpired(state, nowMs));
+        withoutRecords.retainAll(producers.keySet());
         guards.removeExpired(nowMs, expirationMs);
         lastFound = null;
+    }
+
+    /** Lets the producers expire now whose transactions had no record here. Their markers cannot be refused. */
+    public void removeThoseWithoutRecords() {
+        withoutRecords.forEach(producers::remove);
+        withoutRecords.clear();
+        lastFound = null;
+    }
+
+    /** Whether the producer is known, and not only from markers. */
+    public boolean hasRecordsOf(long producerId) {
+        return knows(producerId) && !withoutRecords.contains(producerId);
     }
 
     /** {@code producer.id.expiration.ms} has changed. Any thread. */
@@ -572,6 +601,7 @@ public final class ProducerStates {
 
     private void add(ProducerState state) {
         producers.put(state.producerId, state);
+        withoutRecords.remove(state.producerId);
         if (state.hasOpenTransaction()) {
             open.put(state.transactionFirstOffset, state.producerId);
         }
@@ -579,6 +609,7 @@ public final class ProducerStates {
 
     private void clear() {
         producers.clear();
+        withoutRecords.clear();
         guards.clear();
         open.clear();
         uncommitted.clear();

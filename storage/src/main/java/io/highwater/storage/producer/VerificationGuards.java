@@ -18,6 +18,9 @@ public final class VerificationGuards {
     /** Stands for every guard: the broker does not verify transactions. */
     public static final long ANY = -1;
 
+    /** A refused guard keeps the next batches in order. But clients can invent producers, so it stays only among so few. */
+    static final int MAX_KEPT_IF_REFUSED = 8;
+
     private final Map<Long, Guard> byProducer = new HashMap<>();
     private long lastNumber;
 
@@ -32,6 +35,9 @@ public final class VerificationGuards {
 
         final long sinceMs;
         int lowestSequence;
+
+        /** Its questions that the coordinator has not refused. */
+        int questions;
 
         Guard(long number, short epoch, boolean adds, int sequence, long sinceMs) {
             this.number = number;
@@ -50,7 +56,19 @@ public final class VerificationGuards {
             byProducer.put(producerId, guard);
         }
         guard.lowestSequence = Math.min(guard.lowestSequence, sequence);
+        guard.questions++;
         return guard.number;
+    }
+
+    /** The coordinator has refused one question with this guard, or could not be asked. */
+    void onRefused(long producerId, long number) {
+        Guard guard = byProducer.get(producerId);
+        if (guard != null
+                && guard.number == number
+                && --guard.questions == 0
+                && byProducer.size() > MAX_KEPT_IF_REFUSED) {
+            byProducer.remove(producerId);
+        }
     }
 
     /** Whether a batch may open a transaction. */

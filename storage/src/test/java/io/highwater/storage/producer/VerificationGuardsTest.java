@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,35 @@ class VerificationGuardsTest {
 
         assertThat(begin(0, 1, ADDS)).isEqualTo(VerificationGuards.NONE);
         assertThat(write(0, 1, VerificationGuards.NONE)).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void refusedQuestionsLeaveFewGuardsAndTakeNoneFromAnotherQuestion() {
+        for (long invented = 100; invented < 100 + VerificationGuards.MAX_KEPT_IF_REFUSED; invented++) {
+            states.cancelVerification(invented, states.beginVerification(invented, (short) 0, 0, ADDS, 0));
+        }
+        long refused = begin(0, 0, ADDS);
+        states.cancelVerification(PRODUCER, refused);
+        assertThat(write(0, 0, refused)).isEqualTo(Errors.INVALID_TXN_STATE);
+
+        long verified = begin(0, 0, ADDS);
+        states.cancelVerification(PRODUCER, begin(0, 1, ADDS));
+        assertThat(write(0, 0, verified)).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void aProducerThatIsOnlyKnownFromMarkersCanBeForgotten() {
+        end(0);
+        assertThat(List.of(states.knows(PRODUCER), states.hasRecordsOf(PRODUCER)))
+                .containsExactly(true, false);
+        states.removeThoseWithoutRecords();
+        assertThat(states.knows(PRODUCER)).isFalse();
+
+        end(0);
+        assertThat(write(1, 0, begin(1, 0, ADDS))).isEqualTo(Errors.NONE);
+        end(2);
+        states.removeThoseWithoutRecords();
+        assertThat(states.hasRecordsOf(PRODUCER)).isTrue();
     }
 
     @Test

@@ -44,20 +44,19 @@ final class ProducerAdmission {
         this.clockMs = clockMs;
     }
 
-    /** Why the batch is refused, or null. A transaction is never refused halfway. */
+    /** Why the batch is refused, or null. A transactional producer counts as running, because its id was admitted. */
     @Nullable
     String refusal(Partition partition, MemoryRecords batch) {
-        if (!limit.isFull(StateKind.PRODUCERS)
-                || !ProducedBatch.hasProducer(batch)
-                || ProducedBatch.isTransactional(batch)) {
+        if (!limit.isFull(StateKind.PRODUCERS) || !ProducedBatch.hasProducer(batch)) {
             return null;
         }
         long id = ProducedBatch.producerId(batch);
-        if (partition.knowsProducer(id)) {
+        if (partition.hasRecordsOf(id)) {
             remember(id);
             return null;
         }
-        return !partition.role().leading() || (limit.mayExistingGrow() && isRunning(id))
+        return !partition.role().leading()
+                        || (limit.mayExistingGrow() && (ProducedBatch.isTransactional(batch) || isRunning(id)))
                 ? null
                 : limit.refuse(StateKind.PRODUCERS);
     }

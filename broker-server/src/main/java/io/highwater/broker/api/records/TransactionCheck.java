@@ -6,10 +6,11 @@ import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.storage.producer.VerificationGuards;
 import io.vertx.core.Future;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -69,7 +70,7 @@ final class TransactionCheck {
         boolean adds = request.version() >= ADDS_FROM;
         Map<TopicPartition, Long> guards = new HashMap<>();
         Map<TopicPartition, Errors> errors = new HashMap<>();
-        List<TopicPartition> unknown = new ArrayList<>();
+        Map<TopicPartition, Partition> unknown = new LinkedHashMap<>();
         Producer producer = null;
         for (TopicProduceData topic : body.topicData()) {
             if (access.error(topic) != Errors.NONE) {
@@ -94,13 +95,13 @@ final class TransactionCheck {
                     errors.put(name, Errors.INVALID_PRODUCER_ID_MAPPING);
                 } else if (!adds && !verifies.getAsBoolean()) {
                     guards.put(name, VerificationGuards.ANY);
-                } else {
+                } else if (!unknown.containsKey(name)) {
                     long guard = partition
                             .leaderSide()
                             .beginVerification(its.id(), its.epoch(), ProducedBatch.baseSequence(records), adds);
                     guards.put(name, guard);
                     if (guard != VerificationGuards.NONE) {
-                        unknown.add(name);
+                        unknown.put(name, partition);
                     }
                 }
             }
@@ -108,12 +109,19 @@ final class TransactionCheck {
         if (producer == null || unknown.isEmpty()) {
             return Future.succeededFuture(new Result(guards, errors));
         }
+        long producerId = producer.id();
         return coordinators
-                .ask(body.transactionalId(), producer.id(), producer.epoch(), unknown, adds)
+                .ask(body.transactionalId(), producerId, producer.epoch(), List.copyOf(unknown.keySet()), adds)
                 .map(answer -> {
-                    unknown.forEach(partition -> errors.put(
-                            partition,
-                            inWordsOf(request.version(), answer.getOrDefault(partition, Errors.NETWORK_EXCEPTION))));
+                    unknown.forEach((name, partition) -> {
+                        Errors error = answer.getOrDefault(name, Errors.NETWORK_EXCEPTION);
+                        errors.put(name, inWordsOf(request.version(), error));
+                        if (error != Errors.NONE) {
+                            partition
+                                    .leaderSide()
+                                    .cancelVerification(producerId, Objects.requireNonNull(guards.get(name)));
+                        }
+                    });
                     return new Result(guards, errors);
                 });
     }

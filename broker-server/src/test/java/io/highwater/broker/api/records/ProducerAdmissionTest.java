@@ -67,6 +67,18 @@ class ProducerAdmissionTest {
         assertThat(admission.refusal(partition(0), batch(RUNNING))).isNull();
     }
 
+    @ParameterizedTest
+    @CsvSource({"124, true", "126, false"})
+    void aTransactionGetsFurtherPartitionsUpToAQuarterMore(int percent, boolean mayGrow) {
+        ProducerAdmission admission = new ProducerAdmission(limit, node.partitions::hosted, () -> nowMs);
+        limit.update(COUNTS, COUNTED_BYTES * 100 / percent, false);
+
+        assertThat(admission.refusal(partition(0), Batches.transactional(0, RUNNING + 1, 0, "x")) == null)
+                .isEqualTo(mayGrow);
+        assertThat(admission.refusal(partition(0), Batches.transactional(0, RUNNING, 1, "x")))
+                .isNull();
+    }
+
     @Test
     void searchesAreLimitedInEachSecond() {
         ProducerAdmission admission = new ProducerAdmission(

@@ -1,0 +1,59 @@
+package io.highwater.broker.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.highwater.broker.api.Client;
+import io.highwater.broker.metrics.Dialects;
+import io.highwater.broker.metrics.Metrics;
+import io.highwater.wire.frame.FrameGate;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class FrameMemoryTest {
+    private static final int LIMIT = 64 << 20;
+    private static final Client.Owner GREEDY = new Client.Owner("greedy", InetAddress.getLoopbackAddress());
+    private static final Client.Owner OTHER = new Client.Owner("other", InetAddress.getLoopbackAddress());
+
+    private final MemoryBudget budget = new MemoryBudget(LIMIT);
+    private final Metrics metrics = new Metrics(1, Dialects.usual());
+
+    @AfterEach
+    void close() {
+        metrics.close();
+    }
+
+    /** Each size, for clients and for what may be a follower, with and without a login. */
+    @ParameterizedTest
+    @ValueSource(ints = {60_000, 500_000, 3_000_000})
+    void unfinishedUploadsOfOneClientLeaveRoomForAnother(int frameBytes) {
+        for (int apiKey : List.of(FrameGate.UNKNOWN, (int) ApiKeys.FETCH.id)) {
+            for (Client.Owner beforeLogin : List.of(GREEDY, OTHER)) {
+                List<FrameMemory> uploads = new ArrayList<>();
+                do {
+                    FrameMemory upload = connect(beforeLogin);
+                    upload.onLogin(GREEDY);
+                    uploads.add(upload);
+                    upload.take(frameBytes, frameBytes - 1, apiKey);
+                } while (!uploads.get(uploads.size() - 1).isOneTooMany() && uploads.size() < 2_000);
+
+                for (int i = 0; i < 10; i++) {
+                    uploads.add(connect(OTHER));
+                    assertThat(uploads.get(uploads.size() - 1).take(900_000, 899_999, FrameGate.UNKNOWN))
+                            .isEqualTo(900_000);
+                }
+                assertThat(uploads).hasSizeLessThan(1_000);
+                uploads.forEach(FrameMemory::cleanUp);
+                assertThat(budget.usedBytes()).isZero();
+            }
+        }
+    }
+
+    private FrameMemory connect(Client.Owner owner) {
+        return new FrameMemory(budget, owner, metrics.network(), () -> {});
+    }
+}
