@@ -33,7 +33,7 @@ record DiskSections(double length, double size) {
         return List.of(
                 sustained(ONE_REPLICA, 1, 100_000, 180),
                 sustained(THREE_REPLICAS, 3, 25_000, 90),
-                section(SLOW, 3, once("writes", "200 ms for each write", SlowDiskLoad::new)),
+                section(SLOW, 3, once("writes", "200 ms for each write", cluster -> new SlowDiskLoad(cluster, length))),
                 section(
                         QUIET,
                         1,

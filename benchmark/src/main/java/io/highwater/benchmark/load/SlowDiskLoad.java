@@ -15,8 +15,11 @@ public final class SlowDiskLoad implements MeasuredLoad {
     private static final long PHASE_MS = 30_000;
 
     private final MeasuredCluster cluster;
+    private final double length;
 
-    public SlowDiskLoad(MeasuredCluster cluster) {
+    /** @param length the factor for its times */
+    public SlowDiskLoad(MeasuredCluster cluster, double length) {
+        this.length = length;
         this.cluster = cluster;
     }
 
@@ -41,17 +44,17 @@ public final class SlowDiskLoad implements MeasuredLoad {
         }
         return Turn.warm(cost)
                 .percentile("p99 before, ms", healthy, 99)
-                .percentile("max of the first 30 s, ms", first, 100)
-                .percentile("p99 of the next 30 s, ms", later, 99);
+                .percentile("max at first, ms", first, 100)
+                .percentile("p99 later, ms", later, 99);
     }
 
     /** The turn has counted its records. */
     @Override
     public void verify() {}
 
-    private static Histogram write(CountingWriter writer, long ms) throws Exception {
+    private Histogram write(CountingWriter writer, long ms) throws Exception {
         try (PacedWrites writes = new PacedWrites(writer, PER_SECOND)) {
-            Thread.sleep(ms);
+            Thread.sleep((long) (ms * length));
             return writes.finish();
         }
     }
