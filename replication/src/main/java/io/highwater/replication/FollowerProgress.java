@@ -15,6 +15,9 @@ final class FollowerProgress {
      */
     private boolean inMaximalSet;
 
+    /** Whether the controller has taken it out of the in-sync replicas since its last fetch. */
+    private boolean wasRemoved;
+
     private long logStartOffset = UNKNOWN;
     private long logEndOffset = UNKNOWN;
     private long brokerEpoch = UNKNOWN;
@@ -56,7 +59,12 @@ final class FollowerProgress {
         brokerEpoch = followerBrokerEpoch;
         leaderEndAtPreviousFetch = Math.max(leaderEnd, leaderEndAtPreviousFetch);
         previousFetchAtMs = nowMs;
+        wasRemoved = false;
         disconnectGrace.onFetch();
+    }
+
+    void onRemoved() {
+        wasRemoved = true;
     }
 
     void setInMaximalSet(boolean inMaximalSet) {
@@ -111,10 +119,10 @@ final class FollowerProgress {
     }
 
     boolean isAboutToJoin(long leaderEnd, ReplicaSettings settings, Membership membership, long nowMs) {
-        // The high watermark must not wait for a follower that was removed because it is disconnected, until it fetches
+        // The high watermark must not wait for a follower that has handed over or is disconnected, until it fetches
         // again.
-        boolean disconnected = settings.removesEarly() && disconnectGrace.isDisconnected();
-        return !disconnected && isCaughtUp(leaderEnd, nowMs, settings.maxLagMs()) && isEligible(membership);
+        boolean isAway = wasRemoved || (settings.removesEarly() && disconnectGrace.isDisconnected());
+        return !isAway && isCaughtUp(leaderEnd, nowMs, settings.maxLagMs()) && isEligible(membership);
     }
 
     FollowerView view(long leaderEnd, long nowMs) {

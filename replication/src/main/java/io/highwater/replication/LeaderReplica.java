@@ -87,6 +87,12 @@ public final class LeaderReplica {
             return;
         }
         boolean newEpoch = leadership.leaderEpoch() > leaderEpoch;
+        for (FollowerProgress follower : followers.all()) {
+            if (inSyncReplicas.contains(follower.replicaId())
+                    && !leadership.inSyncReplicas().contains(follower.replicaId())) {
+                follower.onRemoved();
+            }
+        }
         adopt(leadership);
         if (newEpoch) {
             leaderEpoch = leadership.leaderEpoch();

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaderReplicaTest extends LeaderFixture {
     @Test
@@ -92,6 +94,19 @@ class LeaderReplicaTest extends LeaderFixture {
         assertThat(leader.highWatermark()).isZero();
 
         leader.onTick(nowMs + MAX_LAG_MS + 1);
+
+        assertThat(leader.highWatermark()).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 6})
+    void aReplicaThatHasHandedOverDoesNotHoldTheHighWatermarkBack(int leaderEpoch) {
+        LeaderReplica leader = leader(2, List.of(1, 2, 3), List.of(1, 2, 3));
+        fetch(leader, 3, 0);
+        leader.onAppended(10, nowMs);
+        fetch(leader, 2, 10);
+
+        leader.onLeadership(new Leadership(leaderEpoch, 8, List.of(1, 2, 3), List.of(1, 2)), nowMs);
 
         assertThat(leader.highWatermark()).isEqualTo(10);
     }

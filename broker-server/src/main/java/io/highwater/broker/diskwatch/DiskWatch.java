@@ -106,7 +106,8 @@ public final class DiskWatch implements AutoCloseable {
             peers.ask(otherBrokers(), handover, nowMs);
         }
         boolean wasAway = handover.isAway();
-        handover.onTick(state, () -> replicas.copies(nowMs), nowMs);
+        handover.onTick(
+                state, () -> replicas.copies(handover.isAway() || isLogDirectoryStalled(settings), nowMs), nowMs);
         replicas.giveUp(handover.givenUp(), nowMs);
         String trouble = worst == null ? null : worst.trouble();
         if (handover.isAway() != wasAway) {
@@ -147,6 +148,12 @@ public final class DiskWatch implements AutoCloseable {
             hasResigned = true;
             controlPlane.resign();
         }
+    }
+
+    /** If only the metadata log stalls, the partitions that need this broker work, and their clients must not be turned away. */
+    private boolean isLogDirectoryStalled(BrokerConfig settings) {
+        return partitions.disks().stream()
+                .anyMatch(disk -> disk.state().isStalled() && settings.logDirs().contains(disk.path()));
     }
 
     private List<Integer> otherBrokers() {

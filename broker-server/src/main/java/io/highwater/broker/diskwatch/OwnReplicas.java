@@ -34,7 +34,8 @@ final class OwnReplicas {
         this.controlPlane = controlPlane;
     }
 
-    List<Copy> copies(long nowMs) {
+    /** @param mayGoAlone false if single replicas are to stay */
+    List<Copy> copies(boolean mayGoAlone, long nowMs) {
         ClusterImage image = controlPlane.image();
         boolean controllerAnswers = confirmed.isDone() || nowMs - askedAtMs < MAX_UNCONFIRMED_MS;
         List<Copy> copies = new ArrayList<>();
@@ -50,7 +51,7 @@ final class OwnReplicas {
                                 .filter(id -> id != nodeId)
                                 .toList(),
                         Math.max(1, Math.min(minInSync, view.replicas().size())),
-                        knowsDirectories && controllerAnswers));
+                        mayGoAlone && knowsDirectories && controllerAnswers));
             }
         }
         return copies;

@@ -38,8 +38,11 @@ public final class ControllerChannel implements AutoCloseable {
 
     /** Where requests go. */
     public interface Target {
-        /** The controller to ask after so many attempts in vain; empty if none is known. */
-        Optional<Node> after(int refusals);
+        /** The controller to ask; empty if none is known. */
+        Optional<Node> get();
+
+        /** That one has refused, or does not respond. */
+        default void onMiss() {}
     }
 
     public ControllerChannel(NodeClient client, Target target, ControlExecutor executor) {
@@ -88,6 +91,10 @@ public final class ControllerChannel implements AutoCloseable {
         waiting.forEach(question -> question.fail(closedException()));
     }
 
+    private static boolean isOfActive(AbstractResponse response) {
+        return !response.errorCounts().containsKey(Errors.NOT_CONTROLLER);
+    }
+
     private static ControlPlaneException closedException() {
         return new ControlPlaneException(ControlPlaneException.Reason.NOT_RUNNING, "the control plane is closed");
     }
@@ -100,7 +107,6 @@ public final class ControllerChannel implements AutoCloseable {
         private long backoffMs = FIRST_BACKOFF_MS;
         private int tries;
         private int asks;
-        private int refusals;
 
         /** The controller that has not answered yet; null if there is none. */
         private @Nullable Node asked;
@@ -116,7 +122,7 @@ public final class ControllerChannel implements AutoCloseable {
         }
 
         void attemptElsewhere() {
-            Node active = target.after(refusals).orElse(null);
+            Node active = target.get().orElse(null);
             if (asked != null && active != null && active.id() != asked.id()) {
                 asked = null;
             }
@@ -133,7 +139,7 @@ public final class ControllerChannel implements AutoCloseable {
                 fail(new TimeoutException("no active controller answered in time"));
                 return;
             }
-            Optional<Node> controller = target.after(refusals);
+            Optional<Node> controller = target.get();
             if (controller.isEmpty()) {
                 tryLater();
                 return;
@@ -142,7 +148,7 @@ public final class ControllerChannel implements AutoCloseable {
             int thisAsk = ++asks;
             client.send(controller.get(), MessageRequest.of(request))
                     .whenComplete((response, failure) -> executor.run(() -> {
-                        if (asks == thisAsk) {
+                        if (asks == thisAsk || (response != null && isOfActive(response))) {
                             onResponse(response, failure);
                         }
                     }));
@@ -152,6 +158,7 @@ public final class ControllerChannel implements AutoCloseable {
         private void lookAgain(int thisAsk) {
             executor.after(LOOK_AGAIN_MS, () -> {
                 if (asks == thisAsk && asked != null && !answer.isDone()) {
+                    target.onMiss();
                     attemptElsewhere();
                     lookAgain(thisAsk);
                 }
@@ -160,12 +167,12 @@ public final class ControllerChannel implements AutoCloseable {
 
         private void onResponse(@Nullable AbstractResponse response, @Nullable Throwable failure) {
             asked = null;
-            if (response != null && !response.errorCounts().containsKey(Errors.NOT_CONTROLLER)) {
+            if (response != null && isOfActive(response)) {
                 succeed(response);
             } else if (failure instanceof UnsupportedVersionException || failure instanceof AuthenticationException) {
                 fail(failure);
             } else {
-                refusals++;
+                target.onMiss();
                 tryLater();
             }
         }

@@ -1,5 +1,7 @@
 package io.highwater.controlplane.quorum;
 
+import java.util.function.Supplier;
+
 /**
  * The connections to the active controller, one for each purpose, so that no request waits for one of another kind.
  *
@@ -17,18 +19,19 @@ public record ControllerChannels(
     /** Creates them. They connect when they are used. */
     public static ControllerChannels of(
             NodeClients clients, QuorumNode quorum, StaticConfig config, ControlExecutor executor) {
-        ControllerChannel.Target known = refusals -> quorum.leaderNode();
+        ControllerChannel.Target known = quorum::leaderNode;
         // A broker whose disk hangs gives up its work with heartbeats and directory assignments.
-        var searched = new ControllerSearch(
+        Supplier<ControllerSearch> searched = () -> new ControllerSearch(
                 quorum.nodeId(),
                 quorum::leaderNode,
                 quorum::isStuck,
                 clients.inquiry().others());
         return new ControllerChannels(
                 // A heartbeat that is not answered is sent again while the session lasts.
-                new ControllerChannel(clients.client("lifecycle", 1, config.heartbeatTimeoutMs()), searched, executor),
+                new ControllerChannel(
+                        clients.client("lifecycle", 1, config.heartbeatTimeoutMs()), searched.get(), executor),
                 new ControllerChannel(clients.client("isr", 1, config.requestTimeoutMs()), known, executor),
-                new ControllerChannel(clients.client("ask", 1, config.requestTimeoutMs()), searched, executor),
+                new ControllerChannel(clients.client("ask", 1, config.requestTimeoutMs()), searched.get(), executor),
                 new ControllerChannel(
                         clients.client("forward", FORWARDED_IN_FLIGHT, config.requestTimeoutMs()), known, executor));
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.Node;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,15 +15,15 @@ class ControllerSearchTest {
     void aStuckNodeTriesTheOthersAndNeverItself(int leader, boolean isStuck, String asked) {
         var search = new ControllerSearch(1, () -> Optional.of(node(leader)), () -> isStuck, List.of(node(2), node(3)));
 
-        assertThat(IntStream.range(0, 3)
-                        .mapToObj(
-                                refusals -> search.after(refusals).orElseThrow().idString()))
-                .containsExactly(asked.split(" ", -1));
+        for (String expected : asked.split(" ", -1)) {
+            assertThat(search.get().orElseThrow().idString()).isEqualTo(expected);
+            search.onMiss();
+        }
     }
 
     @Test
     void theOnlyVoterAsksItself() {
-        assertThat(new ControllerSearch(1, () -> Optional.of(node(1)), () -> true, List.of()).after(0))
+        assertThat(new ControllerSearch(1, () -> Optional.of(node(1)), () -> true, List.of()).get())
                 .contains(node(1));
     }
 
