@@ -71,7 +71,7 @@ public final class LocalStateTopic implements StateTopic {
                 .map(errors -> {
                     Errors error = errors.getOrDefault(asked, Errors.NETWORK_EXCEPTION);
                     if (error != Errors.NONE) {
-                        hosted.leaderSide().cancelVerification(producerId, guard);
+                        hosted.leaderSide().endVerification(producerId, guard);
                         throw error.exception();
                     }
                     return guard;

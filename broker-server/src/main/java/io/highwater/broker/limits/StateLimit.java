@@ -45,6 +45,9 @@ public final class StateLimit implements SeriesSource {
      */
     private static final int DOMINANT_PART = 2;
 
+    /** The same while the heap is almost full: what is left of it must hold this part. */
+    private static final int LAST_PART = 8;
+
     /** One group may have so much however low the limit is. */
     private static final long MIN_GROUP_BYTES = 16 << 20;
 
@@ -252,7 +255,7 @@ public final class StateLimit implements SeriesSource {
         return isWithin
                 || switch (need) {
                     case NEW, EXTENSION, ADMITTED -> isGuaranteed(kind, ofKind);
-                    case UPKEEP -> contentBytes(kind) + ofKind <= maxBytes / DOMINANT_PART;
+                    case UPKEEP -> contentBytes(kind) + ofKind <= maxBytes / (isHeapFull ? LAST_PART : DOMINANT_PART);
                 };
     }
 

@@ -105,13 +105,13 @@ final class FrameMemory {
     }
 
     private boolean reserveOrWait(MemoryBudget in, Use use, long held, int sizeBytes) {
-        if (in.tryReserve(this, use, held, sizeBytes)) {
+        if (in.tryReserve(this, owner, use, held, sizeBytes)) {
             return true;
         }
         metrics.throttledByMemory();
         // Set before the call, because the budget may call back at once.
         waiting = true;
-        in.onRoom(this, use, sizeBytes, this::onRoom);
+        in.onRoom(this, owner, use, sizeBytes, this::onRoom);
         return false;
     }
 

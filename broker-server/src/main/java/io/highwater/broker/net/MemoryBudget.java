@@ -3,18 +3,21 @@ package io.highwater.broker.net;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the memory for the requests of all connections together ({@code queued.max.request.bytes}). Any thread.
  *
  * <p>Each {@link Use} has its own limit, so that one use leaves room for the others: large requests cannot block normal
- * ones, and clients cannot block replication. For each use, one connection at a time may exceed the limit. Otherwise a
- * request larger than the limit could never be read, and many incomplete requests would wait for each other forever.
+ * ones, and clients cannot block replication. For each use, one connection of a client at a time may exceed the limit.
+ * Otherwise a request larger than the limit could never be read, and many incomplete requests would wait for each other forever.
  */
 public final class MemoryBudget {
     /** A connection can always have this much, so that heartbeats never wait. */
@@ -45,18 +48,22 @@ public final class MemoryBudget {
     /** The use of memory, with its limit as a factor of the configured limit. */
     enum Use {
         /** A connection with more than {@link #ORDINARY_BYTES}. */
-        LARGE(0.5),
+        LARGE(0.5, 1),
         /** Any other connection. */
-        ORDINARY(1),
+        ORDINARY(1, 8),
         /** A connection with at most {@link #SMALL_BYTES}. */
-        SMALL(1.25),
+        SMALL(1.25, 8),
         /** Fetches, and requests among brokers and controllers, on the listeners that these use. */
-        REPLICATION(1.5);
+        REPLICATION(1.5, 4);
 
         private final double partOfLimit;
 
-        Use(double partOfLimit) {
+        /** How many clients may exceed it at once. Several, so that the slow uploads of one stop no other. */
+        private final int maxExempt;
+
+        Use(double partOfLimit, int maxExempt) {
             this.partOfLimit = partOfLimit;
+            this.maxExempt = maxExempt;
         }
     }
 
@@ -65,16 +72,18 @@ public final class MemoryBudget {
         final long maxBytes;
         final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
 
-        /** The connection that may exceed the limit. */
-        @Nullable
-        Object exempt;
+        /** The connection that may exceed the limit, by its client. */
+        final Map<Object, Object> exempt = new HashMap<>();
 
-        Share(long maxBytes) {
+        final int maxExempt;
+
+        Share(long maxBytes, int maxExempt) {
             this.maxBytes = maxBytes;
+            this.maxExempt = maxExempt;
         }
     }
 
-    private record Waiter(Object connection, int sizeBytes, Runnable wakeUp) {}
+    private record Waiter(Object connection, Object client, int sizeBytes, Runnable wakeUp) {}
 
     /** @param limitBytes above 0 */
     public MemoryBudget(long limitBytes) {
@@ -85,7 +94,7 @@ public final class MemoryBudget {
         this.unreadResponses = new UnreadResponses(limitBytes);
         this.clients = new ClientBudgets(limitBytes);
         for (Use use : Use.values()) {
-            shares.put(use, new Share((long) (use.partOfLimit * limitBytes)));
+            shares.put(use, new Share((long) (use.partOfLimit * limitBytes), use.maxExempt));
         }
     }
 
@@ -103,11 +112,12 @@ public final class MemoryBudget {
      * Reserves memory, if there is room.
      *
      * @param connection the connection; compared by identity
+     * @param client whom it belongs to
      * @param heldBytes the memory that it already has
      * @return whether it was reserved. Then {@link #release} must be called later, and {@link #endExemption} when the
      *     connection has no memory left
      */
-    boolean tryReserve(Object connection, Use use, long heldBytes, int sizeBytes) {
+    boolean tryReserve(Object connection, Object client, Use use, long heldBytes, int sizeBytes) {
         long maxBytes = heldBytes + sizeBytes <= ALWAYS_BYTES ? Long.MAX_VALUE : share(use).maxBytes;
         long used = usedBytes.get();
         while (used + sizeBytes <= maxBytes) {
@@ -116,15 +126,16 @@ public final class MemoryBudget {
             }
             used = usedBytes.get();
         }
-        return exempt(connection, share(use), sizeBytes);
+        return exempt(connection, client, share(use), sizeBytes);
     }
 
-    private synchronized boolean exempt(Object connection, Share share, int sizeBytes) {
-        if (share.exempt != null && share.exempt != connection) {
+    private synchronized boolean exempt(Object connection, Object client, Share share, int sizeBytes) {
+        Object holder = share.exempt.get(client);
+        if (holder == null ? share.exempt.size() == share.maxExempt : holder != connection) {
             return false;
         }
-        if (share.exempt == null) {
-            share.exempt = connection;
+        if (holder == null) {
+            share.exempt.put(client, connection);
             exemptions++;
         }
         usedBytes.addAndGet(sizeBytes);
@@ -152,8 +163,7 @@ public final class MemoryBudget {
         }
         synchronized (this) {
             for (Share share : shares.values()) {
-                if (share.exempt == connection) {
-                    share.exempt = null;
+                if (share.exempt.values().removeIf(holder -> holder == connection)) {
                     exemptions--;
                 }
             }
@@ -174,9 +184,9 @@ public final class MemoryBudget {
      * Call this after a refusal. Runs {@code wakeUp} once, on any thread, when there may be room; immediately if there
      * already is.
      */
-    void onRoom(Object connection, Use use, int sizeBytes, Runnable wakeUp) {
+    void onRoom(Object connection, Object client, Use use, int sizeBytes, Runnable wakeUp) {
         synchronized (this) {
-            share(use).waiters.add(new Waiter(connection, sizeBytes, wakeUp));
+            share(use).waiters.add(new Waiter(connection, client, sizeBytes, wakeUp));
             countWaiting();
         }
         // Memory may have been released before the waiter was added.
@@ -200,21 +210,30 @@ public final class MemoryBudget {
         synchronized (this) {
             long expectedBytes = usedBytes.get();
             for (Share share : shares.values()) {
-                boolean exemptionIsFree = share.exempt == null;
-                for (Waiter next = share.waiters.peek(); next != null; next = share.waiters.peek()) {
-                    if (expectedBytes + next.sizeBytes > share.maxBytes) {
-                        if (!exemptionIsFree) {
-                            break;
-                        }
-                        exemptionIsFree = false;
-                    }
-                    expectedBytes += next.sizeBytes;
-                    woken.add(share.waiters.remove().wakeUp);
-                }
+                expectedBytes = takeWaiters(share, expectedBytes, woken);
             }
             countWaiting();
         }
         woken.forEach(Runnable::run);
+    }
+
+    /** Those that fit, in their order; behind the first that does not, only those that get an exemption. Returns the bytes in use then. */
+    private static long takeWaiters(Share share, long usedNowBytes, List<Runnable> woken) {
+        long expectedBytes = usedNowBytes;
+        Set<Object> exempt = new HashSet<>(share.exempt.keySet());
+        boolean isInOrder = true;
+        for (Iterator<Waiter> all = share.waiters.iterator(); all.hasNext(); ) {
+            Waiter next = all.next();
+            boolean fits = isInOrder && expectedBytes + next.sizeBytes <= share.maxBytes;
+            if (fits || (exempt.size() < share.maxExempt && exempt.add(next.client))) {
+                expectedBytes += next.sizeBytes;
+                woken.add(next.wakeUp);
+                all.remove();
+            } else {
+                isInOrder = false;
+            }
+        }
+        return expectedBytes;
     }
 
     private void countWaiting() {

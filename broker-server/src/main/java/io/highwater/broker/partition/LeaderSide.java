@@ -86,11 +86,11 @@ public final class LeaderSide {
                 : log.producers().beginVerification(producerId, epoch, sequence, adds, wallMs));
     }
 
-    /** The coordinator has refused the question of a {@link #beginVerification}, or could not be asked. */
-    public void cancelVerification(long producerId, long guard) {
+    /** The write of one {@link #beginVerification} is over, whatever became of it. */
+    public void endVerification(long producerId, long guard) {
         lock.change((role, nowMs) -> {
             if (!role.isLogLent()) {
-                log.producers().cancelVerification(producerId, guard);
+                log.producers().endVerification(producerId, guard);
             }
             return Completions.NOTHING;
         });

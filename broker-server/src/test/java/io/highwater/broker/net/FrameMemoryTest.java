@@ -9,8 +9,10 @@ import io.highwater.wire.frame.FrameGate;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -50,6 +52,26 @@ class FrameMemoryTest {
                 uploads.forEach(FrameMemory::cleanUp);
                 assertThat(budget.usedBytes()).isZero();
             }
+        }
+    }
+
+    @Test
+    void aHugeUploadAndFurtherOnesOfOneClientDoNotStopAnother() {
+        assertThat(connect(GREEDY).take(90 << 20, 30 << 20, FrameGate.UNKNOWN)).isEqualTo(90 << 20);
+        for (int frameBytes : List.of(1 << 20, 60_000)) {
+            for (int i = 0; i < 20; i++) {
+                connect(GREEDY).take(frameBytes, frameBytes - 1, FrameGate.UNKNOWN);
+            }
+            AtomicBoolean isWoken = new AtomicBoolean();
+            FrameMemory first = connect(OTHER);
+            FrameMemory second = new FrameMemory(budget, OTHER, metrics.network(), () -> isWoken.set(true));
+
+            assertThat(first.take(frameBytes, frameBytes, FrameGate.UNKNOWN)).isEqualTo(frameBytes);
+            assertThat(second.take(frameBytes, frameBytes, FrameGate.UNKNOWN)).isEqualTo(FrameGate.NOT_NOW);
+            first.cleanUp();
+            assertThat(isWoken).isTrue();
+            assertThat(second.take(frameBytes, frameBytes, FrameGate.UNKNOWN)).isEqualTo(frameBytes);
+            second.cleanUp();
         }
     }
 

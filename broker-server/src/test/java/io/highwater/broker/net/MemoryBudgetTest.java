@@ -18,16 +18,17 @@ class MemoryBudgetTest {
     private Object exhaust(Use use, double partOfLimit) {
         take(use, (int) (LIMIT * partOfLimit - budget.usedBytes()));
         Object exempt = new Object();
-        assertThat(budget.tryReserve(exempt, use, LIMIT, 1)).isTrue();
+        assertThat(budget.tryReserve(exempt, "client", use, LIMIT, 1)).isTrue();
         return exempt;
     }
 
     private void take(Use use, int sizeBytes) {
-        assertThat(budget.tryReserve("somebody", use, LIMIT, sizeBytes)).isTrue();
+        assertThat(budget.tryReserve("somebody", "client", use, LIMIT, sizeBytes))
+                .isTrue();
     }
 
     private boolean mayTake(Use use) {
-        return budget.tryReserve("newcomer", use, LIMIT, 1_000);
+        return budget.tryReserve("newcomer", "client", use, LIMIT, 1_000);
     }
 
     @Test
@@ -49,30 +50,30 @@ class MemoryBudgetTest {
     void aHeartbeatNeverWaits() {
         exhaust(Use.SMALL, 1.25);
 
-        assertThat(budget.tryReserve("member", Use.SMALL, 0, MemoryBudget.ALWAYS_BYTES))
+        assertThat(budget.tryReserve("member", "client", Use.SMALL, 0, MemoryBudget.ALWAYS_BYTES))
                 .isTrue();
-        assertThat(budget.tryReserve("member", Use.SMALL, 1, MemoryBudget.ALWAYS_BYTES))
+        assertThat(budget.tryReserve("member", "client", Use.SMALL, 1, MemoryBudget.ALWAYS_BYTES))
                 .isFalse();
     }
 
     @Test
     void oneConnectionAtATimeMayExceedTheLimit() {
-        assertThat(budget.tryReserve("a", Use.LARGE, 0, LIMIT)).isTrue();
-        assertThat(budget.tryReserve("a", Use.LARGE, LIMIT, LIMIT)).isTrue();
-        assertThat(budget.tryReserve("b", Use.LARGE, 0, LIMIT)).isFalse();
+        assertThat(budget.tryReserve("a", "client", Use.LARGE, 0, LIMIT)).isTrue();
+        assertThat(budget.tryReserve("a", "client", Use.LARGE, LIMIT, LIMIT)).isTrue();
+        assertThat(budget.tryReserve("b", "client", Use.LARGE, 0, LIMIT)).isFalse();
 
         budget.release(2L * LIMIT);
         budget.endExemption("a");
 
-        assertThat(budget.tryReserve("b", Use.LARGE, 0, LIMIT)).isTrue();
+        assertThat(budget.tryReserve("b", "client", Use.LARGE, 0, LIMIT)).isTrue();
     }
 
     @Test
     void waitingConnectionsAreWokenInOrder() {
         exhaust(Use.ORDINARY, 1);
-        budget.onRoom("a", Use.ORDINARY, 1_000_000, () -> woken.add("a"));
-        budget.onRoom("b", Use.ORDINARY, 1_000_000, () -> woken.add("b"));
-        budget.onRoom("c", Use.ORDINARY, 1_000_000, () -> woken.add("c"));
+        budget.onRoom("a", "client", Use.ORDINARY, 1_000_000, () -> woken.add("a"));
+        budget.onRoom("b", "client", Use.ORDINARY, 1_000_000, () -> woken.add("b"));
+        budget.onRoom("c", "client", Use.ORDINARY, 1_000_000, () -> woken.add("c"));
         budget.release(1_000_000);
         assertThat(woken).isEmpty();
 
@@ -85,8 +86,8 @@ class MemoryBudgetTest {
     @Test
     void aWaitingConnectionThatEndsWakesTheNext() {
         exhaust(Use.ORDINARY, 1);
-        budget.onRoom("a", Use.ORDINARY, LIMIT, () -> woken.add("a"));
-        budget.onRoom("b", Use.ORDINARY, 1_000, () -> woken.add("b"));
+        budget.onRoom("a", "client", Use.ORDINARY, LIMIT, () -> woken.add("a"));
+        budget.onRoom("b", "client", Use.ORDINARY, 1_000, () -> woken.add("b"));
         budget.release(2_000);
 
         budget.forget("a");
@@ -98,7 +99,7 @@ class MemoryBudgetTest {
     @Test
     void theEndOfAnExemptionWakesTheNext() {
         Object exempt = exhaust(Use.LARGE, 0.5);
-        budget.onRoom("a", Use.LARGE, LIMIT, () -> woken.add("a"));
+        budget.onRoom("a", "client", Use.LARGE, LIMIT, () -> woken.add("a"));
 
         budget.endExemption(exempt);
 
@@ -107,7 +108,7 @@ class MemoryBudgetTest {
 
     @Test
     void aConnectionIsWokenAtOnceIfThereIsRoom() {
-        budget.onRoom("a", Use.SMALL, LIMIT, () -> woken.add("a"));
+        budget.onRoom("a", "client", Use.SMALL, LIMIT, () -> woken.add("a"));
 
         assertThat(woken).containsExactly("a");
     }

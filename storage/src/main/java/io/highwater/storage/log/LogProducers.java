@@ -36,9 +36,14 @@ public final class LogProducers {
         return states.beginVerification(producerId, epoch, sequence, adds, nowMs);
     }
 
-    /** Owner. See {@link ProducerStates#cancelVerification}. */
-    public void cancelVerification(long producerId, long guard) {
-        states.cancelVerification(producerId, guard);
+    /** Owner. See {@link ProducerStates#endVerification}. */
+    public void endVerification(long producerId, long guard) {
+        states.endVerification(producerId, guard);
+    }
+
+    /** Owner. See {@link ProducerStates#weight}. */
+    public int weight() {
+        return states.weight();
     }
 
     /** Owner. See {@link ProducerStates#hasRecordsOf}. */

@@ -106,9 +106,9 @@ public final class ProducerStates {
         return isNeeded ? guards.begin(producerId, epoch, sequence, adds, nowMs) : VerificationGuards.NONE;
     }
 
-    /** Nothing will be written after a call of {@link #beginVerification}. */
-    public void cancelVerification(long producerId, long guard) {
-        guards.onRefused(producerId, guard);
+    /** Nothing more will be written after one call of {@link #beginVerification}. */
+    public void endVerification(long producerId, long guard) {
+        guards.end(producerId, guard);
     }
 
     /**
@@ -490,6 +490,11 @@ public final class ProducerStates {
         withoutRecords.forEach(producers::remove);
         withoutRecords.clear();
         lastFound = null;
+    }
+
+    /** What it keeps, in producers. An open transaction or a guard counts as half of one. */
+    public int weight() {
+        return producers.size() + (open.size() + guards.count()) / 2;
     }
 
     /** Whether the producer is known, and not only from markers. */

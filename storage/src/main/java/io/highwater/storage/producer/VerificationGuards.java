@@ -18,8 +18,8 @@ public final class VerificationGuards {
     /** Stands for every guard: the broker does not verify transactions. */
     public static final long ANY = -1;
 
-    /** A refused guard keeps the next batches in order. But clients can invent producers, so it stays only among so few. */
-    static final int MAX_KEPT_IF_REFUSED = 8;
+    /** An unused guard keeps the next batches in order. But clients can invent producers, so it stays only among so few. */
+    static final int MAX_KEPT_UNUSED = 8;
 
     private final Map<Long, Guard> byProducer = new HashMap<>();
     private long lastNumber;
@@ -36,8 +36,8 @@ public final class VerificationGuards {
         final long sinceMs;
         int lowestSequence;
 
-        /** Its questions that the coordinator has not refused. */
-        int questions;
+        /** The writes that may still use it. */
+        int writes;
 
         Guard(long number, short epoch, boolean adds, int sequence, long sinceMs) {
             this.number = number;
@@ -56,17 +56,14 @@ public final class VerificationGuards {
             byProducer.put(producerId, guard);
         }
         guard.lowestSequence = Math.min(guard.lowestSequence, sequence);
-        guard.questions++;
+        guard.writes++;
         return guard.number;
     }
 
-    /** The coordinator has refused one question with this guard, or could not be asked. */
-    void onRefused(long producerId, long number) {
+    /** One write with this guard is over, whatever became of it. */
+    void end(long producerId, long number) {
         Guard guard = byProducer.get(producerId);
-        if (guard != null
-                && guard.number == number
-                && --guard.questions == 0
-                && byProducer.size() > MAX_KEPT_IF_REFUSED) {
+        if (guard != null && guard.number == number && --guard.writes == 0 && byProducer.size() > MAX_KEPT_UNUSED) {
             byProducer.remove(producerId);
         }
     }
@@ -108,6 +105,10 @@ public final class VerificationGuards {
 
     void removeExpired(long nowMs, long expirationMs) {
         byProducer.values().removeIf(guard -> nowMs - guard.sinceMs >= expirationMs);
+    }
+
+    int count() {
+        return byProducer.size();
     }
 
     void clear() {

@@ -40,15 +40,15 @@ class VerificationGuardsTest {
 
     @Test
     void refusedQuestionsLeaveFewGuardsAndTakeNoneFromAnotherQuestion() {
-        for (long invented = 100; invented < 100 + VerificationGuards.MAX_KEPT_IF_REFUSED; invented++) {
-            states.cancelVerification(invented, states.beginVerification(invented, (short) 0, 0, ADDS, 0));
+        for (long invented = 100; invented < 100 + VerificationGuards.MAX_KEPT_UNUSED; invented++) {
+            states.endVerification(invented, states.beginVerification(invented, (short) 0, 0, ADDS, 0));
         }
         long refused = begin(0, 0, ADDS);
-        states.cancelVerification(PRODUCER, refused);
+        states.endVerification(PRODUCER, refused);
         assertThat(write(0, 0, refused)).isEqualTo(Errors.INVALID_TXN_STATE);
 
         long verified = begin(0, 0, ADDS);
-        states.cancelVerification(PRODUCER, begin(0, 1, ADDS));
+        states.endVerification(PRODUCER, begin(0, 1, ADDS));
         assertThat(write(0, 0, verified)).isEqualTo(Errors.NONE);
     }
 

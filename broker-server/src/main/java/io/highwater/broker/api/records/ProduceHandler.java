@@ -192,6 +192,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         }
 
         void end() {
+            checked.end().run();
             request.doneWithRecords();
             turn.allAdded();
         }

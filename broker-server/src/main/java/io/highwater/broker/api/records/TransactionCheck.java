@@ -44,9 +44,10 @@ final class TransactionCheck {
      *
      * @param guards by partition, see {@link VerificationGuards}
      * @param errors by partition
+     * @param end to be run once, when all batches are written or refused
      */
-    record Result(Map<TopicPartition, Long> guards, Map<TopicPartition, Errors> errors) {
-        static final Result NOTHING = new Result(Map.of(), Map.of());
+    record Result(Map<TopicPartition, Long> guards, Map<TopicPartition, Errors> errors, Runnable end) {
+        static final Result NOTHING = new Result(Map.of(), Map.of(), () -> {});
 
         long guard(TopicPartition partition) {
             return guards.getOrDefault(partition, VerificationGuards.NONE);
@@ -107,22 +108,22 @@ final class TransactionCheck {
             }
         }
         if (producer == null || unknown.isEmpty()) {
-            return Future.succeededFuture(new Result(guards, errors));
+            return Future.succeededFuture(new Result(guards, errors, () -> {}));
         }
         long producerId = producer.id();
         return coordinators
                 .ask(body.transactionalId(), producerId, producer.epoch(), List.copyOf(unknown.keySet()), adds)
                 .map(answer -> {
-                    unknown.forEach((name, partition) -> {
-                        Errors error = answer.getOrDefault(name, Errors.NETWORK_EXCEPTION);
-                        errors.put(name, inWordsOf(request.version(), error));
-                        if (error != Errors.NONE) {
-                            partition
+                    unknown.keySet()
+                            .forEach(name -> errors.put(
+                                    name,
+                                    inWordsOf(request.version(), answer.getOrDefault(name, Errors.NETWORK_EXCEPTION))));
+                    return new Result(
+                            guards,
+                            errors,
+                            () -> unknown.forEach((name, partition) -> partition
                                     .leaderSide()
-                                    .cancelVerification(producerId, Objects.requireNonNull(guards.get(name)));
-                        }
-                    });
-                    return new Result(guards, errors);
+                                    .endVerification(producerId, Objects.requireNonNull(guards.get(name)))));
                 });
     }
 

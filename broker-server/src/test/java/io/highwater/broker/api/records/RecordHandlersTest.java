@@ -72,6 +72,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RecordHandlersTest {
@@ -305,6 +306,26 @@ class RecordHandlersTest {
                 .handle(request(ApiKeys.PRODUCE, 13, body, Requests.allowing(access -> false)), body);
 
         assertThat(errorsAfterWorkers(response)).containsExactly(Errors.UNKNOWN_TOPIC_ID);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "INVALID_PRODUCER_ID_MAPPING", "COORDINATOR_NOT_AVAILABLE"})
+    void refusedTransactionalWritesLeaveNextToNothing(Errors ofCoordinator) {
+        verdict = ofCoordinator;
+        for (long producer = 100; producer < 200; producer++) {
+            ProduceRequestData body = produce(ALL, topic.id(), transactional(0)).setTransactionalId("t");
+            body.topicData()
+                    .iterator()
+                    .next()
+                    .partitionData()
+                    .get(0)
+                    .setRecords(Batches.transactional(node.clock.wallMs(), producer, 5, "gap"));
+
+            assertThat(error(produce(13, body).result())).isNotEqualTo(Errors.NONE);
+        }
+
+        assertThat(node.partitions.hosted())
+                .allMatch(partition -> partition.log().producers().weight() < 10);
     }
 
     @Test
