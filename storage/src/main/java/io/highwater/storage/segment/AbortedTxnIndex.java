@@ -14,7 +14,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.utils.internals.Crc32C;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The aborted transactions whose markers lie in a segment, ascending by marker offset. The file is created with the
  * first of them. Read and written through a channel, not mapped: it is rare and small.
  *
- * <p>The file has no checksum, so one is kept in memory for each entry: a change of the file misleads no reader.
+ * <p>The file has no checksum, so {@link AbortDigests} are kept in memory: a change of the file misleads no reader.
  *
  * <p>One writer; readers see the entries that are complete.
  */
@@ -32,16 +31,11 @@ final class AbortedTxnIndex implements Closeable {
     private static final short VERSION = 0;
 
     private static final int ENTRIES_PER_READ = 1024;
-    private static final long[] NO_DIGESTS = {};
 
     private final long baseOffset;
     private volatile Supplier<Path> path;
     private volatile boolean exists;
-    private volatile int entries;
-
-    /** For each entry its marker's relative offset, and in the lower half its checksum. Set before {@link #entries}. */
-    private volatile long[] digests = NO_DIGESTS;
-
+    private volatile AbortDigests digests = AbortDigests.NONE;
     private volatile boolean isDistrusted;
 
     /** Number of truncations: a reader that finds it changed may have read beyond the end. */
@@ -56,7 +50,6 @@ final class AbortedTxnIndex implements Closeable {
         this.exists = exists;
         if (exists) {
             digests = readDigests(Integer.MAX_VALUE);
-            entries = digests.length;
         }
     }
 
@@ -83,12 +76,12 @@ final class AbortedTxnIndex implements Closeable {
     }
 
     int entries() {
-        return entries;
+        return digests.entries();
     }
 
     /** Whether {@link #collect} can do anything but find nothing. */
     boolean mayAnswer() {
-        return entries > 0 || isDistrusted;
+        return entries() > 0 || isDistrusted;
     }
 
     void distrust() {
@@ -97,22 +90,15 @@ final class AbortedTxnIndex implements Closeable {
 
     /** Of the entries as they were read or written. */
     int checksum() {
-        int count = entries;
-        long[] known = digests;
-        int sum = count;
-        for (int slot = 0; slot < count; slot++) {
-            sum = 31 * sum + (int) known[slot];
-        }
-        return sum;
+        return digests.checksum();
     }
 
     /** Whether the file no longer has the entries that were read or written. A truncation meanwhile may look so. */
     boolean hasChanged() throws IOException {
-        int count = entries;
-        long[] known = digests;
+        AbortDigests known = digests;
         try {
-            long[] stored = count == 0 ? NO_DIGESTS : readDigests(count);
-            return !Arrays.equals(stored, 0, stored.length, known, 0, count);
+            AbortDigests stored = known.entries() == 0 ? known : readDigests(known.entries());
+            return stored.entries() != known.entries() || stored.checksum() != known.checksum();
         } catch (NoSuchFileException e) {
             return true;
         }
@@ -120,10 +106,11 @@ final class AbortedTxnIndex implements Closeable {
 
     /** Adds a transaction; marker offsets must ascend. */
     void append(AbortedTxn txn) throws IOException {
-        int at = entries;
-        if (at > 0 && markerOffset(at - 1) >= txn.lastOffset()) {
+        int at = entries();
+        long lastOffset = baseOffset + digests.lastOffset();
+        if (at > 0 && lastOffset >= txn.lastOffset()) {
             throw new IllegalStateException(
-                    txn + " is not above the last one of " + path() + ", at offset " + markerOffset(at - 1));
+                    txn + " is not above the last one of " + path() + ", at offset " + lastOffset);
         }
         ByteBuffer buffer = ByteBuffer.allocate(ENTRY_SIZE);
         buffer.putShort(VERSION)
@@ -136,11 +123,7 @@ final class AbortedTxnIndex implements Closeable {
         while (buffer.hasRemaining()) {
             channel().write(buffer, position + buffer.position());
         }
-        if (at == digests.length) {
-            digests = Arrays.copyOf(digests, at + at / 2 + 1);
-        }
-        digests[at] = digest(buffer.flip());
-        entries = at + 1;
+        digests = digests.with(digest(buffer.flip()));
     }
 
     /**
@@ -154,7 +137,7 @@ final class AbortedTxnIndex implements Closeable {
         }
         int version = truncations;
         try {
-            return collect(fetchOffset, upperBoundOffset, entries, found);
+            return collect(fetchOffset, upperBoundOffset, digests, found);
         } catch (IOException | CorruptRecordException e) {
             if (truncations != version) {
                 return false; // the records in question were truncated as well
@@ -163,19 +146,19 @@ final class AbortedTxnIndex implements Closeable {
         }
     }
 
-    private boolean collect(long fetchOffset, long upperBoundOffset, int count, List<AbortedTxn> found)
+    private boolean collect(long fetchOffset, long upperBoundOffset, AbortDigests known, List<AbortedTxn> found)
             throws IOException {
-        for (int i = firstEndingFrom(fetchOffset, count); i < count; i++) {
-            ByteBuffer stored = read(i);
-            if (digest(stored) != digests[i]) {
-                throw new CorruptRecordException("entry " + i + " of " + path().getFileName() + " has changed");
-            }
-            AbortedTxn txn = parse(stored);
-            if (txn.firstOffset() < upperBoundOffset) {
-                found.add(txn);
-            }
-            if (txn.allEndedBelow() >= upperBoundOffset) {
-                return true;
+        long from = fetchOffset - baseOffset;
+        for (int block = known.firstBlockFrom(from); block <= known.fullBlocks(); block++) {
+            long[] expected = digestsOf(known, block);
+            for (int i = countBelow(from, expected); i < expected.length; i++) {
+                AbortedTxn txn = readChecked(block * AbortDigests.BLOCK_ENTRIES + i, expected[i]);
+                if (txn.firstOffset() < upperBoundOffset) {
+                    found.add(txn);
+                }
+                if (txn.allEndedBelow() >= upperBoundOffset) {
+                    return true;
+                }
             }
         }
         return false;
@@ -183,15 +166,30 @@ final class AbortedTxnIndex implements Closeable {
 
     /** Drops transactions whose marker is at {@code offset} or later. */
     void truncateTo(long offset) throws IOException {
-        int kept = firstEndingFrom(offset, entries);
-        if (kept < entries) {
-            truncated(kept);
-            channel().truncate((long) kept * ENTRY_SIZE);
+        AbortDigests known = digests;
+        long from = offset - baseOffset;
+        if (known.entries() > 0 && known.lastOffset() >= from) {
+            truncated(below(known, from));
+            channel().truncate((long) entries() * ENTRY_SIZE);
+        }
+    }
+
+    private AbortDigests below(AbortDigests known, long from) throws IOException {
+        int block = known.firstBlockFrom(from);
+        if (known.before(block).lastOffset() + 1 >= from) {
+            return known.before(block);
+        }
+        try {
+            long[] all = digestsOf(known, block);
+            return known.before(block, Arrays.copyOf(all, countBelow(from, all)));
+        } catch (CorruptRecordException | EOFException changed) {
+            // Which entries stay is unknown. One that matches nothing lets readers and checks find that.
+            return known.before(block, AbortDigests.digest(from - 1, 0));
         }
     }
 
     void reset() throws IOException {
-        truncated(0);
+        truncated(AbortDigests.NONE);
         if (exists()) {
             channel().truncate(0);
         }
@@ -205,8 +203,8 @@ final class AbortedTxnIndex implements Closeable {
      */
     boolean isPlausible(long endOffset) throws IOException {
         long previous = baseOffset - 1;
-        for (int i = 0; i < entries; i++) {
-            ByteBuffer stored = read(i);
+        for (int i = 0; i < entries(); i++) {
+            ByteBuffer stored = read(i, 1);
             AbortedTxn txn = parse(stored);
             if (stored.getShort(0) != VERSION
                     || txn.lastOffset() <= previous
@@ -218,7 +216,7 @@ final class AbortedTxnIndex implements Closeable {
             }
             previous = txn.lastOffset();
         }
-        return !exists() || channel().size() == (long) entries * ENTRY_SIZE;
+        return !exists() || channel().size() == (long) entries() * ENTRY_SIZE;
     }
 
     void force() throws IOException {
@@ -236,53 +234,65 @@ final class AbortedTxnIndex implements Closeable {
         }
     }
 
-    private void truncated(int kept) {
-        entries = kept; // before the counter, or a reader could take the old number for valid after the truncation
+    private void truncated(AbortDigests kept) {
+        digests = kept; // before the counter, or a reader could take the old number for valid after the truncation
         int version = truncations + 1; // one writer
         truncations = version;
     }
 
-    private int firstEndingFrom(long offset, int count) throws IOException {
-        int low = 0;
-        int high = count;
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (markerOffset(middle) < offset) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
+    private static int countBelow(long relativeOffset, long[] digests) {
+        int count = 0;
+        while (count < digests.length && AbortDigests.offsetOf(digests[count]) < relativeOffset) {
+            count++;
         }
-        return low;
+        return count;
     }
 
-    private long markerOffset(int slot) {
-        return baseOffset + (digests[slot] >> Integer.SIZE);
+    /** Those of a full block are made from the file, and checked. */
+    private long[] digestsOf(AbortDigests known, int block) throws IOException {
+        if (block == known.fullBlocks()) {
+            return known.rest();
+        }
+        ByteBuffer stored = read(block * AbortDigests.BLOCK_ENTRIES, AbortDigests.BLOCK_ENTRIES);
+        long[] found = new long[AbortDigests.BLOCK_ENTRIES];
+        Arrays.setAll(found, i -> digest(stored.slice(i * ENTRY_SIZE, ENTRY_SIZE)));
+        if (!known.matches(block, found)) {
+            throw new CorruptRecordException("block " + block + " of " + path().getFileName() + " has changed");
+        }
+        return found;
+    }
+
+    private AbortedTxn readChecked(int slot, long expectedDigest) throws IOException {
+        ByteBuffer stored = read(slot, 1);
+        if (digest(stored) != expectedDigest) {
+            throw new CorruptRecordException("entry " + slot + " of " + path().getFileName() + " has changed");
+        }
+        return parse(stored);
     }
 
     private long digest(ByteBuffer entry) {
         long relative = Math.max(0, Math.min(parse(entry).lastOffset() - baseOffset, Integer.MAX_VALUE));
-        return relative << Integer.SIZE | Crc32C.compute(entry, 0, ENTRY_SIZE);
+        return AbortDigests.digest(relative, Crc32C.compute(entry, 0, ENTRY_SIZE));
     }
 
     /** Opens the file by itself, so that it needs no pin. */
-    private long[] readDigests(int maxEntries) throws IOException {
-        LongStream.Builder found = LongStream.builder();
+    private AbortDigests readDigests(int maxEntries) throws IOException {
+        AbortDigests found = AbortDigests.NONE;
         try (InputStream in = new BufferedInputStream(Files.newInputStream(path()), ENTRIES_PER_READ * ENTRY_SIZE)) {
             byte[] entry = new byte[ENTRY_SIZE];
             for (int slot = 0; slot < maxEntries && in.readNBytes(entry, 0, ENTRY_SIZE) == ENTRY_SIZE; slot++) {
-                found.add(digest(ByteBuffer.wrap(entry)));
+                found = found.with(digest(ByteBuffer.wrap(entry)));
             }
         }
-        return found.build().toArray();
+        return found;
     }
 
     private static AbortedTxn parse(ByteBuffer buffer) {
         return new AbortedTxn(buffer.getLong(2), buffer.getLong(10), buffer.getLong(18), buffer.getLong(26));
     }
 
-    private ByteBuffer read(int slot) throws IOException {
-        ByteBuffer buffer = ByteBuffer.allocate(ENTRY_SIZE);
+    private ByteBuffer read(int slot, int count) throws IOException {
+        ByteBuffer buffer = ByteBuffer.allocate(count * ENTRY_SIZE);
         long position = (long) slot * ENTRY_SIZE;
         while (buffer.hasRemaining()) {
             if (channel().read(buffer, position + buffer.position()) < 0) {
