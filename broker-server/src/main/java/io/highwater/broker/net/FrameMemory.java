@@ -73,8 +73,13 @@ final class FrameMemory {
         int newBytes = wantedBytes - receivingBytes;
         long held = heldBytes.get();
         Use use = isReplication(frameBytes, apiKey) ? Use.REPLICATION : MemoryBudget.use(held + newBytes);
-        if (newBytes > aheadBytes && !reserveOrWait(own, use, held + aheadBytes, newBytes - aheadBytes)) {
-            return FrameGate.NOT_NOW;
+        if (newBytes > aheadBytes) {
+            if (budget.isExempt(this)) {
+                // Others wait for this one, among them maybe the one that may exceed its client's budget.
+                own.reserve(newBytes - aheadBytes);
+            } else if (!reserveOrWait(own, use, held + aheadBytes, newBytes - aheadBytes)) {
+                return FrameGate.NOT_NOW;
+            }
         }
         aheadBytes = Math.max(aheadBytes, newBytes);
         if (!reserveOrWait(budget, use, held, newBytes)) {

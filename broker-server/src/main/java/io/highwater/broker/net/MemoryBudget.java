@@ -142,6 +142,21 @@ public final class MemoryBudget {
         return true;
     }
 
+    /** Whether a connection may exceed a limit now. */
+    boolean isExempt(Object connection) {
+        if (exemptions == 0) {
+            return false;
+        }
+        synchronized (this) {
+            return shares.values().stream().anyMatch(share -> share.exempt.containsValue(connection));
+        }
+    }
+
+    /** Reserves memory whether or not there is room. */
+    void reserve(int sizeBytes) {
+        usedBytes.addAndGet(sizeBytes);
+    }
+
     /** Whether there is so much room that a frame can get its memory before its bytes arrive. */
     boolean hasPlentyOfRoomFor(int sizeBytes) {
         return usedBytes.get() + sizeBytes <= limitBytes / 2;

@@ -75,6 +75,21 @@ class FrameMemoryTest {
         }
     }
 
+    @Test
+    void twoUploadsOfOneClientDoNotWaitForEachOther() {
+        FrameMemory other = connect(OTHER);
+        FrameMemory first = connect(GREEDY);
+        other.take(31 << 20, 31 << 20, FrameGate.UNKNOWN);
+        assertThat(first.take(40 << 20, 1 << 20, FrameGate.UNKNOWN))
+                .as("exempt among all clients")
+                .isEqualTo(4 << 20);
+        assertThat(connect(GREEDY).take(40 << 20, 4 << 20, FrameGate.UNKNOWN))
+                .as("exempt in its client")
+                .isEqualTo(FrameGate.NOT_NOW);
+
+        assertThat(first.take(40 << 20, 16 << 20, FrameGate.UNKNOWN)).isEqualTo(40 << 20);
+    }
+
     private FrameMemory connect(Client.Owner owner) {
         return new FrameMemory(budget, owner, metrics.network(), () -> {});
     }
