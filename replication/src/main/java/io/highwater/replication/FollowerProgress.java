@@ -122,7 +122,7 @@ final class FollowerProgress {
         // The high watermark must not wait for a follower that has handed over or is disconnected, until it fetches
         // again.
         boolean isAway = wasRemoved || (settings.removesEarly() && disconnectGrace.isDisconnected());
-        return !isAway && isCaughtUp(leaderEnd, nowMs, settings.maxLagMs()) && isEligible(membership);
+        return isCaughtUp(leaderEnd, nowMs, settings.maxLagMs()) && isEligible(membership) && !isAway;
     }
 
     FollowerView view(long leaderEnd, long nowMs) {
