@@ -3,9 +3,11 @@ package io.highwater.itests.soak;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Causes random faults, one after the other; each ends before the next one. For one thread. */
 final class FaultInjector {
@@ -26,7 +28,7 @@ final class FaultInjector {
     private final CountDownLatch never = new CountDownLatch(1);
     private final List<String> log = new ArrayList<>();
     private List<Kind> kinds = List.of(Kind.KILL, Kind.STOP, Kind.PAUSE, Kind.CUT);
-    private SoakDisks disks;
+    private @Nullable SoakDisks disks;
     private int done;
 
     /** @param period time from one fault to the next; a fault lasts up to three quarters of it */
@@ -39,7 +41,7 @@ final class FaultInjector {
     /** Lets these disks hang and be slow too, if they can. */
     FaultInjector with(SoakDisks newDisks) {
         disks = newDisks;
-        kinds = disks.canStall() ? List.of(Kind.values()) : kinds;
+        kinds = newDisks.canStall() ? List.of(Kind.values()) : kinds;
         return this;
     }
 
@@ -84,11 +86,11 @@ final class FaultInjector {
             }
             case HUNG_DISK -> {
                 say(second, "hang the disk of " + node.id(), ms);
-                disks.hang(node.id(), ms);
+                Objects.requireNonNull(disks).hang(node.id(), ms);
             }
             case SLOW_DISK -> {
                 say(second, "slow down the disk of " + node.id(), ms);
-                disks.slow(node.id(), ms);
+                Objects.requireNonNull(disks).slow(node.id(), ms);
             }
             case CUT -> {
                 int other = (node.id() + random.nextInt(SoakCluster.SIZE - 1)) % SoakCluster.SIZE + 1;
