@@ -5,6 +5,7 @@ import io.highwater.tiering.metadata.MetadataTopic;
 import io.highwater.tiering.store.StoreListing;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -44,6 +45,8 @@ public final class IndexRebuild {
      * @param faults gaps, unusable segments, and partitions that could not be checked
      */
     public record Result(int partitions, long segments, long faults) {}
+
+    private record Starts(long local, long ofLog) {}
 
     private IndexRebuild(Admin admin, IndexClient index, StoreListing store, boolean writes, Consumer<String> report) {
         this.admin = admin;
@@ -90,20 +93,27 @@ public final class IndexRebuild {
 
     private void rebuild(int indexPartition, List<TopicIdPartition> its, int total)
             throws IOException, ExecutionException, InterruptedException {
-        Catalog catalog = index.read(indexPartition);
+        // Before the index: a segment that leaves the disk meanwhile would seem to be missing in it.
+        Map<TopicIdPartition, Starts> starts = new LinkedHashMap<>();
         for (TopicIdPartition partition : its) {
-            String where = "[" + ++partitions + "/" + total + "] " + partition.topicPartition() + ": ";
-            long localStart;
-            long logStart;
             try {
-                localStart = offset(partition, OffsetSpec.earliestLocal());
-                logStart = offset(partition, OffsetSpec.earliest());
+                starts.put(
+                        partition,
+                        new Starts(
+                                offset(partition, OffsetSpec.earliestLocal()),
+                                offset(partition, OffsetSpec.earliest())));
             } catch (ExecutionException e) {
-                fault(where + "not checked, because its leader does not tell its offsets: " + e.getMessage());
-                continue;
+                fault(next(partition, total) + "not checked, because its leader does not tell its offsets: "
+                        + e.getMessage());
             }
+        }
+        Catalog catalog = index.read(indexPartition);
+        for (Map.Entry<TopicIdPartition, Starts> each : starts.entrySet()) {
+            TopicIdPartition partition = each.getKey();
+            String where = next(partition, total);
             List<RemoteLogSegmentMetadata> stored = store.segmentsOf(partition, text -> fault(where + text));
-            RebuildPlan plan = RebuildPlan.of(stored, catalog.of(partition).segments(), logStart, localStart);
+            RebuildPlan plan = RebuildPlan.of(
+                    stored, catalog.of(partition).segments(), each.getValue().ofLog, each.getValue().local);
             if (writes) {
                 index.add(indexPartition, plan.restored());
             }
@@ -113,6 +123,11 @@ public final class IndexRebuild {
             plan.gaps()
                     .forEach(gap -> fault(where + "the store lacks offsets " + gap.start() + " to " + (gap.end() - 1)));
         }
+    }
+
+    /** Counts a partition, and returns the beginning of its lines. */
+    private String next(TopicIdPartition partition, int total) {
+        return "[" + ++partitions + "/" + total + "] " + partition.topicPartition() + ": ";
     }
 
     private void fault(String text) {

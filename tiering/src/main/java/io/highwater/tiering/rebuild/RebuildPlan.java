@@ -23,7 +23,7 @@ record RebuildPlan(List<RemoteLogSegmentMetadata> restored, List<Gap> gaps) {
     /**
      * @param stored the whole segments in the store
      * @param indexed what the index had before the store was listed
-     * @param localStart the first offset on the leader's disk, from before the store was listed
+     * @param localStart the first offset on the leader's disk, from before the index was read
      */
     static RebuildPlan of(
             List<RemoteLogSegmentMetadata> stored,
@@ -32,6 +32,11 @@ record RebuildPlan(List<RemoteLogSegmentMetadata> restored, List<Gap> gaps) {
             long localStart) {
         Map<Uuid, RemoteLogSegmentState> states = new HashMap<>();
         indexed.forEach(segment -> states.put(segment.remoteLogSegmentId().id(), segment.state()));
+        EpochRanges readable = new EpochRanges();
+        stored.stream()
+                .filter(each ->
+                        states.get(each.remoteLogSegmentId().id()) == RemoteLogSegmentState.COPY_SEGMENT_FINISHED)
+                .forEach(readable::add);
         List<RemoteLogSegmentMetadata> restored = new ArrayList<>();
         List<Gap> gaps = new ArrayList<>();
         long covered = logStart;
@@ -40,9 +45,10 @@ record RebuildPlan(List<RemoteLogSegmentMetadata> restored, List<Gap> gaps) {
                 .toList()) {
             RemoteLogSegmentState state =
                     states.get(segment.remoteLogSegmentId().id());
-            // The leader may be copying a segment that is on its disk, and may give that attempt up.
+            // The leader copies anew what is on its disk, so older copies of that stay unused, also after it has left
+            // the disk.
             boolean isLacking = (state == null || state == RemoteLogSegmentState.COPY_SEGMENT_STARTED)
-                    && segment.startOffset() < localStart;
+                    && !readable.has(segment, localStart);
             if (isLacking) {
                 restored.add(segment);
             }

@@ -49,6 +49,21 @@ class RebuildPlanTest {
         assertThat(plan.gaps()).containsExactly(new Gap(20, 30), new Gap(60, 70), new Gap(80, 100));
     }
 
+    @ParameterizedTest(name = "copied anew in epoch {0} up to {1}, the disk begins at {2}")
+    @CsvSource({"0, 100, 100, false", "0, 60, 60, false", "0, 60, 100, true", "1, 100, 100, true"})
+    void anOldCopyIsLeftIfTheLeaderHasCopiedItsRecordsAnew(int epoch, long end, long localStart, boolean isRestored) {
+        RemoteLogSegmentMetadata old = segment(10, 90);
+        List<RemoteLogSegmentMetadata> anew =
+                List.of(Segments.started(0, 30, Map.of(epoch, 0L)), Segments.started(30, end, Map.of(epoch, 30L)));
+        List<RemoteLogSegmentMetadata> indexed = anew.stream()
+                .map(each -> each.createWithUpdates(Segments.update(each, RemoteLogSegmentState.COPY_SEGMENT_FINISHED)))
+                .toList();
+
+        RebuildPlan plan = RebuildPlan.of(List.of(old, anew.get(0), anew.get(1)), indexed, 0, localStart);
+
+        assertThat(plan.restored()).isEqualTo(isRestored ? List.of(old) : List.of());
+    }
+
     private static RemoteLogSegmentMetadata segment(long start, long end) {
         return Segments.started(start, end, Map.of(0, start));
     }
