@@ -78,6 +78,7 @@ final class FailureDetector {
         WatchedBroker broker = watched(brokerId, brokerEpoch, nowMs);
         broker.connectionId = connectionId;
         broker.earlierSilenceMs = 0;
+        broker.looksForController = false;
         if (brokerId == lastLeaderId) {
             leaderSilentFromMs = nowMs; // it may come before the check that finds this controller active
         }
@@ -277,6 +278,9 @@ final class FailureDetector {
         broker.gaps.forgetOld(nowMs);
         broker.connectionEndedMs = WatchedBroker.NONE;
         broker.earlierSilenceMs = broker.id == lastLeaderId ? nowMs - leaderSilentFromMs : 0;
+        boolean hasJustCalled =
+                broker.connectionId != null && nowMs - broker.lastHeartbeatMs < settings.heartbeatIntervalMs();
+        broker.looksForController = broker.id != lastLeaderId && !hasJustCalled;
         broker.becameActiveMs = active ? nowMs : WatchedBroker.NONE;
         broker.sessionEndPending = false;
         broker.replacementRequestedMs = WatchedBroker.NONE;
@@ -354,6 +358,9 @@ final class FailureDetector {
     private long frozenAtMs(WatchedBroker broker) {
         if (!active || !broker.unfenced || broker.fencedMs != WatchedBroker.NONE || broker.mistakes >= MAX_MISTAKES) {
             return NEVER;
+        }
+        if (broker.looksForController) {
+            return NEVER; // its requests to a former controller that hangs must time out first
         }
         // A former controller needs time to find this one, however long it has been silent.
         long allowedMs = Math.max(settings.heartbeatIntervalMs(), broker.gaps.maxSilenceMs() - broker.earlierSilenceMs);

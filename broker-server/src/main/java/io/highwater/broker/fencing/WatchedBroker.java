@@ -30,6 +30,9 @@ final class WatchedBroker {
     /** How long it had been silent as the active controller when this one took over; 0 after a heartbeat. */
     long earlierSilenceMs;
 
+    /** Whether it has sent no heartbeat since this controller took over from another node. */
+    boolean looksForController;
+
     final HeartbeatGaps gaps;
 
     /** When {@link #connectionId} closed; {@link #NONE} after the check that follows. */

@@ -257,6 +257,15 @@ class FailureDetectorTest {
     }
 
     @Test
+    void aBrokerHasItsWholeSessionToFindANewController() {
+        FailureDetector successor = new FailureDetector(new FencingSettings(SELF, "BROKER", GRACE_MS, 700, 9_000));
+        successor.onCheck(true, unfenced, nowMs);
+
+        assertThat(successor.onCheck(true, unfenced, nowMs + 8_000)).doesNotHaveAnyElementsOfTypes(Fence.class);
+        assertThat(successor.nextFencingMs()).isEqualTo(FailureDetector.NEVER);
+    }
+
+    @Test
     void aControllerThatWasFrozenDoesNotFenceBrokersForThatTime() {
         FailureDetector withHeartbeats = heartbeatsEvery(700);
 
