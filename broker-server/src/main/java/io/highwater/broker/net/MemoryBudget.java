@@ -31,7 +31,7 @@ public final class MemoryBudget {
      */
     static final int ORDINARY_BYTES = 1 << 20;
 
-    private static final long LEAST_DEFAULT_BYTES = 64L << 20;
+    private static final long LEAST_DEFAULT_BYTES = 16L << 20;
 
     private final long limitBytes;
     private final AtomicLong usedBytes = new AtomicLong();
