@@ -196,6 +196,11 @@ public final class PartitionReads {
         return fetchOffset < bound(isolation) && fetchOffset >= log.localStartOffset() && !log.isHot(fetchOffset);
     }
 
+    /** See {@link PartitionLog#abortSearchSteps}; 0 if there are no stable records from that offset on. */
+    public long abortSearchSteps(long fetchOffset, long enough) {
+        return fetchOffset < state.lastStableOffset() ? log.abortSearchSteps(fetchOffset, enough) : 0;
+    }
+
     /**
      * How many bytes a fetch would get; with {@code any}, 1 means any number. A large number if it would get an error.
      */

@@ -136,6 +136,18 @@ final class LogReader {
         return found;
     }
 
+    /** See {@link PartitionLog#abortSearchSteps}. */
+    long abortSearchSteps(long fetchOffset, long enough) {
+        long steps = 0;
+        Segment segment = segments.floor(fetchOffset);
+        while (segment != null && steps < enough) {
+            steps += segment.condition().abortsFrom(fetchOffset);
+            segment = segments.higher(segment.baseOffset());
+            steps += segment == null ? 0 : 1;
+        }
+        return steps;
+    }
+
     /** The offset behind the last whole batch of a slice, from the headers; -1 if it has none. */
     private static long endOffsetOf(LogSlice slice) throws IOException {
         long end = -1;

@@ -306,6 +306,14 @@ public final class PartitionLog implements AutoCloseable {
         return segment != null && segment.isOpen() && !state.hasWrongIndex(segment.baseOffset());
     }
 
+    /**
+     * How many index entries and further segments {@link #abortedTransactions} may have to look at for a read from this
+     * offset. It stops counting at {@code enough}, and opens no file.
+     */
+    public long abortSearchSteps(long fetchOffset, long enough) {
+        return reads.abortSearchSteps(fetchOffset, enough);
+    }
+
     /** Whether a read from this offset needs only recently written data, which is in memory. */
     public boolean isHot(long fetchOffset) {
         return reads.isHot(fetchOffset);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The aborted transactions whose markers lie in a segment, ascending by marker offset. The file is created with the
- * first of them. Read and written through a channel, not mapped: it is rare and small.
+ * first of them. Read and written through a channel, not mapped: it is rare, and usually small.
  *
  * <p>The file has no checksum, so {@link AbortDigests} are kept in memory: a change of the file misleads no reader.
  *
@@ -77,6 +77,14 @@ final class AbortedTxnIndex implements Closeable {
 
     int entries() {
         return digests.entries();
+    }
+
+    /** How many entries {@link #collect} may read from that offset on. Does not read the file. */
+    int entriesFrom(long offset) {
+        AbortDigests known = digests;
+        int block = known.firstBlockFrom(offset - baseOffset);
+        int skipped = block == known.fullBlocks() ? countBelow(offset - baseOffset, known.rest()) : 0;
+        return known.entries() - block * AbortDigests.BLOCK_ENTRIES - skipped;
     }
 
     /** Whether {@link #collect} can do anything but find nothing. */
@@ -150,9 +158,13 @@ final class AbortedTxnIndex implements Closeable {
             throws IOException {
         long from = fetchOffset - baseOffset;
         for (int block = known.firstBlockFrom(from); block <= known.fullBlocks(); block++) {
-            long[] expected = digestsOf(known, block);
-            for (int i = countBelow(from, expected); i < expected.length; i++) {
-                AbortedTxn txn = readChecked(block * AbortDigests.BLOCK_ENTRIES + i, expected[i]);
+            boolean isFull = block < known.fullBlocks();
+            ByteBuffer stored = isFull ? readBlock(known, block) : readRest(known, from);
+            for (int at = 0; at < stored.limit(); at += ENTRY_SIZE) {
+                AbortedTxn txn = parse(stored, at);
+                if (txn.lastOffset() < fetchOffset) {
+                    continue;
+                }
                 if (txn.firstOffset() < upperBoundOffset) {
                     found.add(txn);
                 }
@@ -205,7 +217,7 @@ final class AbortedTxnIndex implements Closeable {
         long previous = baseOffset - 1;
         for (int i = 0; i < entries(); i++) {
             ByteBuffer stored = read(i, 1);
-            AbortedTxn txn = parse(stored);
+            AbortedTxn txn = parse(stored, 0);
             if (stored.getShort(0) != VERSION
                     || txn.lastOffset() <= previous
                     || txn.lastOffset() >= endOffset
@@ -250,28 +262,39 @@ final class AbortedTxnIndex implements Closeable {
 
     /** Those of a full block are made from the file, and checked. */
     private long[] digestsOf(AbortDigests known, int block) throws IOException {
-        if (block == known.fullBlocks()) {
-            return known.rest();
-        }
+        return block == known.fullBlocks() ? known.rest() : digests(readBlock(known, block));
+    }
+
+    private ByteBuffer readBlock(AbortDigests known, int block) throws IOException {
         ByteBuffer stored = read(block * AbortDigests.BLOCK_ENTRIES, AbortDigests.BLOCK_ENTRIES);
-        long[] found = new long[AbortDigests.BLOCK_ENTRIES];
-        Arrays.setAll(found, i -> digest(stored.slice(i * ENTRY_SIZE, ENTRY_SIZE)));
-        if (!known.matches(block, found)) {
+        if (!known.matches(block, digests(stored))) {
             throw new CorruptRecordException("block " + block + " of " + path().getFileName() + " has changed");
         }
+        return stored;
+    }
+
+    /** The entries behind the full blocks, from a relative offset on. */
+    private ByteBuffer readRest(AbortDigests known, long from) throws IOException {
+        long[] rest = known.rest();
+        int first = countBelow(from, rest);
+        int slot = known.fullBlocks() * AbortDigests.BLOCK_ENTRIES + first;
+        ByteBuffer stored = read(slot, rest.length - first);
+        int changed = Arrays.mismatch(digests(stored), Arrays.copyOfRange(rest, first, rest.length));
+        if (changed >= 0) {
+            throw new CorruptRecordException(
+                    "entry " + (slot + changed) + " of " + path().getFileName() + " has changed");
+        }
+        return stored;
+    }
+
+    private long[] digests(ByteBuffer stored) {
+        long[] found = new long[stored.limit() / ENTRY_SIZE];
+        Arrays.setAll(found, i -> digest(stored.slice(i * ENTRY_SIZE, ENTRY_SIZE)));
         return found;
     }
 
-    private AbortedTxn readChecked(int slot, long expectedDigest) throws IOException {
-        ByteBuffer stored = read(slot, 1);
-        if (digest(stored) != expectedDigest) {
-            throw new CorruptRecordException("entry " + slot + " of " + path().getFileName() + " has changed");
-        }
-        return parse(stored);
-    }
-
     private long digest(ByteBuffer entry) {
-        long relative = Math.max(0, Math.min(parse(entry).lastOffset() - baseOffset, Integer.MAX_VALUE));
+        long relative = Math.max(0, Math.min(parse(entry, 0).lastOffset() - baseOffset, Integer.MAX_VALUE));
         return AbortDigests.digest(relative, Crc32C.compute(entry, 0, ENTRY_SIZE));
     }
 
@@ -287,8 +310,9 @@ final class AbortedTxnIndex implements Closeable {
         return found;
     }
 
-    private static AbortedTxn parse(ByteBuffer buffer) {
-        return new AbortedTxn(buffer.getLong(2), buffer.getLong(10), buffer.getLong(18), buffer.getLong(26));
+    private static AbortedTxn parse(ByteBuffer buffer, int at) {
+        return new AbortedTxn(
+                buffer.getLong(at + 2), buffer.getLong(at + 10), buffer.getLong(at + 18), buffer.getLong(at + 26));
     }
 
     private ByteBuffer read(int slot, int count) throws IOException {

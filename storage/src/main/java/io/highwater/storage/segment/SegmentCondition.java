@@ -38,6 +38,11 @@ public final class SegmentCondition {
         return segment.indexes().txns().checksum();
     }
 
+    /** About how many entries its transaction index has from that offset on. */
+    public int abortsFrom(long offset) {
+        return segment.indexes().txns().entriesFrom(offset);
+    }
+
     /** Whether its transaction index has entries. */
     public boolean hasAborted() {
         return segment.indexes().txns().entries() > 0;

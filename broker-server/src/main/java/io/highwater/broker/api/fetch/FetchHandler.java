@@ -32,6 +32,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
     private final FetchSessions sessions;
     private final FollowerWatch followers;
     private final WaitingFetches waiting;
+    private final AbortSearches searches;
     private final PartitionsPerRequest limit;
 
     /** Several handlers can share the sessions. */
@@ -41,6 +42,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
 
     FetchHandler(FetchServices services, FetchSessions sessions, WaitingFetches waiting) {
         this.waiting = waiting;
+        this.searches = new AbortSearches(services.disk());
         this.services = services;
         this.sessions = sessions;
         this.followers = new FollowerWatch(services.partitions());
@@ -66,7 +68,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
         boolean wantsSession = metadata.epoch() != FetchMetadata.FINAL_EPOCH;
         int replicaId = FetchRequest.replicaId(body);
         boolean follower = FetchRequest.isValidBrokerId(replicaId);
-        return new FetchOperation(services, waiting, request, body, asked, answered -> {
+        return new FetchOperation(services, waiting, searches, request, body, asked, answered -> {
                     FetchSession session =
                             wantsSession && !asked.isEmpty() ? sessions.create(follower, byTopicId, asked) : null;
                     if (follower && session != null) {
@@ -94,7 +96,8 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
         List<RequestedPartition> wanted = session.wanted();
         if (wanted.isEmpty()) {
             sessions.close(session.id());
-            return new FetchOperation(services, waiting, request, body, asked, answered -> answered.all(null)).start();
+            return new FetchOperation(services, waiting, searches, request, body, asked, answered -> answered.all(null))
+                    .start();
         }
         UnanswerableException refusal = limit.refusal(wanted.size(), 1);
         if (refusal != null) {
@@ -106,7 +109,9 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
         if (FetchRequest.isValidBrokerId(replicaId)) {
             followers.watch(session, replicaId, request.client());
         }
-        return new FetchOperation(services, waiting, request, body, wanted, answered -> answered.news(session)).start();
+        return new FetchOperation(
+                        services, waiting, searches, request, body, wanted, answered -> answered.news(session))
+                .start();
     }
 
     /** If a partition is in the request several times, the last one counts. */

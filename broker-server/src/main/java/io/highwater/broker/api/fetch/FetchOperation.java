@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -40,6 +41,7 @@ final class FetchOperation {
 
     private final FetchServices services;
     private final WaitingFetches waiting;
+    private final AbortSearches searches;
     private final ApiRequest request;
     private final FetchRequestData body;
     private final List<RequestedPartition> wanted;
@@ -80,12 +82,14 @@ final class FetchOperation {
     FetchOperation(
             FetchServices services,
             WaitingFetches waiting,
+            AbortSearches searches,
             ApiRequest request,
             FetchRequestData body,
             List<RequestedPartition> wanted,
             Function<FetchAnswer, FetchResponseData> conclusion) {
         this.services = services;
         this.waiting = waiting;
+        this.searches = searches;
         this.request = request;
         this.body = body;
         this.wanted = wanted;
@@ -143,20 +147,38 @@ final class FetchOperation {
             PartitionLookup found = services.partitions().lookup(one.topic(), one.topicId(), one.index());
             lookups[i] = FetchRequest.isValidBrokerId(replicaId) ? found : visible(i, found);
         }
-        if (lookups.length > READ_ON_LOOP_MAX || isCold()) {
-            services.disk()
-                    .run(() -> readCold(again))
-                    .onComplete(read -> loop.execute(() -> {
-                        if (read.failed()) {
-                            fail(read.cause());
-                        } else {
-                            afterDisk(() -> decide(again));
-                        }
-                    }));
+        if (mayHaveManyAborts()) {
+            decideAfter(searches.run(request.client(), isLate -> read(again, isLate)), again);
+        } else if (lookups.length > READ_ON_LOOP_MAX || isCold()) {
+            decideAfter(services.disk().run(() -> readCold(again)), again);
         } else {
-            read(again);
+            read(again, () -> false);
             decide(again);
         }
+    }
+
+    private void decideAfter(Future<Void> reading, boolean again) {
+        reading.onComplete(read -> loop.execute(() -> {
+            if (read.failed()) {
+                fail(read.cause());
+            } else {
+                afterDisk(() -> decide(again));
+            }
+        }));
+    }
+
+    private boolean mayHaveManyAborts() {
+        if (isolation != Isolation.LAST_STABLE_OFFSET) {
+            return false;
+        }
+        long left = AbortSearches.MANY_STEPS;
+        for (int i = 0; i < lookups.length && left > 0; i++) {
+            Partition partition = lookups[i].partition();
+            if (partition != null) {
+                left -= partition.reads().abortSearchSteps(wanted.get(i).fetchOffset(), left);
+            }
+        }
+        return left <= 0;
     }
 
     /** What a consumer gets. If it may not read a topic, that is decided and logged once for all its partitions. */
@@ -191,18 +213,18 @@ final class FetchOperation {
     }
 
     private void readCold(boolean again) throws IOException {
-        read(again);
+        read(again, () -> false);
         warm();
     }
 
-    private void read(boolean again) {
+    private void read(boolean again, BooleanSupplier isLate) {
         int budget = budget();
         for (int i = 0; i < outcomes.length; i++) {
             PartitionLookup lookup = lookups[i];
             Partition partition = lookup.partition();
             FetchOutcome outcome = partition == null
                     ? FetchOutcome.refused(lookup.error())
-                    : read(partition, i, Math.max(0, budget - bytesRead), again);
+                    : read(partition, i, isLate.getAsBoolean() ? 0 : Math.max(0, budget - bytesRead), again);
             if (outcome.error() != Errors.NONE) {
                 outcome = unlessMoving(i, outcome);
             }

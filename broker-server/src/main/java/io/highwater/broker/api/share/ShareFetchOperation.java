@@ -1,8 +1,10 @@
 package io.highwater.broker.api.share;
 
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.fetch.AbortSearches;
 import io.highwater.broker.coordinator.share.ShareSettings;
 import io.highwater.broker.partition.DelayedFetch;
+import io.highwater.broker.partition.Isolation;
 import io.highwater.coordination.delivery.AcquireRequest;
 import io.highwater.coordination.delivery.AcquiredRange;
 import io.highwater.storage.codec.CodecUnavailableException;
@@ -10,6 +12,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
@@ -26,6 +29,7 @@ final class ShareFetchOperation {
     private static final Logger LOG = LoggerFactory.getLogger(ShareFetchOperation.class);
 
     private final ShareFetchServices services;
+    private final AbortSearches searches;
     private final ApiRequest request;
     private final AcquireRequest wanted;
     private final ShareSettings settings;
@@ -42,6 +46,7 @@ final class ShareFetchOperation {
 
     ShareFetchOperation(
             ShareFetchServices services,
+            AbortSearches searches,
             ApiRequest request,
             ShareFetchRequestData body,
             AcquireRequest wanted,
@@ -49,6 +54,7 @@ final class ShareFetchOperation {
             List<SharePartitionRead> reads,
             Executor loop) {
         this.services = services;
+        this.searches = searches;
         this.request = request;
         this.wanted = wanted;
         this.settings = settings;
@@ -89,20 +95,38 @@ final class ShareFetchOperation {
         } else if (!mayHaveEnough && waitMs() > 0) {
             reads.forEach(SharePartitionRead::look);
             decide();
-        } else if (acquire(false)) {
+        } else if (mayHaveManyAborts()) {
+            searches.run(request.client(), isLate -> acquire(true, isLate))
+                    .onComplete(read -> loop.execute(this::decide));
+        } else if (acquire(false, () -> false)) {
             decide();
         } else {
-            services.broker().disk().submit(() -> acquire(true)).onComplete(read -> loop.execute(this::decide));
+            services.broker()
+                    .disk()
+                    .submit(() -> acquire(true, () -> false))
+                    .onComplete(read -> loop.execute(this::decide));
         }
     }
 
+    private boolean mayHaveManyAborts() {
+        if (settings.isolation() != Isolation.LAST_STABLE_OFFSET) {
+            return false;
+        }
+        long left = AbortSearches.MANY_STEPS;
+        for (SharePartitionRead read : reads) {
+            read.look();
+            left -= read.shared().partition().reads().abortSearchSteps(read.fetchOffset(), left);
+        }
+        return left <= 0;
+    }
+
     /** False if a disk worker has to go on. */
-    private boolean acquire(boolean mayBlock) {
+    private boolean acquire(boolean mayBlock, BooleanSupplier isLate) {
         SecurityProtocol protocol = request.caller().securityProtocol();
         boolean plaintext = protocol == SecurityProtocol.PLAINTEXT || protocol == SecurityProtocol.SASL_PLAINTEXT;
         boolean awaitsStore = false;
         for (SharePartitionRead read : reads) {
-            if (records >= wanted.maxRecords() || (bytes > 0 && bytes >= maxBytes)) {
+            if (records >= wanted.maxRecords() || (bytes > 0 && (bytes >= maxBytes || isLate.getAsBoolean()))) {
                 break;
             }
             if (!read.acquired().isEmpty()) {

@@ -19,6 +19,7 @@ import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.replication.InSyncReplicasProposal;
 import io.highwater.storage.damage.Damage;
+import io.highwater.storage.log.AppendOrigin;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.validation.ValidationBudget;
 import io.highwater.wire.frame.DamageEndField;
@@ -35,6 +36,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -49,6 +51,8 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -56,6 +60,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FetchHandlerTest {
@@ -111,6 +116,52 @@ class FetchHandlerTest {
         assertThat(values(response, 0)).containsExactly("a", "b");
         assertThat(part(response, 0).highWatermark()).isEqualTo(2);
         assertThat(response.sessionId()).isNotZero();
+    }
+
+    @ParameterizedTest(name = "{0} aborts in each of {1} partitions, isolation level {2}")
+    @CsvSource({"4200, 1, 1, true", "1100, 4, 1, true", "900, 4, 1, false", "4200, 1, 0, false"})
+    void onlyAWorkerLooksAtManyAborts(int aborts, int partitions, byte isolation, boolean needsWorker)
+            throws Exception {
+        for (int index = 0; index < partitions; index++) {
+            abortBesideOneLongTransaction(index, aborts);
+        }
+        FetchPartition[] wanted =
+                IntStream.range(0, partitions).mapToObj(index -> want(index, 0)).toArray(FetchPartition[]::new);
+
+        CountDownLatch gate = node.keepDiskBusy();
+        Future<FetchResponseData> answer = fetch(request(NO_WAIT, 1, wanted).setIsolationLevel(isolation));
+        boolean hasWaited = !answer.isComplete();
+        gate.countDown();
+
+        FetchResponseData response = answer.await();
+        release(response);
+        assertThat(hasWaited).isEqualTo(needsWorker);
+        if (isolation == 1) {
+            assertThat(part(response, 0).abortedTransactions()).hasSize(aborts + 1);
+        }
+    }
+
+    private void abortBesideOneLongTransaction(int index, int aborts) {
+        Partition hosted =
+                Objects.requireNonNull(node.partitions.lookup("orders", index).partition());
+        EndTransactionMarker abort = new EndTransactionMarker(ControlRecordType.ABORT, 0);
+        for (int producer = 0; producer <= aborts; producer++) {
+            var unused = hosted.leaderSide()
+                    .produce(
+                            Batches.transactional(node.clock.wallMs(), producer, 0, "void"),
+                            VerificationGuards.ANY,
+                            (short) 1,
+                            1_000,
+                            ValidationBudget.unbounded());
+        }
+        for (int producer = aborts; producer >= 0; producer--) {
+            hosted.leaderSide()
+                    .appendAsCoordinator(
+                            MemoryRecords.withEndTransactionMarker(
+                                    0, node.clock.wallMs(), 0, producer, (short) 0, abort),
+                            AppendOrigin.coordinator(VerificationGuards.ANY),
+                            0);
+        }
     }
 
     @Test

@@ -1,0 +1,52 @@
+package io.highwater.broker.api.fetch;
+
+import io.highwater.broker.api.Client;
+import io.highwater.broker.api.UnanswerableException;
+import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.disk.Turns;
+import io.vertx.core.Future;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Runs the reads that may have to look at many aborted transactions: all that ended while one of the fetched records'
+ * transactions was open. Each client gets one disk worker at a time for them. Any thread.
+ */
+public final class AbortSearches {
+    /** So many index entries take about as long as the time slice of a connection. */
+    public static final long MANY_STEPS = 4_096;
+
+    /** After so long, a fetch that has records reads no further partitions. */
+    private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final DiskWorkers disk;
+    private final Turns<Client.Owner> turns = new Turns<>();
+
+    public AbortSearches(DiskWorkers disk) {
+        this.disk = disk;
+    }
+
+    /** Reads the partitions of a fetch. */
+    @FunctionalInterface
+    public interface Read {
+        /** @param isLate whether the partitions that are left should wait for the next fetch */
+        void run(BooleanSupplier isLate) throws IOException;
+    }
+
+    /** Fails without reading if the client has gone before its turn. */
+    public Future<Void> run(Client client, Read read) {
+        return Future.fromCompletionStage(turns.run(
+                client.owner(),
+                () -> disk.run(() -> {
+                            if (client.closed().isComplete()) {
+                                throw new UnanswerableException(Errors.NETWORK_EXCEPTION, "its client has gone");
+                            }
+                            long startNanos = System.nanoTime();
+                            read.run(() -> System.nanoTime() - startNanos > MAX_NANOS);
+                        })
+                        .toCompletionStage()
+                        .toCompletableFuture()));
+    }
+}
