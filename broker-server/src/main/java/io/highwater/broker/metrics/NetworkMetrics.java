@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -160,17 +161,11 @@ public final class NetworkMetrics implements SeriesSource, MeterBinder {
         }
     }
 
-    /**
-     * The socket has sent a response. Need not be called for each.
-     *
-     * @param nanos since it was written
-     */
-    public void sent(AnsweredRequest request, long nanos) {
-        countsAt(request.api().id).sent(nanos);
+    /** Takes the nanoseconds that the socket has needed to send the response. Need not be used for each. */
+    public LongConsumer sendTime(AnsweredRequest request) {
+        LongConsumer ofApi = countsAt(request.api().id)::sent;
         int second = secondPlace(request.api(), request.version(), request.body());
-        if (second != NO_PLACE) {
-            countsAt(second).sent(nanos);
-        }
+        return second == NO_PLACE ? ofApi : ofApi.andThen(countsAt(second)::sent);
     }
 
     /** A request has failed, and there is no response for it. */

@@ -399,7 +399,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (!closed) {
-            writer.onWritabilityChanged(ctx.channel());
             endTurnIfSent();
             if (ctx.channel().isWritable() && decoder.isWaiting()) {
                 // Not at once: this may be the middle of a write, and the next response would get between its parts.

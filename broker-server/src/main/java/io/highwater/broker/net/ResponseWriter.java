@@ -7,12 +7,13 @@ import io.highwater.wire.frame.EncodedResponse;
 import io.highwater.wire.frame.LimitException;
 import io.highwater.wire.frame.Request;
 import io.highwater.wire.frame.ResponseEncoder;
-import io.netty.channel.Channel;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import io.netty.util.ReferenceCounted;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -28,6 +29,9 @@ final class ResponseWriter {
      */
     private static final int TIMED_ONE_IN = 16;
 
+    /** The heap of one part of a response while it waits: its place in the queue, and its lease on a segment. */
+    private static final int PART_BYTES = 256;
+
     private final Clock clock;
     private final NetworkMetrics metrics;
     private final UnreadResponses unreadResponses;
@@ -40,8 +44,8 @@ final class ResponseWriter {
     private boolean reading;
     private boolean flushScheduled;
 
-    /** Size of the responses, without their records, since everything was last written to the socket. */
-    private long unreadBytes;
+    /** The memory of the responses since the last flush. Records are in files, and need none. */
+    private long unflushedBytes;
 
     /** @param closeUnread closes the connection, because others need the memory of its responses. Any thread */
     ResponseWriter(
@@ -107,25 +111,14 @@ final class ResponseWriter {
             throw new IllegalStateException("the response to " + request.describe() + " cannot be encoded", e);
         }
         int last = encoded.parts().size() - 1;
-        unreadBytes += encoded.fieldBytes();
-        if (!ctx.channel().isWritable()) { // no change of writability would count it
-            unreadResponses.add(owner.get(), closeUnread, encoded.fieldBytes());
-        }
+        unflushedBytes +=
+                encoded.fieldBytes() + (long) PART_BYTES * encoded.parts().size();
         for (int i = 0; i <= last; i++) {
             ReferenceCounted part = encoded.parts().get(i);
             boolean timed = i == last && (answers++ & (TIMED_ONE_IN - 1)) == 0;
-            ChannelFuture unused = ctx.write(part, timed ? timing(ctx, inFlight) : ctx.voidPromise());
+            ChannelFuture unused = ctx.write(part, timed ? timing(ctx, metrics.sendTime(inFlight)) : ctx.voidPromise());
         }
         return encoded.sizeBytes();
-    }
-
-    /** The client reads its responses again, or does not. */
-    void onWritabilityChanged(Channel channel) {
-        if (channel.isWritable()) {
-            unreadResponses.remove(closeUnread);
-        } else {
-            unreadResponses.add(owner.get(), closeUnread, unreadBytes(channel));
-        }
     }
 
     /** The connection ends. */
@@ -133,23 +126,25 @@ final class ResponseWriter {
         unreadResponses.remove(closeUnread);
     }
 
-    /** An upper limit for the unsent bytes of responses, without their records. */
-    private long unreadBytes(Channel channel) {
-        ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
-        unreadBytes = unsent == null ? 0 : Math.min(unreadBytes, unsent.totalPendingWriteBytes());
-        return unreadBytes;
-    }
-
+    /** What the socket has not taken counts as a whole until its last byte is sent, because its buffer stays. */
     private void flushNow(ChannelHandlerContext ctx) {
+        long sizeBytes = unflushedBytes;
+        unflushedBytes = 0;
         ctx.flush();
-        long unused = unreadBytes(ctx.channel());
+        ChannelOutboundBuffer unsent = ctx.channel().unsafe().outboundBuffer();
+        if (sizeBytes > 0 && unsent != null && unsent.totalPendingWriteBytes() > 0) {
+            unreadResponses.add(owner.get(), closeUnread, sizeBytes);
+            ctx.writeAndFlush(Unpooled.EMPTY_BUFFER)
+                    .addListener(sent -> unreadResponses.onSent(closeUnread, sizeBytes));
+        }
     }
 
-    private ChannelPromise timing(ChannelHandlerContext ctx, InFlightRequest inFlight) {
+    /** Must not refer to the request or its response, which no longer count as memory. */
+    private ChannelPromise timing(ChannelHandlerContext ctx, LongConsumer sendTime) {
         long writtenNanos = clock.nanos();
         return ctx.newPromise().addListener(taken -> {
             if (taken.isSuccess()) {
-                metrics.sent(inFlight, clock.nanos() - writtenNanos);
+                sendTime.accept(clock.nanos() - writtenNanos);
             } else {
                 // As a void promise does: from the head of the pipeline, so that the connection receives it.
                 ctx.pipeline().fireExceptionCaught(taken.cause());

@@ -28,7 +28,7 @@ final class UnreadResponses {
     }
 
     /**
-     * A client reads its responses too slowly. {@link #remove} must be called later.
+     * The socket has not taken responses at once. {@link #onSent} or {@link #remove} must be called later.
      *
      * @param close closes the connection and identifies it here; called at most once, on any thread
      */
@@ -47,7 +47,18 @@ final class UnreadResponses {
         slowest.forEach(Runnable::run);
     }
 
-    /** The client has read almost everything, or has disconnected. */
+    /** The socket has taken responses that were added. */
+    synchronized void onSent(Runnable close, long sizeBytes) {
+        Unread its = unread.get(close);
+        if (its == null || its.sizeBytes <= sizeBytes) {
+            remove(close);
+        } else {
+            unread.put(close, new Unread(its.owner, its.sizeBytes - sizeBytes));
+            bytes -= sizeBytes;
+        }
+    }
+
+    /** The client has disconnected. */
     synchronized void remove(Runnable close) {
         Unread its = unread.remove(close);
         if (its != null) {

@@ -6,6 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.highwater.broker.net.NetworkFixture.Call;
 import io.highwater.wire.frame.PreEncodedMessage;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,8 +20,11 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BackPressureTest {
     private static final int FRAME_BYTES = 100_000;
@@ -160,6 +167,45 @@ class BackPressureTest {
     }
 
     @Test
+    void anUnreadResponseDoesNotKeepItsRequestOnTheHeap() throws Exception {
+        WireClient slow = network.connect();
+        slow.send(1, Messages.metadataRequest(), Messages.METADATA);
+        WeakReference<ApiMessage> request = answerNext(network, largeResponse());
+        await().until(slow::hasUnread);
+
+        await().until(() -> {
+            System.gc();
+            return request.get() == null;
+        });
+    }
+
+    /** The last kind stays below the size from which Netty calls a connection not writable. */
+    @ParameterizedTest
+    @ValueSource(ints = {20, 8})
+    void unreadResponsesOfAnySizeAddUp(int longNames) throws Exception {
+        try (NetworkFixture small = new NetworkFixture(new SocketSettings(1 << 20, 4 << 10, -1, 50, -1))) {
+            for (long left = NetworkFixture.LIMIT_BYTES; left >= 0; left -= longNames * 30_000L) {
+                Socket socket = new Socket();
+                socket.setReceiveBufferSize(4 << 10);
+                socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), small.port));
+                WireClient slow = small.add(new WireClient(socket));
+                slow.send(1, Messages.metadataRequest(), Messages.METADATA);
+                var unused = answerNext(small, response(longNames));
+                await().until(slow::hasUnread);
+            }
+
+            await().until(() -> small.log.lines().toString().contains("does not read its responses"));
+        }
+    }
+
+    private static WeakReference<ApiMessage> answerNext(NetworkFixture of, MetadataResponseData response)
+            throws Exception {
+        Call call = of.nextCall();
+        call.promise().complete(PreEncodedMessage.of(response, Messages.METADATA));
+        return new WeakReference<>(call.request().body());
+    }
+
+    @Test
     void aClientThatLeavesWithUnreadResponsesLeavesNoErrorInTheLog() throws Exception {
         try (LogLines vertx = new LogLines("io.vertx")) {
             WireClient leaving = network.connect();
@@ -208,8 +254,12 @@ class BackPressureTest {
 
     /** Too large for the buffers of a socket. */
     private static MetadataResponseData largeResponse() {
+        return response(500);
+    }
+
+    private static MetadataResponseData response(int longNames) {
         MetadataResponseData large = new MetadataResponseData();
-        for (int i = 0; i < 500; i++) {
+        for (int i = 0; i < longNames; i++) {
             large.brokers().add(new MetadataResponseBroker().setNodeId(i).setHost("x".repeat(30_000)));
         }
         return large;
