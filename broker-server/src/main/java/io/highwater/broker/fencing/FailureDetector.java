@@ -78,13 +78,13 @@ final class FailureDetector {
         WatchedBroker broker = watched(brokerId, brokerEpoch, nowMs);
         broker.connectionId = connectionId;
         broker.earlierSilenceMs = 0;
-        broker.looksForController = false;
         if (brokerId == lastLeaderId) {
             leaderSilentFromMs = nowMs; // it may come before the check that finds this controller active
         }
-        if (active) {
+        if (active && !broker.looksForController) {
             broker.gaps.add(nowMs - broker.lastHeartbeatMs, nowMs);
         }
+        broker.looksForController = false;
         broker.replacementRequestedMs = WatchedBroker.NONE;
         broker.sessionEndPending = false;
         broker.lastHeartbeatMs = nowMs;

@@ -30,7 +30,7 @@ final class WatchedBroker {
     /** How long it had been silent as the active controller when this one took over; 0 after a heartbeat. */
     long earlierSilenceMs;
 
-    /** Whether it has sent no heartbeat since this controller took over from another node. */
+    /** Whether it has yet to find this controller after an election. Never so for the former controller. */
     boolean looksForController;
 
     final HeartbeatGaps gaps;

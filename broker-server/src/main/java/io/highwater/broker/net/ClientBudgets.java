@@ -6,7 +6,7 @@ import java.util.Map;
 
 /**
  * A {@link MemoryBudget} for each user and address that has connections. A request needs room there before it may wait for
- * the budget of all, so one client can neither fill that nor stand first in its queue many times. Any thread.
+ * the budget of all, so one client cannot stand first in its queue many times, nor fill it unless it is tiny. Any thread.
  */
 final class ClientBudgets {
     /** With what each use may exceed it, this leaves others room even for large requests. */

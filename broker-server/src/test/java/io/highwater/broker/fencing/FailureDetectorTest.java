@@ -263,6 +263,9 @@ class FailureDetectorTest {
 
         assertThat(successor.onCheck(true, unfenced, nowMs + 8_000)).doesNotHaveAnyElementsOfTypes(Fence.class);
         assertThat(successor.nextFencingMs()).isEqualTo(FailureDetector.NEVER);
+
+        successor.onHeartbeat(BROKER, EPOCH, "connection", nowMs + 8_000);
+        assertThat(successor.nextFencingMs()).as("the search is no usual gap").isEqualTo(nowMs + 8_000 + 3_001);
     }
 
     @Test

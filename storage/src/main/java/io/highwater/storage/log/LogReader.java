@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and lookups, which need no lock. Hot. */
 final class LogReader {
+    /** Passing a segment without aborts reads no file. */
+    private static final int SEGMENTS_PER_STEP = 16;
+
     private final LogState state;
     private final SegmentList segments;
     private final CheckedReads checked;
@@ -138,14 +141,15 @@ final class LogReader {
 
     /** See {@link PartitionLog#abortSearchSteps}. */
     long abortSearchSteps(long fetchOffset, long enough) {
-        long steps = 0;
-        Segment segment = segments.floor(fetchOffset);
-        while (segment != null && steps < enough) {
-            steps += segment.condition().abortsFrom(fetchOffset);
-            segment = segments.higher(segment.baseOffset());
-            steps += segment == null ? 0 : 1;
+        long aborts = 0;
+        int passed = 0;
+        for (Segment segment = segments.floor(fetchOffset);
+                segment != null && aborts + passed / SEGMENTS_PER_STEP < enough;
+                segment = segments.higher(segment.baseOffset())) {
+            aborts += segment.condition().abortsFrom(fetchOffset);
+            passed++;
         }
-        return steps;
+        return aborts + passed / SEGMENTS_PER_STEP;
     }
 
     /** The offset behind the last whole batch of a slice, from the headers; -1 if it has none. */

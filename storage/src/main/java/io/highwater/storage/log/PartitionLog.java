@@ -307,8 +307,8 @@ public final class PartitionLog implements AutoCloseable {
     }
 
     /**
-     * How many index entries and further segments {@link #abortedTransactions} may have to look at for a read from this
-     * offset. It stops counting at {@code enough}, and opens no file.
+     * The work that {@link #abortedTransactions} may have for a read from this offset, in index entries. It stops
+     * counting at {@code enough}, and opens no file.
      */
     public long abortSearchSteps(long fetchOffset, long enough) {
         return reads.abortSearchSteps(fetchOffset, enough);

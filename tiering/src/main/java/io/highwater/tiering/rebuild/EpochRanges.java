@@ -9,13 +9,17 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /** The offsets that some segments have, by leader epoch. Records with the same epoch and offset are the same. */
 final class EpochRanges {
-    /** For each epoch, the ends (exclusive) by their starts. */
+    /** For each epoch, the ends (exclusive) by their starts. The ranges do not touch. */
     private final Map<Integer, NavigableMap<Long, Long>> byEpoch = new HashMap<>();
 
+    /** In the order of their start offsets. */
     void add(RemoteLogSegmentMetadata segment) {
-        segment.segmentLeaderEpochs()
-                .forEach((epoch, start) -> byEpoch.computeIfAbsent(epoch, none -> new TreeMap<>())
-                        .merge(start, endOf(segment, epoch), Math::max));
+        segment.segmentLeaderEpochs().forEach((epoch, start) -> {
+            NavigableMap<Long, Long> ranges = byEpoch.computeIfAbsent(epoch, none -> new TreeMap<>());
+            Map.Entry<Long, Long> before = ranges.floorEntry(start);
+            long first = before != null && before.getValue() >= start ? before.getKey() : start;
+            ranges.merge(first, endOf(segment, epoch), Math::max);
+        });
     }
 
     /** Whether all records of a segment below an offset are among them. */
@@ -26,15 +30,9 @@ final class EpochRanges {
     }
 
     private boolean has(int epoch, long start, long end) {
-        NavigableMap<Long, Long> ranges = byEpoch.getOrDefault(epoch, Collections.emptyNavigableMap());
-        for (long next = start; next < end; ) {
-            Map.Entry<Long, Long> range = ranges.floorEntry(next);
-            if (range == null || range.getValue() <= next) {
-                return false;
-            }
-            next = range.getValue();
-        }
-        return true;
+        Map.Entry<Long, Long> range =
+                byEpoch.getOrDefault(epoch, Collections.emptyNavigableMap()).floorEntry(start);
+        return start >= end || (range != null && range.getValue() >= end);
     }
 
     private static long endOf(RemoteLogSegmentMetadata segment, int epoch) {

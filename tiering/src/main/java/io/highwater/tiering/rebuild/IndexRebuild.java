@@ -46,8 +46,6 @@ public final class IndexRebuild {
      */
     public record Result(int partitions, long segments, long faults) {}
 
-    private record Starts(long local, long ofLog) {}
-
     private IndexRebuild(Admin admin, IndexClient index, StoreListing store, boolean writes, Consumer<String> report) {
         this.admin = admin;
         this.index = index;
@@ -94,26 +92,27 @@ public final class IndexRebuild {
     private void rebuild(int indexPartition, List<TopicIdPartition> its, int total)
             throws IOException, ExecutionException, InterruptedException {
         // Before the index: a segment that leaves the disk meanwhile would seem to be missing in it.
-        Map<TopicIdPartition, Starts> starts = new LinkedHashMap<>();
+        Map<TopicIdPartition, Long> localStarts = new LinkedHashMap<>();
         for (TopicIdPartition partition : its) {
             try {
-                starts.put(
-                        partition,
-                        new Starts(
-                                offset(partition, OffsetSpec.earliestLocal()),
-                                offset(partition, OffsetSpec.earliest())));
+                localStarts.put(partition, offset(partition, OffsetSpec.earliestLocal()));
             } catch (ExecutionException e) {
-                fault(next(partition, total) + "not checked, because its leader does not tell its offsets: "
-                        + e.getMessage());
+                onNoOffsets(next(partition, total), e);
             }
         }
         Catalog catalog = index.read(indexPartition);
-        for (Map.Entry<TopicIdPartition, Starts> each : starts.entrySet()) {
+        for (Map.Entry<TopicIdPartition, Long> each : localStarts.entrySet()) {
             TopicIdPartition partition = each.getKey();
             String where = next(partition, total);
             List<RemoteLogSegmentMetadata> stored = store.segmentsOf(partition, text -> fault(where + text));
-            RebuildPlan plan = RebuildPlan.of(
-                    stored, catalog.of(partition).segments(), each.getValue().ofLog, each.getValue().local);
+            long logStart;
+            try {
+                logStart = offset(partition, OffsetSpec.earliest()); // last, or what retention deletes would be a gap
+            } catch (ExecutionException e) {
+                onNoOffsets(where, e);
+                continue;
+            }
+            RebuildPlan plan = RebuildPlan.of(stored, catalog.of(partition).segments(), logStart, each.getValue());
             if (writes) {
                 index.add(indexPartition, plan.restored());
             }
@@ -123,6 +122,10 @@ public final class IndexRebuild {
             plan.gaps()
                     .forEach(gap -> fault(where + "the store lacks offsets " + gap.start() + " to " + (gap.end() - 1)));
         }
+    }
+
+    private void onNoOffsets(String where, ExecutionException cause) {
+        fault(where + "not checked, because its leader does not tell its offsets: " + cause.getMessage());
     }
 
     /** Counts a partition, and returns the beginning of its lines. */

@@ -33,20 +33,21 @@ record RebuildPlan(List<RemoteLogSegmentMetadata> restored, List<Gap> gaps) {
         Map<Uuid, RemoteLogSegmentState> states = new HashMap<>();
         indexed.forEach(segment -> states.put(segment.remoteLogSegmentId().id(), segment.state()));
         EpochRanges readable = new EpochRanges();
-        stored.stream()
+        List<RemoteLogSegmentMetadata> inOrder = stored.stream()
+                .sorted(Comparator.comparingLong(RemoteLogSegmentMetadata::startOffset))
+                .toList();
+        inOrder.stream()
                 .filter(each ->
                         states.get(each.remoteLogSegmentId().id()) == RemoteLogSegmentState.COPY_SEGMENT_FINISHED)
                 .forEach(readable::add);
         List<RemoteLogSegmentMetadata> restored = new ArrayList<>();
         List<Gap> gaps = new ArrayList<>();
         long covered = logStart;
-        for (RemoteLogSegmentMetadata segment : stored.stream()
-                .sorted(Comparator.comparingLong(RemoteLogSegmentMetadata::startOffset))
-                .toList()) {
+        for (RemoteLogSegmentMetadata segment : inOrder) {
             RemoteLogSegmentState state =
                     states.get(segment.remoteLogSegmentId().id());
-            // The leader copies anew what is on its disk, so older copies of that stay unused, also after it has left
-            // the disk.
+            // The leader copies anew what is on its disk. So only records below that count, if no finished copy has
+            // them.
             boolean isLacking = (state == null || state == RemoteLogSegmentState.COPY_SEGMENT_STARTED)
                     && !readable.has(segment, localStart);
             if (isLacking) {

@@ -6,6 +6,7 @@ import io.highwater.tiering.plan.Segments;
 import io.highwater.tiering.rebuild.RebuildPlan.Gap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.junit.jupiter.api.Test;
@@ -53,13 +54,16 @@ class RebuildPlanTest {
     @CsvSource({"0, 100, 100, false", "0, 60, 60, false", "0, 60, 100, true", "1, 100, 100, true"})
     void anOldCopyIsLeftIfTheLeaderHasCopiedItsRecordsAnew(int epoch, long end, long localStart, boolean isRestored) {
         RemoteLogSegmentMetadata old = segment(10, 90);
-        List<RemoteLogSegmentMetadata> anew =
-                List.of(Segments.started(0, 30, Map.of(epoch, 0L)), Segments.started(30, end, Map.of(epoch, 30L)));
+        List<RemoteLogSegmentMetadata> anew = List.of(
+                Segments.started(30, end, Map.of(epoch, 30L)),
+                Segments.started(2, 8, Map.of(epoch, 2L)),
+                Segments.started(0, 30, Map.of(epoch, 0L)));
         List<RemoteLogSegmentMetadata> indexed = anew.stream()
                 .map(each -> each.createWithUpdates(Segments.update(each, RemoteLogSegmentState.COPY_SEGMENT_FINISHED)))
                 .toList();
 
-        RebuildPlan plan = RebuildPlan.of(List.of(old, anew.get(0), anew.get(1)), indexed, 0, localStart);
+        RebuildPlan plan =
+                RebuildPlan.of(Stream.concat(Stream.of(old), anew.stream()).toList(), indexed, 0, localStart);
 
         assertThat(plan.restored()).isEqualTo(isRestored ? List.of(old) : List.of());
     }

@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Runs the reads that may have to look at many aborted transactions: all that ended while one of the fetched records'
- * transactions was open. Each client gets one disk worker at a time for them. Any thread.
+ * transactions was open. Each client has one at a time here. Any thread.
  */
 public final class AbortSearches {
     /** So many index entries take about as long as the time slice of a connection. */

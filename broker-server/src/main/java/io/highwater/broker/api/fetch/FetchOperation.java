@@ -245,6 +245,7 @@ final class FetchOperation {
                         || outcome.preferredReplica() != FetchOutcome.NO_OTHER;
             }
         }
+        urgent |= bytesRead > 0 && isLate.getAsBoolean(); // or the same search would be repeated after a wait
     }
 
     /**
