@@ -44,7 +44,7 @@ final class ResponseWriter {
     private boolean reading;
     private boolean flushScheduled;
 
-    /** The memory of the responses since the last flush. Records are in files, and need none. */
+    /** The memory of the responses since the last flush. Records are in files, and need none until they are encrypted. */
     private long unflushedBytes;
 
     /** @param closeUnread closes the connection, because others need the memory of its responses. Any thread */
@@ -113,6 +113,9 @@ final class ResponseWriter {
         int last = encoded.parts().size() - 1;
         unflushedBytes +=
                 encoded.fieldBytes() + (long) PART_BYTES * encoded.parts().size();
+        if (ctx.pipeline().get(EncryptionWindow.class) != null) {
+            unflushedBytes += Math.min(encoded.sizeBytes(), EncryptionWindow.PORTION_BYTES);
+        }
         for (int i = 0; i <= last; i++) {
             ReferenceCounted part = encoded.parts().get(i);
             boolean timed = i == last && (answers++ & (TIMED_ONE_IN - 1)) == 0;

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -221,6 +222,17 @@ class TlsListenerTest {
         assertThat(released).hasValue(0);
         slow.close();
         await().until(() -> released.get() == 1);
+    }
+
+    @Test
+    void encryptedPortionsThatAreNotReadAddUp() throws Exception {
+        ByteBuffer records = Messages.direct(new byte[50_000_000]);
+        for (long bytes = 0; bytes <= NetworkFixture.LIMIT_BYTES; bytes += EncryptionWindow.PORTION_BYTES) {
+            connect(null).send(1, new FetchRequestData(), Messages.FETCH);
+            network.nextCall().promise().complete(Messages.fetch(LeasedRecords.mapped(records.duplicate(), () -> {})));
+        }
+
+        await().until(() -> network.log.lines().toString().contains("does not read its responses"));
     }
 
     @Test

@@ -34,7 +34,7 @@ class EveryRequestIT {
 
     /** These have once ended a node, or kept its threads busy for minutes. */
     private static final String ALWAYS =
-            "(ShareFetch/forgotten_topics_data/partitions REPEATED v2|ShareFetch DISTINCT with long ids v2"
+            "(ShareFetch/forgotten_topics_data/partitions DISTINCT v2|ShareFetch DISTINCT with long ids v2"
                     + "|StreamsGroupDescribe/group_ids REPEATED v0|OffsetCommit/topics REPEATED with long ids v10|JoinGroup/protocols REPEATED v3"
                     + "|DescribeQuorum/topics/partitions REPEATED v2|Metadata/topics DISTINCT v13|CreateTopics/topics/configs REPEATED v7).*broker as admin"
                     + "|ElectLeaders/topic_partitions/partitions DISTINCT v2.*controller as admin";

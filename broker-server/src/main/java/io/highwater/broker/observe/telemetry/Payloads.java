@@ -2,6 +2,7 @@ package io.highwater.broker.observe.telemetry;
 
 import io.highwater.storage.codec.Codecs;
 import io.highwater.storage.codec.SnappyFraming;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Decompresses the payloads of pushes. Not for event loops. */
 final class Payloads {
+    private static final int PIECE_BYTES = 8 << 10;
+
     private Payloads() {}
 
     static boolean isKnownCodec(byte id) {
@@ -36,8 +39,16 @@ final class Payloads {
         try (InputStream in = Compression.of(codec)
                 .build()
                 .wrapForInput(sent.duplicate(), RecordBatch.MAGIC_VALUE_V2, BufferSupplier.NO_CACHING)) {
-            byte[] bytes = in.readNBytes(maxBytes);
-            return in.read() < 0 ? ByteBuffer.wrap(bytes) : null;
+            // Not readNBytes: it takes a new buffer for each read of no bytes, which an empty block of LZ4 gives.
+            ByteArrayOutputStream inflated = new ByteArrayOutputStream();
+            byte[] piece = new byte[PIECE_BYTES];
+            for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
+                if (count > maxBytes - inflated.size()) {
+                    return null;
+                }
+                inflated.write(piece, 0, count);
+            }
+            return ByteBuffer.wrap(inflated.toByteArray());
         }
     }
 }
