@@ -55,6 +55,12 @@ final class FailureDetector {
     /** Time between two attempts to connect to a broker for the first time. */
     static final long FIRST_CONTACT_RETRY_MS = 10_000;
 
+    /** A former controller that was silent for so long has neither resigned nor ended its connections. */
+    private static final long HANGS_FROM_MS = 1_500;
+
+    /** For so long after that, the other brokers may still wait for its responses, also after a heartbeat to this one. */
+    private static final long SEARCH_MS = 9_000;
+
     /** No deadline. */
     static final long NEVER = Long.MAX_VALUE;
 
@@ -81,10 +87,9 @@ final class FailureDetector {
         if (brokerId == lastLeaderId) {
             leaderSilentFromMs = nowMs; // it may come before the check that finds this controller active
         }
-        if (active && !broker.looksForController) {
+        if (active && nowMs >= broker.searchEndsMs) {
             broker.gaps.add(nowMs - broker.lastHeartbeatMs, nowMs);
         }
-        broker.looksForController = false;
         broker.replacementRequestedMs = WatchedBroker.NONE;
         broker.sessionEndPending = false;
         broker.lastHeartbeatMs = nowMs;
@@ -278,9 +283,8 @@ final class FailureDetector {
         broker.gaps.forgetOld(nowMs);
         broker.connectionEndedMs = WatchedBroker.NONE;
         broker.earlierSilenceMs = broker.id == lastLeaderId ? nowMs - leaderSilentFromMs : 0;
-        boolean hasJustCalled =
-                broker.connectionId != null && nowMs - broker.lastHeartbeatMs < settings.heartbeatIntervalMs();
-        broker.looksForController = broker.id != lastLeaderId && !hasJustCalled;
+        boolean formerHangs = lastLeaderId >= 0 && nowMs - leaderSilentFromMs >= HANGS_FROM_MS;
+        broker.searchEndsMs = formerHangs && broker.id != lastLeaderId ? nowMs + SEARCH_MS : WatchedBroker.NONE;
         broker.becameActiveMs = active ? nowMs : WatchedBroker.NONE;
         broker.sessionEndPending = false;
         broker.replacementRequestedMs = WatchedBroker.NONE;
@@ -359,12 +363,9 @@ final class FailureDetector {
         if (!active || !broker.unfenced || broker.fencedMs != WatchedBroker.NONE || broker.mistakes >= MAX_MISTAKES) {
             return NEVER;
         }
-        if (broker.looksForController) {
-            return NEVER; // its requests to a former controller that hangs must time out first
-        }
         // A former controller needs time to find this one, however long it has been silent.
         long allowedMs = Math.max(settings.heartbeatIntervalMs(), broker.gaps.maxSilenceMs() - broker.earlierSilenceMs);
-        return broker.lastHeartbeatMs + allowedMs + 1;
+        return Math.max(broker.searchEndsMs, broker.lastHeartbeatMs + allowedMs + 1);
     }
 
     private Fence fence(WatchedBroker broker, SuspicionCause cause, long sinceMs, long nowMs) {

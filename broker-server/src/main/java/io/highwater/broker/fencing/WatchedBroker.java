@@ -30,8 +30,8 @@ final class WatchedBroker {
     /** How long it had been silent as the active controller when this one took over; 0 after a heartbeat. */
     long earlierSilenceMs;
 
-    /** Whether it has yet to find this controller after an election. Never so for the former controller. */
-    boolean looksForController;
+    /** Until then its silence says nothing, because it may be waiting for a former controller that hangs. */
+    long searchEndsMs = NONE;
 
     final HeartbeatGaps gaps;
 

@@ -16,6 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class FailureDetectorTest {
@@ -256,16 +257,16 @@ class FailureDetectorTest {
                 .hasAtLeastOneElementOfType(Fence.class);
     }
 
-    @Test
-    void aBrokerHasItsWholeSessionToFindANewController() {
+    @ParameterizedTest(name = "the former controller was silent for {0} ms")
+    @CsvSource({"2100, 9000", "300, 3101"})
+    void aBrokerHasTimeToLeaveAControllerThatHangs(long silentMs, long fencedAfterMs) {
         FailureDetector successor = new FailureDetector(new FencingSettings(SELF, "BROKER", GRACE_MS, 700, 9_000));
+        successor.onLeaderContact(7, nowMs - silentMs);
         successor.onCheck(true, unfenced, nowMs);
 
-        assertThat(successor.onCheck(true, unfenced, nowMs + 8_000)).doesNotHaveAnyElementsOfTypes(Fence.class);
-        assertThat(successor.nextFencingMs()).isEqualTo(FailureDetector.NEVER);
+        successor.onHeartbeat(BROKER, EPOCH, "connection", nowMs + 100);
 
-        successor.onHeartbeat(BROKER, EPOCH, "connection", nowMs + 8_000);
-        assertThat(successor.nextFencingMs()).as("the search is no usual gap").isEqualTo(nowMs + 8_000 + 3_001);
+        assertThat(successor.nextFencingMs()).isEqualTo(nowMs + fencedAfterMs);
     }
 
     @Test
