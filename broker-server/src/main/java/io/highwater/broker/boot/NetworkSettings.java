@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,8 +64,11 @@ final class NetworkSettings {
             LOG.warn(
                     "highwater.log.max.open.segments is lowered to {}; raise ulimit -n and vm.max_map_count", segments);
         }
+        boolean hasTls = config.listeners().stream()
+                .map(ListenerEndpoint::protocol)
+                .anyMatch(protocol -> protocol == SecurityProtocol.SSL || protocol == SecurityProtocol.SASL_SSL);
         return ConnectionCapacity.of(
-                OpenSegmentLimit.maxFiles(), segments, Runtime.getRuntime().maxMemory());
+                OpenSegmentLimit.maxFiles(), segments, Runtime.getRuntime().maxMemory(), hasTls);
     }
 
     /** Applies changes of the connection limits. After an invalid change, the old limits remain. */

@@ -19,6 +19,9 @@ public final class ConnectionCapacity {
     /** Several times what a connection needs, because most of the heap has other uses. */
     private static final int HEAP_BYTES_PER_CONNECTION = 32 << 10;
 
+    /** An unfinished handshake or record of TLS holds up to 70 KiB of direct memory, which has the limit of the heap. */
+    private static final int HEAP_BYTES_WITH_TLS = 128 << 10;
+
     private static final int MIN_CONNECTIONS = 32;
 
     /** This part is closed at once, because choosing looks at all. */
@@ -36,9 +39,11 @@ public final class ConnectionCapacity {
     private record Candidate(QueuedConnection connection, Source source, long idleNanos) {}
 
     /** The max number of connections. */
-    public static int of(long maxFiles, int maxOpenSegments, long heapBytes) {
+    public static int of(long maxFiles, int maxOpenSegments, long heapBytes, boolean hasTls) {
         long files = maxFiles - maxOpenSegments - Math.max(MIN_OTHER_FILES, maxFiles / OTHER_FILES_PART);
-        return (int) Math.max(MIN_CONNECTIONS, Math.min(files, heapBytes / HEAP_BYTES_PER_CONNECTION));
+        return (int) Math.max(
+                MIN_CONNECTIONS,
+                Math.min(files, heapBytes / (hasTls ? HEAP_BYTES_WITH_TLS : HEAP_BYTES_PER_CONNECTION)));
     }
 
     /** Those that have been idle longest: of a source that leaks, or else of all. */

@@ -62,6 +62,7 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
     private final Clock clock;
     private final LoginMetrics metrics;
     private final RefusedClientLog failures;
+    private final LoginMemory memory;
     private final int maxRequestBytes;
     private final long timeoutMs;
 
@@ -94,6 +95,7 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
         this.connection = connection;
         this.metrics = network.metrics().logins();
         this.failures = failures;
+        this.memory = new LoginMemory(network.memory().logins(), this::closeForMemory);
         this.clock = network.clock();
         this.maxRequestBytes = network.sockets().maxRequestBytes();
         this.timeoutMs = network.sockets().maxLoginMs();
@@ -103,7 +105,10 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
         connection.mustLogIn();
-        ctx.channel().closeFuture().addListener(closed -> closePlugins());
+        ctx.channel().closeFuture().addListener(closed -> {
+            memory.cleanUp();
+            closePlugins();
+        });
         timeout = clock.schedule(
                 ctx.executor(),
                 () -> fail("it has not logged in within " + timeoutMs + " ms", false),
@@ -197,6 +202,9 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
             connection.onFrameReleased(sizeBytes);
             return;
         }
+        if (context().channel().isOpen()) {
+            memory.onFrame(connection.client().owner(), sizeBytes);
+        }
         connection.hold(true);
         onLoginThread(() -> step(token, isFirstOfRepeated), sizeBytes);
     }
@@ -280,6 +288,7 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
         connection.decoder().accept(FrameDecoder.MIN_FRAME_BYTES, maxRequestBytes, "socket.request.max.bytes");
         // A repeated login has the same name, but a plugin may put the token and its rights into the principal.
         connection.loggedIn(connection.client().as(caller));
+        memory.onLoggedIn();
         isLoggedIn = true;
         isRepeated = false;
         Long end = login == null ? null : login.sessionEndNanos();
@@ -324,6 +333,16 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
         } else {
             fail("TLS handshake failed: " + reason(root(cause)), false);
         }
+    }
+
+    private void closeForMemory() {
+        context().executor().execute(() -> {
+            failures.add(
+                    connection.client().address().getAddress(),
+                    connection,
+                    "its login is large, and those of all clients exceed half of queued.max.request.bytes");
+            ChannelFuture unused = context().channel().close();
+        });
     }
 
     /** For bad certificates, only the innermost exception tells why. */

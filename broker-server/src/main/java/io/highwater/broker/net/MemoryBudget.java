@@ -35,7 +35,8 @@ public final class MemoryBudget {
 
     private final long limitBytes;
     private final AtomicLong usedBytes = new AtomicLong();
-    private final UnreadResponses unreadResponses;
+    private final HeldMemory unreadResponses;
+    private final HeldMemory logins;
     private final ClientBudgets clients;
     private final Map<Use, Share> shares = new EnumMap<>(Use.class);
 
@@ -91,7 +92,8 @@ public final class MemoryBudget {
             throw new IllegalArgumentException("a memory budget of " + limitBytes + " bytes");
         }
         this.limitBytes = limitBytes;
-        this.unreadResponses = new UnreadResponses(limitBytes);
+        this.unreadResponses = new HeldMemory(limitBytes);
+        this.logins = new HeldMemory(limitBytes / 2);
         this.clients = new ClientBudgets(limitBytes);
         for (Use use : Use.values()) {
             shares.put(use, new Share((long) (use.partOfLimit * limitBytes), use.maxExempt));
@@ -274,8 +276,13 @@ public final class MemoryBudget {
     }
 
     /** The limit for unread responses, which have the same size. */
-    UnreadResponses unreadResponses() {
+    HeldMemory unreadResponses() {
         return unreadResponses;
+    }
+
+    /** The limit for what large logins leave on the heap, which has half the size. */
+    HeldMemory logins() {
+        return logins;
     }
 
     /** The bytes in use. */

@@ -34,7 +34,7 @@ final class ResponseWriter {
 
     private final Clock clock;
     private final NetworkMetrics metrics;
-    private final UnreadResponses unreadResponses;
+    private final HeldMemory unreadResponses;
     private final Supplier<Client.Owner> owner;
 
     /** Identifies the connection in {@link #unreadResponses}, so it must always be the same object. */
@@ -50,7 +50,7 @@ final class ResponseWriter {
     /** @param closeUnread closes the connection, because others need the memory of its responses. Any thread */
     ResponseWriter(
             NetworkMetrics metrics,
-            UnreadResponses unreadResponses,
+            HeldMemory unreadResponses,
             Supplier<Client.Owner> owner,
             Runnable closeUnread,
             Clock clock) {
@@ -138,7 +138,7 @@ final class ResponseWriter {
         if (sizeBytes > 0 && unsent != null && unsent.totalPendingWriteBytes() > 0) {
             unreadResponses.add(owner.get(), closeUnread, sizeBytes);
             ctx.writeAndFlush(Unpooled.EMPTY_BUFFER)
-                    .addListener(sent -> unreadResponses.onSent(closeUnread, sizeBytes));
+                    .addListener(sent -> unreadResponses.release(closeUnread, sizeBytes));
         }
     }
 

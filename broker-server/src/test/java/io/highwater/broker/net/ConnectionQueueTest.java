@@ -188,9 +188,11 @@ class ConnectionQueueTest {
 
     @Test
     void theCapacityLeavesFilesForSegmentsAndHeapForTheRest() {
-        assertThat(ConnectionCapacity.of(20_000, 6_666, 1L << 30)).isEqualTo(11_334);
-        assertThat(ConnectionCapacity.of(Long.MAX_VALUE, 13_106, 32 << 20)).isEqualTo(1_024);
-        assertThat(ConnectionCapacity.of(256, 85, 1L << 30)).isEqualTo(32);
+        assertThat(ConnectionCapacity.of(20_000, 6_666, 1L << 30, false)).isEqualTo(11_334);
+        assertThat(ConnectionCapacity.of(20_000, 6_666, 1L << 30, true)).isEqualTo(8_192);
+        assertThat(ConnectionCapacity.of(Long.MAX_VALUE, 13_106, 32 << 20, false))
+                .isEqualTo(1_024);
+        assertThat(ConnectionCapacity.of(256, 85, 1L << 30, false)).isEqualTo(32);
     }
 
     @Test

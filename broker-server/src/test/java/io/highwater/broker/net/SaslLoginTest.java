@@ -15,6 +15,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
@@ -26,6 +27,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.security.scram.ScramCredential;
+import org.apache.kafka.common.security.scram.internals.ScramFormatter;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -40,20 +44,26 @@ class SaslLoginTest {
     private NetworkFixture network = fixture("0");
 
     private static NetworkFixture fixture(String maxReauthMs) {
-        return new NetworkFixture(
-                new SocketSettings(2 << 20, -1, -1, 50, DAY_MS, DAY_MS, HOUR_MS),
-                new TestSecurity(
-                        SecurityProtocol.SASL_PLAINTEXT,
-                        "sasl.enabled.mechanisms",
-                        "PLAIN,SCRAM-SHA-256",
-                        "listener.name.plaintext.plain.sasl.jaas.config",
-                        USERS,
-                        "listener.name.plaintext.scram-sha-256.sasl.jaas.config",
-                        "org.apache.kafka.common.security.scram.ScramLoginModule required;",
-                        "connection.failed.authentication.delay.ms",
-                        "" + DELAY_MS,
-                        "connections.max.reauth.ms",
-                        maxReauthMs));
+        return fixture(security(maxReauthMs));
+    }
+
+    private static NetworkFixture fixture(TestSecurity security) {
+        return new NetworkFixture(new SocketSettings(2 << 20, -1, -1, 50, DAY_MS, DAY_MS, HOUR_MS), security);
+    }
+
+    private static TestSecurity security(String maxReauthMs) {
+        return new TestSecurity(
+                SecurityProtocol.SASL_PLAINTEXT,
+                "sasl.enabled.mechanisms",
+                "PLAIN,SCRAM-SHA-256",
+                "listener.name.plaintext.plain.sasl.jaas.config",
+                USERS,
+                "listener.name.plaintext.scram-sha-256.sasl.jaas.config",
+                "org.apache.kafka.common.security.scram.ScramLoginModule required;",
+                "connection.failed.authentication.delay.ms",
+                "" + DELAY_MS,
+                "connections.max.reauth.ms",
+                maxReauthMs);
     }
 
     @AfterEach
@@ -89,6 +99,30 @@ class SaslLoginTest {
     private static SaslAuthenticateResponseData logIn(WireClient client) throws IOException {
         client.call(1, handshake("PLAIN"), 1);
         return (SaslAuthenticateResponseData) client.call(2, token("alice", "secret"), 2);
+    }
+
+    @Test
+    void largeLoginsAddUpAndOrdinaryOnesStay() throws Exception {
+        network.close();
+        TestSecurity security = security("0");
+        security.users
+                .createCache("SCRAM-SHA-256", ScramCredential.class)
+                .put("alice", new ScramFormatter(ScramMechanism.SCRAM_SHA_256).generateCredential("secret", 4_096));
+        network = fixture(security);
+        WireClient ordinary = network.connect();
+        logIn(ordinary);
+        byte[] first = ("n,,n=alice,r=" + "x".repeat(50_000)).getBytes(UTF_8);
+        List<WireClient> large = List.of(network.connect(), network.connect());
+
+        for (WireClient client : large) {
+            client.call(1, handshake("SCRAM-SHA-256"), 1);
+            var challenge = client.call(2, new SaslAuthenticateRequestData().setAuthBytes(first), 2);
+            assertThat(((SaslAuthenticateResponseData) challenge).errorCode()).isZero();
+        }
+
+        assertThat(large.get(0).isClosedByServer()).isTrue();
+        assertThat(log.lines()).singleElement().asString().contains("its login is large");
+        assertThat(principal(ordinary).getName()).isEqualTo("alice");
     }
 
     private KafkaPrincipal principal(WireClient client) throws Exception {

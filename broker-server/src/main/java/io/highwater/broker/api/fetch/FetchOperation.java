@@ -1,5 +1,6 @@
 package io.highwater.broker.api.fetch;
 
+import io.highwater.broker.api.AbortSearches;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.disk.FatalErrors;
 import io.highwater.broker.observe.journal.MissedRead;

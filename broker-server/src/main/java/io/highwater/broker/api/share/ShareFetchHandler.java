@@ -1,8 +1,8 @@
 package io.highwater.broker.api.share;
 
+import io.highwater.broker.api.AbortSearches;
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
-import io.highwater.broker.api.fetch.AbortSearches;
 import io.highwater.broker.coordinator.share.SharePartition;
 import io.highwater.broker.partition.DelayedFetch;
 import io.highwater.broker.partition.Partition;

@@ -1,7 +1,7 @@
 package io.highwater.broker.api.share;
 
+import io.highwater.broker.api.AbortSearches;
 import io.highwater.broker.api.ApiRequest;
-import io.highwater.broker.api.fetch.AbortSearches;
 import io.highwater.broker.coordinator.share.ShareSettings;
 import io.highwater.broker.partition.DelayedFetch;
 import io.highwater.broker.partition.Isolation;

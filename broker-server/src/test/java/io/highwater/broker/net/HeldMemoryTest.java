@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class UnreadResponsesTest {
-    private final UnreadResponses responses = new UnreadResponses(100);
+class HeldMemoryTest {
+    private final HeldMemory responses = new HeldMemory(100);
     private final List<String> closed = new ArrayList<>();
 
     @Test

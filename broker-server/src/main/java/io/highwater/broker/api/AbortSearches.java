@@ -1,7 +1,5 @@
-package io.highwater.broker.api.fetch;
+package io.highwater.broker.api;
 
-import io.highwater.broker.api.Client;
-import io.highwater.broker.api.UnanswerableException;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.disk.Turns;
 import io.vertx.core.Future;
