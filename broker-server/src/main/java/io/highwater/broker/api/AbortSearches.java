@@ -29,7 +29,7 @@ public final class AbortSearches {
     /** Reads the partitions of a fetch. */
     @FunctionalInterface
     public interface Read {
-        /** @param isLate whether the partitions that are left should wait for the next fetch */
+        /** Leaves the remaining partitions to the next fetch once {@code isLate} is true. */
         void run(BooleanSupplier isLate) throws IOException;
     }
 
