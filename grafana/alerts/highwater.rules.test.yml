@@ -104,7 +104,8 @@ tests:
   - name: an unclean election is told at once, for five minutes
     interval: 15s
     input_series:
-      - {series: 'kafka_controller_controllerstats_uncleanleaderelections_total{job="hw",instance="b1"}', values: '0 0 1x60'}
+      - {series: 'highwater_controller_outofsyncelections_total{job="hw",instance="b1"}', values: '0 0 1x60'}
+      - {series: 'kafka_controller_controllerstats_uncleanleaderelections_total{job="hw",instance="b1"}', values: '0+1x62'}
     promql_expr_test:
       - expr: ALERTS{alertname="UncleanLeaderElection",alertstate="firing"}
         eval_time: 15s

@@ -53,12 +53,12 @@ groups:
           description: "Consumers no longer get them. They are kept aside within highwater.aside.max.bytes and highwater.aside.retention.ms."
           runbook: "/api/events?kind=TRUNCATED names the offsets and the folder. Copy it elsewhere, read it with kafka-dump-log --print-data-log --files FILE, and produce again what is needed."
       - alert: UncleanLeaderElection
-        expr: max by (job) (increase(kafka_controller_controllerstats_uncleanleaderelections_total[5m])) > 0
+        expr: max by (job) (increase(highwater_controller_outofsyncelections_total[5m])) > 0
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.job }}: a replica that may lack committed records became leader"
-          description: "Acknowledged records may be lost. This also fires when the last in-sync replica returns after a crash."
-          runbook: "/api/events shows which partitions. Keep the data directories of the replicas that were in sync: their logs contain the records. Set unclean.leader.election.enable=false where this must not happen."
+          description: "Acknowledged records may be lost. Unlike Kafka's count of unclean elections, this leaves out the last in-sync replica that returns after a crash."
+          runbook: "The log of a controller names the partitions. Keep the data directories of the replicas that were in sync: their logs contain the records. Set unclean.leader.election.enable=false where this must not happen."
 
   - name: highwater-replication
     rules:

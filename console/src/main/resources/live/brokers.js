@@ -25,10 +25,13 @@ export class Brokers {
     const total = (of) => report.topics.reduce((sum, topic) => sum + topic[of], 0);
     const running = report.brokers.filter((broker) => broker.state === 'RUNNING').length;
     figure('sum-brokers', `${running} of ${report.brokers.length}`, running < report.brokers.length);
-    figure('sum-controller', report.controller < 0 ? 'none' : `broker ${report.controller}`, report.controller < 0);
+    const isStale = report.controller < 0;
+    const isBroker = report.brokers.some((broker) => broker.id === report.controller);
+    figure('sum-controller', isStale ? 'none' : `${isBroker ? 'broker' : 'node'} ${report.controller}`, isStale);
     figure('sum-partitions', total('partitions').toLocaleString('en') + (report.more ? '+' : ''), false);
-    figure('sum-under', total('underReplicated').toLocaleString('en'), total('underReplicated') > 0);
-    figure('sum-offline', total('offline').toLocaleString('en'), total('offline') > 0);
+    // Without a controller, nobody records that a leader or a replica has gone.
+    figure('sum-under', isStale ? 'not known' : total('underReplicated').toLocaleString('en'), isStale || total('underReplicated') > 0);
+    figure('sum-offline', isStale ? 'not known' : total('offline').toLocaleString('en'), isStale || total('offline') > 0);
   }
 }
 
@@ -43,11 +46,13 @@ class Item {
   #state = h('span', { class: 'broker-state' });
   #facts = h('span');
   #address = h('span');
-  element = h('li', {}, h('p', {}, this.#shape, this.#name, ' ', this.#state), h('p', { class: 'soft' }, this.#facts, ' · ', this.#address));
+  #space = h('p', { class: 'soft' }, '\u00a0');
+  element = h('li', {}, h('p', {}, this.#shape, this.#name, ' ', this.#state), h('p', { class: 'soft' }, this.#facts, ' · ', this.#address), this.#space);
 
   update(broker, report) {
     mark(this.element, 'data-state', broker.state);
     mark(this.element, 'data-broker', broker.id);
+    mark(this.#space, 'data-space', broker.id);
     say(this.#shape, SHAPES[broker.state] ?? '?');
     say(this.#name, `Broker ${broker.id}`);
     const roles = [brokerState(broker.state)];

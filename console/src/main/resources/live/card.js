@@ -14,7 +14,7 @@ const PATIENCE_MS = 500;
 /** So is a transaction whose producer has written more recently. */
 const IDLE_MS = 60_000;
 /** In a tile. */
-const TROUBLE = { offline: '✕ offline', below: '▲ below min', under: '▲ ISR' };
+const TROUBLE = { offline: '✕ offline', below: '▲ below min', under: '▲ ISR', unknown: '? no answer' };
 
 /** A partition's place in the page; its size does not depend on what it says. */
 export class Card {
@@ -95,7 +95,7 @@ export class Card {
     } else {
       state.replicas.forEach((replica, i) => this.#rows[i]?.update(replica));
       say(this.#isr, isrLine(state) + remoteLine(state));
-      say(this.#note, note === '' ? '' : ` – ${note}`);
+      say(this.#note, note === '' ? '' : `. ${note[0].toUpperCase()}${note.slice(1)}`);
       mark(this.#note.parentElement, 'title', note === '' ? null : note);
     }
     this.#draw(state, nowMs);
@@ -175,7 +175,7 @@ function isrLine(state) {
   }
   const missing = state.assigned.filter((id) => !state.isr.includes(id));
   const who = missing.length === 0 ? `all ${state.assigned.length} in the ISR` : `ISR ${state.isr.join(', ') || 'empty'} of ${state.assigned.length}`;
-  return `${who} · minimum ${number(state.minInsyncReplicas)}`;
+  return `${trouble(state) === 'unknown' ? 'last known: ' : ''}${who} · minimum ${number(state.minInsyncReplicas)}`;
 }
 
 function remoteLine(state) {
@@ -186,6 +186,9 @@ function remoteLine(state) {
 function trouble(state) {
   if (state.leader < 0) {
     return 'offline';
+  }
+  if (state.replicas.some((each) => each.broker === state.leader && !each.known)) {
+    return 'unknown';
   }
   if (state.isr.length < state.minInsyncReplicas) {
     return 'below';
@@ -202,13 +205,13 @@ function noteOf(state) {
   for (const replica of state.replicas) {
     if (replica.damaged.length > 0) {
       const ranges = replica.damaged.map((range) => `${range.firstOffset} to ${range.endOffset - 1}`);
-      said.push(`${replica.broker} is damaged at offsets ${ranges.join(', ')}`);
+      said.push(`broker ${replica.broker} is damaged at offsets ${ranges.join(', ')}`);
     }
     if (replica.remote?.problem) {
       said.push(`tiering fails on ${replica.broker}: ${replica.remote.problem}`);
     }
     if (!replica.inSync && replica.reason) {
-      said.push(`${replica.broker} is out: ${replica.reason}`);
+      said.push(`broker ${replica.broker} is out: ${replica.reason}`);
     }
   }
   const waiting = state.waitingProduces.filter((each) => each.ageMs >= PATIENCE_MS);

@@ -22,12 +22,24 @@ export class Events {
   /** The latest item by what can be told together. */
   #groups = new Map();
   #begun = false;
+  #internal = byId('internal');
+  #internalTopics = new Set();
 
   /** open(topic, partition) explains one. */
   constructor(open) {
     this.#open = open;
     this.#kinds.addEventListener('change', () => this.#all());
+    this.#internal.addEventListener('change', () => this.#all());
     this.#placeholder();
+  }
+
+  /** What /api/cluster says. */
+  cluster(report) {
+    const names = report.topics.filter((topic) => topic.internal).map((topic) => topic.name);
+    if (names.some((name) => !this.#internalTopics.has(name))) {
+      this.#internalTopics = new Set(names);
+      this.#all();
+    }
   }
 
   add(events) {
@@ -77,7 +89,8 @@ export class Events {
 
   #fits(event) {
     const wanted = this.#kinds.value;
-    return wanted === 'all' || family(event.kind) === wanted;
+    const isShown = this.#internal.checked || !this.#internalTopics.has(event.topic) || family(event.kind) === 'trouble';
+    return isShown && (wanted === 'all' || family(event.kind) === wanted);
   }
 
   #show(events) {

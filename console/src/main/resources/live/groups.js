@@ -1,6 +1,6 @@
 // Consumer groups and how far behind they are.
 
-import { byId, h, say } from './dom.js';
+import { byId, h, rows, say } from './dom.js';
 import { whyButton } from './why.js';
 import { count, number, UNKNOWN } from './words.js';
 
@@ -13,9 +13,10 @@ export class Groups {
 
   show(report) {
     const ids = report.groups.map((group) => group.id);
+    say(byId('groups-note'), report.complete ? '' : 'Groups may be missing here: a coordinator does not answer, or is still loading.');
     if (ids.length === 0) {
       this.#items.clear();
-      this.#root.replaceChildren(h('p', { class: 'notice' }, 'No consumer group has come yet.'));
+      this.#root.replaceChildren(h('p', { class: 'notice' }, report.complete ? 'There are no groups yet.' : 'No group is known.'));
       return;
     }
     if (ids.join('\n') !== [...this.#items.keys()].join('\n')) {
@@ -32,21 +33,27 @@ class Group {
   #lag = h('span', { class: 'group-lag' });
   #rows = h('tbody');
   #cells = new Map();
+  #position = h('th', { scope: 'col' });
+  #members = h('div', { class: 'wide members' });
   element;
 
   constructor(id) {
     const table = h('table', {},
       h('caption', { class: 'unseen' }, `Partitions of group ${id}`),
-      h('thead', {}, h('tr', {}, ...['Partition', 'Committed', 'HW', 'Lag'].map((title) => h('th', { scope: 'col' }, title)))),
+      h('thead', {}, h('tr', {}, h('th', { scope: 'col' }, 'Partition'), this.#position, ['HW', 'Lag'].map((title) => h('th', { scope: 'col' }, title)))),
       this.#rows);
     this.element = h('details', { class: 'group', 'data-group': id, open: true },
-      h('summary', {}, h('h3', {}, id), this.#state, this.#lag, whyButton('group', id)), h('div', { class: 'wide' }, table));
+      h('summary', {}, h('h3', {}, id), this.#state, this.#lag, whyButton('group', id)), this.#members, h('div', { class: 'wide' }, table));
   }
 
   update(group) {
     const members = group.members < 0 ? '' : ` · ${count(group.members, 'member')}`;
     say(this.#state, `${group.type} · ${group.state}${members} · coordinator ${number(group.coordinator)}`);
-    say(this.#lag, `${number(group.lag)} behind`);
+    say(this.#lag, `${group.partitions.some((each) => each.lag === null) ? 'at least ' : ''}${number(group.lag)} behind`);
+    say(this.#position, group.type.toLowerCase() === 'share' ? 'Start offset' : 'Committed');
+    rows(this.#members, 'Members', ['Member', 'Host', 'Partitions'],
+      group.assigned.slice(0, MOST_PARTITIONS).map((each) => [each.member.clientId, each.member.host, assignment(each.partitions)]),
+      'No members are listed.');
     const shown = group.partitions.slice(0, MOST_PARTITIONS);
     const keys = shown.map((each) => `${each.topic}-${each.partition}`);
     if (keys.join() !== [...this.#cells.keys()].join()) {
@@ -60,4 +67,12 @@ class Group {
       say(lag, each.lag === null ? UNKNOWN : number(each.lag));
     });
   }
+}
+
+/** "orders 0, 1, 2 · payments 4". */
+function assignment(partitions) {
+  const byTopic = new Map();
+  partitions.slice(0, MOST_PARTITIONS).forEach(({ topic, partition }) => byTopic.set(topic, [...byTopic.get(topic) ?? [], partition]));
+  const more = partitions.length > MOST_PARTITIONS ? ` and ${number(partitions.length - MOST_PARTITIONS)} more` : '';
+  return partitions.length === 0 ? 'none' : [...byTopic].map(([topic, indexes]) => `${topic} ${indexes.join(', ')}`).join(' · ') + more;
 }

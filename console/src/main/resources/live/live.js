@@ -10,6 +10,8 @@ import { StepMode } from './step.js';
 import { ask, Stream } from './stream.js';
 import { Topics } from './topics.js';
 import { Transactions } from './transactions.js';
+import { followUsage } from './usage.js';
+import { Verdict } from './verdict.js';
 import { WhyDialog } from './why.js';
 
 /** How often the broker looks at the partitions on screen, in times a second. */
@@ -20,6 +22,7 @@ const FINDINGS_MS = 30_000;
 const VIEWS = ['topics', 'groups', 'transactions', 'findings'];
 
 const brokers = new Brokers();
+const verdict = new Verdict();
 const groups = new Groups();
 const transactions = new Transactions();
 const step = new StepMode(() => ready('step'));
@@ -55,6 +58,8 @@ function told(name, data) {
       brokers.cluster(data);
       step.cluster(data);
       topics.cluster(data);
+      events.cluster(data);
+      verdict.refresh();
       break;
     case 'partitions':
       topics.partitions(data.partitions);
@@ -80,6 +85,7 @@ function connection(now) {
     mark(byId('connection'), 'data-state', now.state);
     mark(document.body, 'data-connection', now.state);
     say(byId('connection-text'), CONNECTION[now.state]);
+    verdict.refresh();
   }
   if (changed || now.state === 'lost') {
     say(byId('lost-reason'), now.state === 'lost' ? `${now.reason}.` : '');
@@ -128,4 +134,5 @@ addEventListener('hashchange', choose);
 setInterval(countDown, 1000);
 choose();
 lint();
+followUsage();
 setTimeout(() => awaited.forEach(ready), PATIENCE_MS);

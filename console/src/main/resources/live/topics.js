@@ -89,7 +89,7 @@ export class Topics {
           before.after(section.element);
         }
       }
-      section.update(topic);
+      section.update(topic, report.controller < 0);
       before = section.element;
     }
     this.#choose();
@@ -187,7 +187,8 @@ class Section {
     this.#toggle = h('button', { type: 'button', class: 'toggle', 'aria-expanded': String(open), 'aria-controls': id, onclick: () => this.#flip() },
       h('span', { class: 'topic-name', title: topic.name }, topic.name));
     this.element = h('section', { class: 'topic', 'aria-label': `Topic ${topic.name}` },
-      h('header', {}, h('h3', {}, this.#toggle), this.#state, this.#facts, whyButton('topic', topic.name)), this.#grid, this.#more);
+      h('header', {}, h('h3', {}, this.#toggle), this.#state, this.#facts, whyButton('topic', topic.name)),
+      h('p', { class: 'topic-usage', 'data-usage': topic.name }), this.#grid, this.#more);
     this.fill(false);
   }
 
@@ -195,14 +196,15 @@ class Section {
     return this.#cards.get(partition);
   }
 
-  update(topic) {
+  update(topic, isStale) {
     const other = topic.partitions !== this.topic.partitions || topic.replicationFactor !== this.topic.replicationFactor;
     this.topic = topic;
     say(this.#facts, [count(topic.partitions, 'partition'), count(topic.replicationFactor, 'replica') + (topic.partitions === 1 ? '' : ' each'),
       `minimum ISR ${topic.minInsyncReplicas}`].join(' · '));
     const how = topic.offline > 0 ? 'offline' : topic.underReplicated > 0 ? 'under' : 'well';
-    mark(this.#state, 'data-state', how);
-    say(this.#state, topic.offline > 0 ? `${topic.offline} offline` : topic.underReplicated > 0 ? `${topic.underReplicated} under-replicated` : 'all in sync');
+    const words = topic.offline > 0 ? `${topic.offline} offline` : topic.underReplicated > 0 ? `${topic.underReplicated} under-replicated` : 'all in sync';
+    mark(this.#state, 'data-state', isStale ? 'unknown' : how);
+    say(this.#state, isStale ? `not known without a controller; last: ${words}` : words);
     if (other) {
       this.fill(false);
     }

@@ -1,4 +1,4 @@
-// Why a group rebalances or stands still, or what holds a topic back: the answer of /api/why in a dialog.
+// What is wrong with a group, a topic or the cluster: the answer of /api/why in a dialog.
 
 import { byId, h, mark, rows, say } from './dom.js';
 import { ask } from './stream.js';
@@ -8,7 +8,7 @@ const PERIOD_MS = 2000;
 
 /**
  * @typedef {{memberId: string, clientId: string, host: string}} Member
- * @typedef {{cause: string, trouble: boolean, text: string}} Finding
+ * @typedef {{cause: string, trouble: boolean, text: string, cluster?: boolean}} Finding
  * @typedef {{wallMs: number, group: string, rebalance: boolean, cause: string, member: Member | null, durationMs: number, text: string}} GroupEvent
  * @typedef {{summary: string, findings: Finding[], gaps: string[], events: GroupEvent[]}} Report
  * @typedef {{kind: string, name: string}} Subject
@@ -47,7 +47,7 @@ export class WhyDialog {
   /** @param {Subject} subject */
   #open(subject) {
     this.#subject = subject;
-    say(part('why-title'), `Why: ${subject.kind} ${subject.name}`);
+    say(part('why-title'), `Why: ${subject.kind} ${subject.name}`.trim());
     say(part('why-error'), '');
     show({ summary: 'Asking the brokers.', findings: [], gaps: [], events: [] }, subject);
     this.#dialog.showModal();
@@ -58,7 +58,8 @@ export class WhyDialog {
   async #look(subject) {
     const isShown = () => this.#dialog.open && this.#subject === subject;
     if (isShown() && !document.hidden) {
-      const answer = await ask(`/api/why?${subject.kind}=${encodeURIComponent(subject.name)}`).catch((failure) => failure);
+      const query = subject.kind === 'cluster' ? '' : `?${subject.kind}=${encodeURIComponent(subject.name)}`;
+      const answer = await ask(`/api/why${query}`).catch((failure) => failure);
       if (isShown() && answer instanceof Error) {
         say(part('why-error'), answer.message);
       } else if (isShown()) {
@@ -78,8 +79,28 @@ export class WhyDialog {
  */
 function show(report, subject) {
   say(part('why-summary'), report.summary);
-  const lines = [...report.findings, ...report.gaps.map((text) => ({ cause: 'GAP', trouble: false, text }))];
-  const list = part('why-findings');
+  showLines(part('why-findings'), linesOf(report));
+  rows(part('why-events'), 'Events, the newest first', ['Began', 'Event', 'Took', 'Cause'],
+    report.events.map((event) => [time(event.wallMs), eventName(event), age(event.durationMs),
+      subject.kind === 'topic' ? `${event.group}: ${event.text}` : event.text]),
+    'The brokers remember none.');
+}
+
+/**
+ * The nodes first, then what could not be checked, then the rest.
+ * @param {Report} report
+ * @returns {Finding[]}
+ */
+export function linesOf(report) {
+  return [...report.findings.filter((each) => each.cluster), ...report.gaps.map((text) => ({ cause: 'GAP', trouble: false, text })),
+    ...report.findings.filter((each) => !each.cluster)];
+}
+
+/**
+ * @param {HTMLElement} list
+ * @param {Finding[]} lines
+ */
+export function showLines(list, lines) {
   if (list.childElementCount !== lines.length) {
     list.replaceChildren(...lines.map(() => h('li')));
   }
@@ -88,10 +109,6 @@ function show(report, subject) {
     mark(list.children[i], 'data-trouble', line.trouble);
     say(list.children[i], line.text);
   });
-  rows(part('why-events'), 'Events, the newest first', ['Began', 'Event', 'Took', 'Cause'],
-    report.events.map((event) => [time(event.wallMs), eventName(event), age(event.durationMs),
-      subject.kind === 'topic' ? `${event.group}: ${event.text}` : event.text]),
-    'The brokers remember none.');
 }
 
 /** @param {GroupEvent} event */

@@ -13,6 +13,7 @@ import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.broker.observe.why.Inquiry;
 import io.highwater.broker.observe.why.WhyReport;
 import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.QuorumState;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -62,8 +63,10 @@ class WhyDisksTest {
                 new BrokerStatus(1, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5)),
                 (broker, request) -> answer,
                 () -> image,
+                () -> CompletableFuture.completedFuture(new QuorumState(1, List.of())),
                 () -> 5,
                 Runnable::run);
-        return Objects.requireNonNull(why.topic("orders").toCompletableFuture().get(30, TimeUnit.SECONDS));
+        return Objects.requireNonNull(
+                why.topic("orders", () -> false).toCompletableFuture().get(30, TimeUnit.SECONDS));
     }
 }

@@ -11,6 +11,7 @@ import io.highwater.broker.observe.why.Inquiry;
 import io.highwater.broker.observe.why.WhyReport;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.QuorumState;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -32,12 +33,13 @@ class WhyGapsTest {
             new BrokerStatus(1, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5)),
             WhyGapsTest::ask,
             () -> image,
+            () -> CompletableFuture.completedFuture(new QuorumState(1, List.of())),
             () -> 5,
             Runnable::run);
 
     @Test
     void anAnswerNamesTheBrokersThatCannotBeAsked() throws Exception {
-        WhyReport report = await(why.topic("orders"));
+        WhyReport report = await(why.topic("orders", () -> false));
 
         assertThat(report.summary()).isEqualTo("Topic \"orders\" has 1 partition. No group is known to read it.");
         assertThat(report.gaps())
@@ -49,7 +51,7 @@ class WhyGapsTest {
 
     @Test
     void aGroupOfSuchACoordinatorIsNotCalledMissing() throws Exception {
-        assertThat(await(why.group("billing")).summary())
+        assertThat(await(why.group("billing", () -> false)).summary())
                 .isEqualTo("The state of group \"billing\" is not known: its coordinator is broker 2.");
     }
 

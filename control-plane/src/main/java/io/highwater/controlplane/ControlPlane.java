@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.Uuid;
@@ -64,6 +65,16 @@ public interface ControlPlane extends AutoCloseable {
 
     /** The active controller as far as this node knows. */
     OptionalInt controllerId();
+
+    /** The same, but {@link QuorumState#NONE} if that controller has stopped answering this node. */
+    default int activeController() {
+        return controllerId().orElse(QuorumState.NONE);
+    }
+
+    /** Asks the voters whether they are there. Takes at most two seconds, and never fails. */
+    default CompletionStage<QuorumState> quorumState() {
+        return CompletableFuture.completedFuture(new QuorumState(activeController(), List.of()));
+    }
 
     /**
      * Whether this node is the active controller, as far as it knows. After a network failure another one may be

@@ -236,6 +236,8 @@ class MetricsIT {
         String unclean = "kafka_controller_controllerstats_uncleanleaderelections_total";
         cluster.createTopic(topic, List.of(List.of(4, 5)), Map.of("unclean.leader.election.enable", "true"));
         double before = scrape(1).value(unclean);
+        String outOfSync = "highwater_controller_outofsyncelections_total";
+        double outOfSyncBefore = scrape(1).value(outOfSync);
         cluster.broker(5).stop();
         cluster.await(topic, 0, inSyncReplicas(4));
         Clients.writeNumbered(cluster.bootstrapServers(), topic, 0, 5, Map.of());
@@ -250,6 +252,7 @@ class MetricsIT {
         eventually().untilAsserted(() -> {
             assertThat(scrape(1).value(offline)).isZero();
             assertThat(scrape(1).value(unclean)).isEqualTo(before + 1);
+            assertThat(scrape(1).value(outOfSync)).isEqualTo(outOfSyncBefore + 1);
         });
     }
 

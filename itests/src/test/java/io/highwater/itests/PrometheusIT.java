@@ -170,24 +170,19 @@ class PrometheusIT {
             assertThat(shown("cluster: Offline partitions by name")).isEmpty();
         });
         admin.deleteTopics(List.of("strict", "single")).all().get();
-        // The only replica of single was killed, so its election was an unclean one, and that stays visible.
-        eventually(() -> assertHealthyExcept(List.of("kraft: Unclean elections"), List.of("UncleanLeaderElection")));
-        assertThat(tile("kraft: Unclean elections")).isEqualTo("red 1");
+        // Kafka counts the return of the only replica of single as an unclean election, which must not raise an alarm.
+        eventually(this::assertHealthy);
     }
 
     private void assertHealthy() {
-        assertHealthyExcept(List.of(), List.of());
-    }
-
-    private void assertHealthyExcept(List<String> tiles, List<String> alerts) {
         assertStates("running", "running", "running");
         assertIsrTiles(0, 0, 0);
         assertThat(PANELS.stream()
                         .filter(Panel::showsHealth)
                         .map(Panel::toString)
                         .filter(name -> !tile(name).startsWith("green")))
-                .containsExactlyElementsOf(tiles);
-        assertThat(firing()).containsExactlyElementsOf(alerts);
+                .isEmpty();
+        assertThat(firing()).isEmpty();
     }
 
     private void assertStates(String... byNode) {

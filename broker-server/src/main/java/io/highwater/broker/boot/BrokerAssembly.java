@@ -291,7 +291,8 @@ final class BrokerAssembly {
                 node.network()::follow,
                 telemetry);
         steps.done("following the metadata", feed::stop);
-        status.serves(partitions, groups, transactions, shares.partitions());
+        status.serves(partitions, groups, transactions, shares.partitions(), limits.limit());
+        status.showRecords(peers, disk, steps);
     }
 
     /** The router for requests of clients and other brokers. */

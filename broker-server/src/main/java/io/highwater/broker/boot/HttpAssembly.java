@@ -73,6 +73,22 @@ final class HttpAssembly {
                 logins,
                 controlPlane.authorizer(),
                 () -> controlPlane.image().offset() >= 0,
-                node.config().getLong("connection.failed.authentication.delay.ms"));
+                node.config().getLong("connection.failed.authentication.delay.ms"),
+                clientsLogIn(node.config()));
+    }
+
+    /** Why HTTP shows records to nobody; null if it shows them. Without an authorizer, HTTP knows no users. */
+    static @Nullable String whyNoRecords(BrokerConfig config, boolean hasAuthorizer) {
+        if (!config.getBoolean("highwater.http.records.enable")) {
+            return "records are not shown, because highwater.http.records.enable is false";
+        }
+        return !hasAuthorizer && clientsLogIn(config)
+                ? "records are not shown, because this node has a secured listener, and no authorizer that says who"
+                        + " may read them"
+                : null;
+    }
+
+    private static boolean clientsLogIn(BrokerConfig config) {
+        return config.listeners().stream().anyMatch(listener -> listener.protocol() != SecurityProtocol.PLAINTEXT);
     }
 }

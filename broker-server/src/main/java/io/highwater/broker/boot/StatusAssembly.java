@@ -4,6 +4,8 @@ import io.highwater.broker.api.RequestInterceptor;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.broker.coordinator.share.SharePartitions;
+import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.metrics.GroupMetrics;
 import io.highwater.broker.observe.http.AnswerThread;
 import io.highwater.broker.observe.http.HttpEndpoint;
@@ -12,18 +14,24 @@ import io.highwater.broker.observe.http.HttpRights;
 import io.highwater.broker.observe.http.HttpRoutes;
 import io.highwater.broker.observe.http.HttpSecurity;
 import io.highwater.broker.observe.http.LocalRoute;
+import io.highwater.broker.observe.http.NewestRecords;
 import io.highwater.broker.observe.http.StepCommands;
 import io.highwater.broker.observe.http.WrongNode;
 import io.highwater.broker.observe.journal.IsrHistory;
 import io.highwater.broker.observe.journal.Journal;
+import io.highwater.broker.observe.journal.ReaderWatch;
 import io.highwater.broker.observe.lint.LintWatch;
 import io.highwater.broker.observe.lint.TopicSettings;
 import io.highwater.broker.observe.status.BrokerStatus;
+import io.highwater.broker.observe.status.CommitMarks;
 import io.highwater.broker.observe.status.GroupLagSource;
+import io.highwater.broker.observe.status.NodeFactSource;
 import io.highwater.broker.observe.status.RebalanceSeries;
 import io.highwater.broker.observe.status.UnfinishedRecords;
 import io.highwater.broker.observe.why.Inquiry;
 import io.highwater.broker.observe.why.SetbackWatch;
+import io.highwater.broker.peer.PeerConnector;
+import io.highwater.broker.peer.PeerRequests;
 import io.highwater.broker.plugin.Console;
 import io.highwater.broker.plugin.ConsoleContext;
 import io.highwater.broker.plugin.ConsolePlugin;
@@ -57,6 +65,7 @@ final class StatusAssembly {
     private final Inquiry why;
     private final Console console;
     private final @Nullable HttpLogins logins;
+    private volatile @Nullable NewestRecords records;
 
     /** Creates all parts, and adds to {@code steps} how to stop each of them. */
     StatusAssembly(NodeParts node, StartSteps steps) {
@@ -80,7 +89,7 @@ final class StatusAssembly {
         TopicSettings settings = new TopicSettings(name -> node.live().current().value(name));
         lint = new LintWatch(status, controlPlane::image, settings, Clock.SYSTEM::wallMs);
         node.metrics().add(lint);
-        why = new Inquiry(status, peers, controlPlane::image, Clock.SYSTEM::wallMs, thread);
+        why = new Inquiry(status, peers, controlPlane::image, controlPlane::quorumState, Clock.SYSTEM::wallMs, thread);
         console = config.http().port() < 0
                 ? Console.NONE
                 : console(new ConsoleContext(
@@ -89,9 +98,11 @@ final class StatusAssembly {
                         status,
                         peers,
                         controlPlane::image,
-                        () -> controlPlane.controllerId().orElse(-1),
+                        controlPlane::activeController,
                         settings,
                         why,
+                        () -> records,
+                        HttpAssembly.whyNoRecords(config, rights != null),
                         thread));
     }
 
@@ -172,16 +183,37 @@ final class StatusAssembly {
             Partitions partitions,
             GroupCoordination groups,
             TransactionCoordination transactions,
-            SharePartitions shares) {
-
+            SharePartitions shares,
+            StateLimit limit) {
+        CommitMarks marks = new CommitMarks(Clock.SYSTEM::monotonicMs);
+        ReaderWatch readers = node.metrics().traffic().readers();
         status.serves(
                 partitions,
                 groups,
                 transactions,
                 node.metrics().traffic().missedReads(),
-                new UnfinishedRecords(shares::views, Clock.SYSTEM::monotonicMs));
+                new UnfinishedRecords(shares::views, Clock.SYSTEM::monotonicMs),
+                marks,
+                new NodeFactSource(partitions, readers, limit));
         var unused = thread.every(LintWatch.PERIOD_MS, lint::look);
         node.metrics().add(new RebalanceSeries(groups));
-        var unusedToo = thread.every(SetbackWatch.PERIOD_MS, new SetbackWatch(why, groups)::look);
+        SetbackWatch setbacks = new SetbackWatch(why, groups, marks);
+        var unusedToo = thread.every(SetbackWatch.PERIOD_MS, () -> {
+            readers.expire();
+            setbacks.look();
+        });
+    }
+
+    /** From now on the console can read records. */
+    void showRecords(PeerConnector connector, DiskWorkers workers, StartSteps steps) {
+        PeerRequests reads = new PeerRequests(
+                "live-view",
+                node.vertx(),
+                node.config(),
+                connector,
+                ((VertxInternal) node.vertx()).nettyEventLoopGroup(),
+                NewestRecords.MAX_RESPONSE_BYTES);
+        steps.done("reads of the live view", reads::close);
+        records = new NewestRecords(reads, workers);
     }
 }

@@ -21,7 +21,7 @@ public final class Commands {
             "  format    format empty log directories; needed before the first start of several controllers",
             "  doctor    check settings, log directories, certificates, logins and plugins of a stopped node",
             "  verify    look for damage in the log directories of a stopped node, or compare running replicas",
-            "  why       say why a group rebalances or stands still: why group NAME, why topic NAME",
+            "  why       say what is wrong in the cluster, or with one group or topic: why group NAME, why topic NAME",
             "  rebuild-index  restore __remote_log_metadata from the tiered store",
             "  version   print the versions of Highwater, of Kafka's protocol, and of Java",
             "  apis      print the supported versions of each Kafka API, as Markdown",
@@ -54,6 +54,7 @@ public final class Commands {
             "  --execute                    restore; without it, only show what would be restored",
             "",
             "with why, after the name:",
+            "  --bootstrap-server HOST:PORT any broker's address for clients, by which its HTTP port is found; or",
             "  --url URL                    the HTTP port of any broker; http://127.0.0.1:9404 by default",
             "  --command-config FILE        a client's ssl.* and sasl.jaas.config, or highwater.http.token",
             "  --json                       print the answer as JSON, with all events",
@@ -150,7 +151,8 @@ public final class Commands {
             }
             if (arguments.bootstrapServer() != null
                     && !List.of("doctor", "verify").contains(words[0])) {
-                throw new WrongUsageException("--bootstrap-server is for doctor and verify, and for rebuild-index");
+                throw new WrongUsageException(
+                        "--bootstrap-server is for doctor and verify, and for why and rebuild-index");
             }
             checkOptionsOfVerify(words[0], arguments);
             return command.run(arguments);

@@ -8,7 +8,9 @@ import io.highwater.broker.config.BrokerConfig;
 import java.io.PrintStream;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * {@code highwater doctor}: checks whether the broker would start and its tiered store works, and lists unsafe
@@ -28,6 +30,10 @@ final class DoctorCommand implements Command {
         List<String> findings = report.problems();
         config.warnings().forEach(warning -> out.println("warning: " + warning));
         SecurityWarnings.of(config, Instant.now()).forEach(warning -> out.println("warning: " + warning));
+        if (opensJmxWithoutLogin(System.getenv())) {
+            out.println("warning: JMX_PORT or KAFKA_JMX_PORT opens JMX on all interfaces without a login: unset it, or"
+                    + " secure it with KAFKA_JMX_OPTS");
+        }
         report.notLoaded().forEach(sentence -> out.println("warning: " + sentence));
         if (report.unchecked() != null) {
             out.println("warning: " + report.unchecked());
@@ -52,6 +58,15 @@ final class DoctorCommand implements Command {
                         ? "It would start."
                         : "The check is incomplete, and has found nothing that stops a start.");
         return 0;
+    }
+
+    /** As the launcher does for a start. */
+    static boolean opensJmxWithoutLogin(Map<String, String> variables) {
+        return Stream.of("JMX_PORT", "KAFKA_JMX_PORT")
+                        .anyMatch(name -> variables.getOrDefault(name, "").matches("\\d+"))
+                && variables.getOrDefault("KAFKA_JMX_OPTS", "").isEmpty()
+                && Stream.of("KAFKA_OPTS", "JAVA_OPTS")
+                        .noneMatch(name -> variables.getOrDefault(name, "").contains("jmxremote.authenticate=true"));
     }
 
     private List<String> topicsWithoutStore(BrokerConfig config) {

@@ -15,44 +15,58 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** {@code highwater why group NAME} and {@code highwater why topic NAME}: prints the answer of {@code /api/why}. */
+/** {@code highwater why}, alone or with {@code group NAME} or {@code topic NAME}: prints the answer of {@code /api/why}. */
 record WhyCommand(PrintStream out) {
     private static final String DEFAULT_URL = "http://127.0.0.1:9404";
 
     /** @param words the whole command line. The name is taken as it is, even if it looks like an option */
-    int run(String[] words) throws WrongUsageException {
-        if (words.length < 3 || !List.of("group", "topic").contains(words[1])) {
-            throw new WrongUsageException("why takes group NAME or topic NAME, and then its options");
+    int run(String[] words) throws WrongUsageException, InterruptedException {
+        boolean hasSubject = words.length > 1 && !words[1].startsWith("-");
+        if (hasSubject && (words.length < 3 || !List.of("group", "topic").contains(words[1]))) {
+            throw new WrongUsageException("why takes nothing, group NAME or topic NAME, and then its options");
         }
-        String url = DEFAULT_URL;
+        String url = null;
+        String servers = null;
         Map<String, String> settings = Map.of();
         boolean asJson = false;
-        for (int at = 3; at < words.length; at++) {
+        for (int at = hasSubject ? 3 : 1; at < words.length; at++) {
             switch (words[at]) {
                 case "--url" -> url = Arguments.value(words, at++);
+                case "--bootstrap-server" -> servers = Arguments.value(words, at++);
                 case "--command-config" -> settings = read(Arguments.value(words, at++));
                 case "--json" -> asJson = true;
-                case "--bootstrap-server" ->
-                    throw new WrongUsageException("why asks a broker's HTTP port: --url http://HOST:9404");
                 default -> throw new WrongUsageException("why does not take " + words[at]);
             }
         }
-        JsonObject report = new BrokerHttp(url, settings)
-                .get("/api/why?" + words[1] + "=" + URLEncoder.encode(words[2], StandardCharsets.UTF_8));
+        if (url != null && servers != null) {
+            throw new WrongUsageException("why takes only one of --url and --bootstrap-server");
+        }
+        if (url == null) {
+            url = servers == null ? DEFAULT_URL : HttpSearch.find(servers, settings);
+        }
+        String query = hasSubject ? "?" + words[1] + "=" + URLEncoder.encode(words[2], StandardCharsets.UTF_8) : "";
+        JsonObject report = new BrokerHttp(url, settings).get("/api/why" + query);
         if (!(report.getValue("summary") instanceof String summary)) {
             throw new StartRefusedException(url + " does not answer as a Highwater broker does");
         }
         if (asJson) {
             print(report.encode());
-            return 0;
+        } else {
+            printFindings(report, true);
+            report.getJsonArray("gaps").forEach(gap -> print("? " + gap));
+            print(summary);
+            printFindings(report, false);
         }
-        print(summary);
+        return 0;
+    }
+
+    private void printFindings(JsonObject report, boolean ofCluster) {
         for (Object each : report.getJsonArray("findings")) {
             JsonObject finding = (JsonObject) each;
-            print((finding.getBoolean("trouble") ? "! " : "- ") + finding.getString("text"));
+            if (finding.getBoolean("cluster", false) == ofCluster) {
+                print((finding.getBoolean("trouble") ? "! " : "- ") + finding.getString("text"));
+            }
         }
-        report.getJsonArray("gaps").forEach(gap -> print("? " + gap));
-        return 0;
     }
 
     private void print(String line) {

@@ -11,8 +11,15 @@ import org.jspecify.annotations.Nullable;
  * @param state as Kafka names it
  * @param members how many, -1 if that is not known
  * @param committed what it has committed
+ * @param assigned all members with their partitions; none if they did not fit into the answer, or were not wanted
  */
-public record CoordinatedGroup(String id, String type, String state, int members, List<Committed> committed) {
+public record CoordinatedGroup(
+        String id, String type, String state, int members, List<Committed> committed, List<AssignedMember> assigned) {
+    /** Without its members. */
+    public CoordinatedGroup(String id, String type, String state, int members, List<Committed> committed) {
+        this(id, type, state, members, committed, List.of());
+    }
+
     /**
      * How far a group has come in a partition.
      *

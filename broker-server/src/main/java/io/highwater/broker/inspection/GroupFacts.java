@@ -30,6 +30,7 @@ public record GroupFacts(
      * @param holdUps the first members that hold it up, or are silent
      * @param status why a streams group cannot work, in quotes; null if it can
      * @param pendingOffsets whether an open transaction is about to change its offsets
+     * @param progress in the partitions that had lag or new records lately
      */
     public record GroupDetails(
             CoordinatedGroup group,
@@ -38,8 +39,21 @@ public record GroupFacts(
             @Nullable GroupEventReport rebalance,
             List<GroupEventReport> holdUps,
             @Nullable String status,
-            boolean pendingOffsets) {
+            boolean pendingOffsets,
+            List<CommitProgress> progress) {
         /** More members are not listed. */
         public static final int MAX_MEMBERS = 1_000;
+
+        /** Without its progress. */
+        public GroupDetails(
+                CoordinatedGroup group,
+                List<String> topics,
+                List<GroupMember> members,
+                @Nullable GroupEventReport rebalance,
+                List<GroupEventReport> holdUps,
+                @Nullable String status,
+                boolean pendingOffsets) {
+            this(group, topics, members, rebalance, holdUps, status, pendingOffsets, List.of());
+        }
     }
 }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param transactions whether the open transactions that it coordinates are wanted
  * @param acks whether topics are wanted that clients write to without acks=all
  * @param groupFacts what is wanted about why groups rebalance or stand still; null for nothing
+ * @param node what is wanted about the broker itself; null for nothing
  */
 public record InspectionRequest(
         List<PartitionName> replicas,
@@ -23,7 +24,8 @@ public record InspectionRequest(
         boolean groups,
         boolean transactions,
         boolean acks,
-        @Nullable GroupQuery groupFacts) {
+        @Nullable GroupQuery groupFacts,
+        @Nullable NodeQuery node) {
     /** More in one request are cut off. */
     public static final int MOST_REPLICAS = 1_000;
 
@@ -33,6 +35,19 @@ public record InspectionRequest(
     /** Only whether it answers. */
     public static final InspectionRequest NOTHING =
             new InspectionRequest(List.of(), List.of(), null, null, false, false, false);
+
+    /** Without a question about the broker itself. */
+    public InspectionRequest(
+            List<PartitionName> replicas,
+            List<Position> positions,
+            @Nullable EventFilter events,
+            @Nullable IsrFilter isrChanges,
+            boolean groups,
+            boolean transactions,
+            boolean acks,
+            @Nullable GroupQuery groupFacts) {
+        this(replicas, positions, events, isrChanges, groups, transactions, acks, groupFacts, null);
+    }
 
     /** Without a question about why groups rebalance. */
     public InspectionRequest(
@@ -63,6 +78,12 @@ public record InspectionRequest(
         public static Position atEnd(PartitionName name) {
             return new Position(name.topic(), name.partition(), Long.MAX_VALUE);
         }
+    }
+
+    /** The same with a question about the broker itself. */
+    public InspectionRequest with(NodeQuery query) {
+        return new InspectionRequest(
+                replicas, positions, events, isrChanges, groups, transactions, acks, groupFacts, query);
     }
 
     /** Asks for the state of replicas. */

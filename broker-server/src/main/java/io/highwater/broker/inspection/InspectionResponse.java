@@ -14,10 +14,12 @@ import org.jspecify.annotations.Nullable;
  * @param groups those that it coordinates
  * @param transactions the open ones that it coordinates
  * @param acks of the partitions that it leads
- * @param groupFacts also null if it runs a release that does not have them
+ * @param groupFacts also null if it runs a release that does not have them; comes with {@code groups} if those are not
+ *     ready
  * @param notLoaded a sentence for each codec and metrics reporter that it cannot load; comes with {@code acks}, and not
  *     from older releases
  * @param stalledDisks a phrase for each log directory whose disk hangs or crawls; comes with {@code groupFacts}
+ * @param node also null if it runs a release that does not have them, or does not serve as a broker yet
  */
 public record InspectionResponse(
         List<ReplicaAnswer> replicas,
@@ -29,7 +31,34 @@ public record InspectionResponse(
         List<TopicAcks> acks,
         @Nullable GroupFacts groupFacts,
         List<String> notLoaded,
-        List<String> stalledDisks) {
+        List<String> stalledDisks,
+        @Nullable NodeFacts node) {
+    /** Without facts about the broker itself. */
+    public InspectionResponse(
+            List<ReplicaAnswer> replicas,
+            List<Unread> unread,
+            @Nullable EventPage events,
+            List<IsrChange> isrChanges,
+            List<CoordinatedGroup> groups,
+            List<CoordinatedTransaction> transactions,
+            List<TopicAcks> acks,
+            @Nullable GroupFacts groupFacts,
+            List<String> notLoaded,
+            List<String> stalledDisks) {
+        this(
+                replicas,
+                unread,
+                events,
+                isrChanges,
+                groups,
+                transactions,
+                acks,
+                groupFacts,
+                notLoaded,
+                stalledDisks,
+                null);
+    }
+
     /** With disks that work. */
     public InspectionResponse(
             List<ReplicaAnswer> replicas,
@@ -71,13 +100,29 @@ public record InspectionResponse(
     /** The same with these stalled disks. */
     public InspectionResponse withStalled(List<String> disks) {
         return new InspectionResponse(
-                replicas, unread, events, isrChanges, groups, transactions, acks, groupFacts, notLoaded, disks);
+                replicas, unread, events, isrChanges, groups, transactions, acks, groupFacts, notLoaded, disks, node);
     }
 
     /** The same with these. */
     public InspectionResponse with(GroupFacts facts) {
         return new InspectionResponse(
-                replicas, unread, events, isrChanges, groups, transactions, acks, facts, notLoaded);
+                replicas, unread, events, isrChanges, groups, transactions, acks, facts, notLoaded, stalledDisks, node);
+    }
+
+    /** The same with these facts about the broker itself. */
+    public InspectionResponse withNode(NodeFacts facts) {
+        return new InspectionResponse(
+                replicas,
+                unread,
+                events,
+                isrChanges,
+                groups,
+                transactions,
+                acks,
+                groupFacts,
+                notLoaded,
+                stalledDisks,
+                facts);
     }
 
     /**

@@ -23,7 +23,8 @@ public enum StateKind {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    String inWords() {
+    /** Such as "groups". */
+    public String inWords() {
         return label().replace('_', ' ');
     }
 }

@@ -1,5 +1,6 @@
 package io.highwater.broker.metrics;
 
+import io.highwater.broker.inspection.NodeFacts;
 import java.util.concurrent.atomic.LongAdder;
 
 /** The counters of one topic. Partitions keep theirs, so that no request has to look it up. Hot; any thread. */
@@ -21,6 +22,11 @@ public final class TopicTraffic {
     final LongAdder keyless = new LongAdder();
 
     TopicTraffic() {}
+
+    /** The counters so far, with these sizes. */
+    public NodeFacts.TopicUsage usage(String topic, long bytes, long leaderBytes) {
+        return new NodeFacts.TopicUsage(topic, bytes, leaderBytes, messagesIn.sum(), bytesIn.sum(), bytesOut.sum());
+    }
 
     /** A client wants to append to a partition. */
     public void produceRequested() {

@@ -1,6 +1,8 @@
 package io.highwater.broker.metrics;
 
 import io.highwater.broker.observe.journal.MissedReads;
+import io.highwater.broker.observe.journal.ReaderWatch;
+import io.highwater.broker.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -60,6 +62,7 @@ public final class TrafficMetrics implements SeriesSource {
                     topic -> topic.keyless));
 
     private final MissedReads missedReads = new MissedReads();
+    private final ReaderWatch readers = new ReaderWatch(Clock.SYSTEM::monotonicMs);
     private final Map<String, TopicTraffic> topics = new ConcurrentHashMap<>();
 
     /**
@@ -114,6 +117,11 @@ public final class TrafficMetrics implements SeriesSource {
         if (added) {
             reassignmentOut.add(sizeBytes);
         }
+    }
+
+    /** The fetches of consumers in partitions where a group stands still. */
+    public ReaderWatch readers() {
+        return readers;
     }
 
     /** The fetches of consumers whose records were deleted. */

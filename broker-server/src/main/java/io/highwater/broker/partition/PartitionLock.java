@@ -158,9 +158,9 @@ final class PartitionLock {
     private @Nullable Void unanswered(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof ControlPlaneException) {
-            LOG.debug("{}: the broker stops before the controller has responded", topicPartition);
+            LOG.debug("[{}] the broker stops before the controller has responded", topicPartition);
         } else {
-            LOG.error("{}: the controller's response could not be handled", topicPartition, cause);
+            LOG.error("[{}] the controller's response could not be handled", topicPartition, cause);
         }
         return null;
     }

@@ -65,14 +65,29 @@ public final class PeerRequests implements AutoCloseable {
 
     /** With its connections on these event loops. */
     public PeerRequests(String purpose, Vertx vertx, BrokerConfig config, PeerConnector peers, EventLoopGroup loops) {
+        this(
+                purpose,
+                vertx,
+                config,
+                peers,
+                loops,
+                Math.max(MAX_ANSWER_BYTES, config.getInt("socket.request.max.bytes")));
+    }
+
+    /** A request fails if its response is larger than {@code maxResponseBytes}. */
+    public PeerRequests(
+            String purpose,
+            Vertx vertx,
+            BrokerConfig config,
+            PeerConnector peers,
+            EventLoopGroup loops,
+            int maxResponseBytes) {
         this.vertx = (VertxInternal) vertx;
         this.loops = loops;
         this.peers = peers;
         int timeoutMs = config.getInt("request.timeout.ms");
-        this.limits = new PeerConnection.Limits(
-                "broker-" + config.nodeId() + "-" + purpose,
-                Math.max(MAX_ANSWER_BYTES, config.getInt("socket.request.max.bytes")),
-                timeoutMs);
+        this.limits =
+                new PeerConnection.Limits("broker-" + config.nodeId() + "-" + purpose, maxResponseBytes, timeoutMs);
         this.client = vertx.createNetClient(
                 new NetClientOptions().setTcpNoDelay(true).setConnectTimeout(Math.max(1, timeoutMs)));
     }

@@ -3,6 +3,7 @@ package io.highwater.broker.plugin;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.observe.http.AnswerThread;
 import io.highwater.broker.observe.http.HttpPeers;
+import io.highwater.broker.observe.http.NewestRecords;
 import io.highwater.broker.observe.lint.TopicSettings;
 import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.broker.observe.why.Inquiry;
@@ -10,6 +11,7 @@ import io.highwater.controlplane.ClusterImage;
 import io.vertx.core.Vertx;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the console may use of its node.
@@ -21,6 +23,8 @@ import java.util.function.Supplier;
  * @param controllerId the active controller, -1 if it is not known
  * @param topicSettings how topics are set
  * @param why says why groups rebalance or stand still
+ * @param records reads the newest records; null until the node serves as a broker
+ * @param whyNoRecords why records are shown to nobody; null if they are shown
  * @param thread where answers are put together
  */
 public record ConsoleContext(
@@ -32,4 +36,6 @@ public record ConsoleContext(
         IntSupplier controllerId,
         TopicSettings topicSettings,
         Inquiry why,
+        Supplier<@Nullable NewestRecords> records,
+        @Nullable String whyNoRecords,
         AnswerThread thread) {}

@@ -100,7 +100,7 @@ final class FetchedPeerLog implements PeerLog {
             } catch (TimeoutException e) {
                 LOG.trace("Broker {} has not answered yet", brokerId);
             } catch (ExecutionException | InterruptedException e) {
-                LOG.info("Cannot read {} from broker {}: {}", partition.topicPartition(), brokerId, e.getMessage());
+                LOG.info("[{}] cannot read from broker {}: {}", partition.topicPartition(), brokerId, e.getMessage());
                 return null;
             }
         }

@@ -51,9 +51,9 @@ final class DuplicateReplicas {
                     settle(partition, directories, found);
                 } catch (IOException e) {
                     LOG.warn(
-                            "cannot find out which of {} holds the replica {}: {}",
-                            directories,
+                            "[{}] cannot find out which of {} holds the replica: {}",
                             partition,
+                            directories,
                             e.toString());
                 }
             }
@@ -96,7 +96,7 @@ final class DuplicateReplicas {
                 .files()
                 .rename(other.files().path(), other.files().partition(), Kind.STRAY);
         LOG.warn(
-                "{} was in two log directories: {} (up to offset {}, leader epoch {}) is used, {} (up to offset {}, leader epoch"
+                "[{}] was in two log directories: {} (up to offset {}, leader epoch {}) is used, {} (up to offset {}, leader epoch"
                         + " {}) is kept as {}",
                 other.files().partition(),
                 kept.directory(),

@@ -72,7 +72,7 @@ final class ImageApplier {
                 apply(view);
 
             } catch (RuntimeException e) {
-                LOG.error("{}: the new metadata could not be applied: {}", view.topicPartition(), view, e);
+                LOG.error("[{}] the new metadata could not be applied: {}", view.topicPartition(), view, e);
             }
         }
         for (ConfigResource resource : change.changedConfigs()) {

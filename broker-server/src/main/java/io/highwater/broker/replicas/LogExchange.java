@@ -128,7 +128,7 @@ final class LogExchange {
                     delete(holder, holder.replaced().pathOf(name), name);
                 }
                 oldLogs.remove(name);
-                LOG.info("{} needs its old log no more; it is {}", name, isKept ? "kept aside" : "deleted");
+                LOG.info("[{}] needs its old log no more; it is {}", name, isKept ? "kept aside" : "deleted");
             } catch (IOException e) {
                 holder.failed(e);
             }
@@ -219,7 +219,7 @@ final class LogExchange {
         }
         Path kept = keepAside(replica, holder, old, "an old log whose end its copy may lack");
         if (kept != null) {
-            LOG.warn("{} may lack the end of its old log, which is kept in {}", replica.topicPartition(), kept);
+            LOG.warn("[{}] may lack the end of its old log, which is kept in {}", replica.topicPartition(), kept);
         }
         return kept != null;
     }
@@ -262,7 +262,7 @@ final class LogExchange {
         }
         bringBack(view, holder, stored != null ? stored.closed() : assumeOffsets(view, holder, oldReach));
         LOG.warn(
-                "{} cannot rely on a leader to copy from, and goes back to its old log, which ends at {}",
+                "[{}] cannot rely on a leader to copy from, and goes back to its old log, which ends at {}",
                 name,
                 oldReach.endOffset());
     }
@@ -309,7 +309,7 @@ final class LogExchange {
         try {
             return holder.aside().keep(replica, what, new AbandonedLog(log));
         } catch (IOException e) {
-            LOG.warn("{} cannot keep aside {}: {}", replica.topicPartition(), what, e.toString());
+            LOG.warn("[{}] cannot keep aside {}: {}", replica.topicPartition(), what, e.toString());
             return null;
         }
     }

@@ -163,7 +163,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
         try {
             applier.execute(() -> reopening.handOverIfFailed(partition));
         } catch (RejectedExecutionException e) {
-            LOG.debug("{} is not handed over, because the broker stops", partition.topicPartition());
+            LOG.debug("[{}] is not handed over, because the broker stops", partition.topicPartition());
         }
     }
 

@@ -136,7 +136,7 @@ final class ReplicaMoves {
         }
         if (former != null) {
             moves.remove(name);
-            LOG.info("{} is no longer moved to {}", name, former.to());
+            LOG.info("[{}] is no longer moved to {}", name, former.to());
         }
         if (from == to) {
             return Errors.NONE;
@@ -144,7 +144,7 @@ final class ReplicaMoves {
         Path copyPath = to.files().createFutureDirectory(name);
         Move move = new Move(partition, from, to, copyPath, new LogCopy(partition.log(), copyPath));
         moves.put(name, move);
-        LOG.info("{} is being moved from {} to {}", name, from, to);
+        LOG.info("[{}] is being moved from {} to {}", name, from, to);
         var unused = copiers.run(() -> copyFull(move)).onFailure(cause -> giveUp(move, cause));
         return Errors.NONE;
     }
@@ -208,7 +208,7 @@ final class ReplicaMoves {
         boolean wasRunning = end(move);
         discard(move);
         if (wasRunning && !move.partition().isGone()) { // otherwise its files were deleted with it
-            LOG.error("{} stays in {}: the copy in {} failed", move.name(), move.from(), move.to(), cause);
+            LOG.error("[{}] stays in {}: the copy in {} failed", move.name(), move.from(), move.to(), cause);
         }
     }
 
@@ -230,7 +230,7 @@ final class ReplicaMoves {
         Partition partition = move.partition();
         TopicIdPartition replica = new TopicIdPartition(partition.topicId(), move.name());
         if (!known.clean()) {
-            LOG.warn("{} stays in {}", move.name(), move.from());
+            LOG.warn("[{}] stays in {}", move.name(), move.from());
             discard(move);
             return false;
         }
@@ -245,7 +245,7 @@ final class ReplicaMoves {
             }
             move.to().files().promote(move.copyPath(), move.name());
         } catch (IOException e) {
-            LOG.error("{} stays in {}: the copy in {} failed", move.name(), move.from(), move.to(), e);
+            LOG.error("[{}] stays in {}: the copy in {} failed", move.name(), move.from(), move.to(), e);
             move.to().removeClosedLog(replica);
             discard(move);
             return false;

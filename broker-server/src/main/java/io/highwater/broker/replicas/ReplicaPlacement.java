@@ -94,7 +94,7 @@ final class ReplicaPlacement {
     void onDirectoryMissing(PartitionView view) {
         if (missingDirectories.add(view.directoryOf(services.nodeId()))) {
             LOG.error(
-                    "{} stays offline, as do others of its log directory {}: no directory in log.dirs has this id. Add the"
+                    "[{}] stays offline, as do others of its log directory {}: no directory in log.dirs has this id. Add the"
                             + " directory and restart. If it is lost, each topic can go on without its records after"
                             + " kafka-configs.sh --alter --entity-type topics --entity-name {} --add-config"
                             + " unclean.leader.election.enable=true",

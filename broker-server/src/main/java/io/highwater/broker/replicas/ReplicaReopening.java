@@ -93,7 +93,7 @@ final class ReplicaReopening {
             partition.maintenance().close();
         } catch (IOException | RuntimeException e) {
             LOG.warn(
-                    "{} was not closed cleanly, its log will be recovered: {}",
+                    "[{}] was not closed cleanly, its log will be recovered: {}",
                     partition.topicPartition(),
                     e.toString());
             clean = false;
@@ -110,7 +110,7 @@ final class ReplicaReopening {
         try {
             Partition opened =
                     store.open(directory, replica, known, image.leaderEpochOf(replica), RecoveryProgress.NONE);
-            LOG.info("{} is open in {}, log end {}", replica.topicPartition(), directory, opened.logEndOffset());
+            LOG.info("[{}] is open in {}, log end {}", replica.topicPartition(), directory, opened.logEndOffset());
             return () -> host(opened);
         } catch (IOException e) {
             directory.checkDevice(e);

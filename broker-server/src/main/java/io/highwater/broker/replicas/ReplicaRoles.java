@@ -69,7 +69,7 @@ final class ReplicaRoles {
         try {
             applier.execute(() -> giveNewest(replica));
         } catch (RejectedExecutionException e) {
-            LOG.debug("{} gets no new role, because the broker stops", replica);
+            LOG.debug("[{}] gets no new role, because the broker stops", replica);
         }
     }
 }

@@ -201,7 +201,7 @@ final class ReplicaStore {
         Path path = directory.files().pathOf(name);
         Object left = Files.exists(path) ? directory.files().rename(path, name, Kind.STRAY) : "nothing";
         directory.removeClosedLog(replica);
-        LOG.warn("{} has lost files, and begins anew; {} is left of it", name, left);
+        LOG.warn("[{}] files are missing, so the replica is created again. The old files are in {}", name, left);
     }
 
     /** Creates a new replica. If its settings are refused or no directory can have it, it is offline, and the result null. */
@@ -222,7 +222,7 @@ final class ReplicaStore {
             putOffline(view, failure);
         } else if (map.putOffline(view.topicPartition(), view.topicId(), "no usable log directory")) {
             LOG.error(
-                    "no usable log directory for replica {} (it belongs in {})",
+                    "[{}] no usable log directory for the replica (it belongs in {})",
                     view.topicPartition(),
                     wantedDirectory(view));
         }

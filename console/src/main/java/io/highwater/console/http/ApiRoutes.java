@@ -59,6 +59,7 @@ public final class ApiRoutes implements HttpRoutes {
                 Route.get("/api/events", json(this::events), "partition", "broker", "kind", "since", "limit"),
                 Route.get("/api/isr-changes", json(this::isrChanges), "partition", "broker"),
                 Route.get("/api/groups", json(request -> view::groups)),
+                Route.get("/api/usage", json(request -> view::usage)),
                 Route.get("/api/transactions", json(request -> view::transactions)),
                 Route.get("/api/lint", json(request -> () -> view.lint().thenApply(Findings::new))),
                 Route.get("/api/live", this::live, "partitions", "events", "since", "cluster", "groups", "hz"),

@@ -8,6 +8,7 @@ import io.highwater.broker.observe.http.JsonAnswers;
 import io.highwater.broker.observe.http.Route;
 import io.highwater.broker.observe.why.Inquiry;
 import io.highwater.broker.observe.why.WhyReport;
+import io.highwater.console.view.Shared;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -15,7 +16,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /api/why?group=NAME} and {@code /api/why?topic=NAME}. The name is a parameter because a group can have any
+ * {@code /api/why}, alone or with {@code ?group=NAME} or {@code ?topic=NAME}. The name is a parameter because a group can have any
  * name, also one that no path can hold. Event loops.
  */
 public final class WhyRoute implements HttpRoutes {
@@ -24,6 +25,7 @@ public final class WhyRoute implements HttpRoutes {
 
     private final Inquiry why;
     private final JsonAnswers answers;
+    private final Shared<WhyReport> cluster = new Shared<>();
 
     /** Answers are made on {@code thread}. */
     public WhyRoute(Inquiry why, AnswerThread thread) {
@@ -46,8 +48,10 @@ public final class WhyRoute implements HttpRoutes {
         } else if (topic != null && group == null) {
             answers.answer(
                     request, () -> why.topic(topic, isGone).thenApply(report -> found(report, "topic " + topic)));
+        } else if (topic == null) {
+            answers.answer(request, () -> cluster.get(why::cluster));
         } else {
-            throw new BadRequestException(BAD_REQUEST, "ask /api/why?group=NAME or /api/why?topic=NAME");
+            throw new BadRequestException(BAD_REQUEST, "ask /api/why, /api/why?group=NAME or /api/why?topic=NAME");
         }
     }
 

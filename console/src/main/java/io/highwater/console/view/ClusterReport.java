@@ -1,6 +1,7 @@
 package io.highwater.console.view;
 
 import java.util.List;
+import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +68,11 @@ public record ClusterReport(
             int minInsyncReplicas,
             int underReplicated,
             int offline) {}
+
+    /** Whether a topic is Kafka's own. */
+    public static boolean isInternal(String topic) {
+        return Topic.isInternal(topic) || topic.equals("__remote_log_metadata");
+    }
 
     /** Whether anything but the offset of the metadata has changed. */
     public boolean isNewsAfter(@Nullable ClusterReport before) {

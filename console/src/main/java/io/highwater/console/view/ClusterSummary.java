@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.Endpoint;
-import org.apache.kafka.common.internals.Topic;
 
 /**
  * Makes a {@link ClusterReport} from the metadata and the list of brokers that do not answer. Pure. Costs a walk
@@ -85,7 +84,7 @@ final class ClusterSummary {
         }
         return new TopicState(
                 topic.name(),
-                Topic.isInternal(topic.name()) || topic.name().equals("__remote_log_metadata"),
+                ClusterReport.isInternal(topic.name()),
                 topic.partitions().size(),
                 topic.partitions().isEmpty()
                         ? 0

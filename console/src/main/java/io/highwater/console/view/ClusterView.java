@@ -10,6 +10,8 @@ import io.highwater.broker.inspection.InspectionResponse;
 import io.highwater.broker.inspection.InspectionResponse.ReplicaAnswer;
 import io.highwater.broker.inspection.InspectionResponse.Unread;
 import io.highwater.broker.inspection.IsrFilter;
+import io.highwater.broker.inspection.NodeFacts;
+import io.highwater.broker.inspection.NodeQuery;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.TopicAcks;
 import io.highwater.broker.observe.journal.IsrChange;
@@ -34,6 +36,7 @@ import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +56,8 @@ public final class ClusterView {
     private final Executor merging;
     private final Shared<GroupsReport> groups = new Shared<>();
     private final Shared<TransactionsReport> transactions = new Shared<>();
+    private final Shared<UsageReport> usage = new Shared<>();
+    private final UsageMeter meter = new UsageMeter();
     private final SummaryCache summaries = new SummaryCache();
     private final RecentReports reports = new RecentReports(this::partitions);
 
@@ -223,9 +228,22 @@ public final class ClusterView {
         return askAll(InspectionRequest.coordinatedGroups()).thenCompose(answers -> {
             Map<Integer, List<CoordinatedGroup>> byCoordinator = new TreeMap<>();
             answers.forEach((broker, answer) -> byCoordinator.put(broker, answer.groups()));
+            boolean isComplete = hasAllCoordinators(answers);
             return highWatermarks(GroupMerge.partitions(byCoordinator))
-                    .thenApply(highWatermarks -> GroupMerge.merge(byCoordinator, highWatermarks));
+                    .thenApply(highWatermarks -> GroupMerge.merge(byCoordinator, highWatermarks, isComplete));
         });
+    }
+
+    private boolean hasAllCoordinators(Map<Integer, InspectionResponse> answers) {
+        ClusterImage now = image.get();
+        TopicView offsets = now.topic(Topic.GROUP_METADATA_TOPIC_NAME);
+        if (offsets == null) {
+            return now.offset() >= 0;
+        }
+        return offsets.partitions().stream()
+                .map(each -> answers.get(each.leader()))
+                .allMatch(answer -> answer != null
+                        && (answer.groupFacts() == null || answer.groupFacts().ready()));
     }
 
     private CompletionStage<Map<PartitionName, Long>> highWatermarks(Set<PartitionName> names) {
@@ -249,6 +267,24 @@ public final class ClusterView {
             }
             return highWatermarks;
         });
+    }
+
+    /** The sizes and rates of topics, and the free space of brokers. */
+    public CompletionStage<UsageReport> usage() {
+        return usage.get(() -> askAll(InspectionRequest.NOTHING.with(new NodeQuery(false, true, List.of())))
+                .thenApplyAsync(
+                        answers -> {
+                            Map<Integer, NodeFacts> facts = new TreeMap<>();
+                            answers.forEach((broker, answer) -> {
+                                if (answer.node() != null) {
+                                    facts.put(broker, answer.node());
+                                }
+                            });
+                            boolean isComplete =
+                                    image.get().brokers().stream().allMatch(broker -> facts.containsKey(broker.id()));
+                            return meter.report(facts, isComplete, wallClockMs.getAsLong());
+                        },
+                        merging));
     }
 
     /** All open transactions that a coordinator knows. */

@@ -37,7 +37,9 @@ final class GroupMerge {
     }
 
     static GroupsReport merge(
-            Map<Integer, List<CoordinatedGroup>> byCoordinator, Map<PartitionName, Long> highWatermarks) {
+            Map<Integer, List<CoordinatedGroup>> byCoordinator,
+            Map<PartitionName, Long> highWatermarks,
+            boolean isComplete) {
         List<GroupState> all = new ArrayList<>();
         byCoordinator.forEach((coordinator, groups) -> {
             for (CoordinatedGroup group : groups) {
@@ -47,7 +49,7 @@ final class GroupMerge {
         all.sort(Comparator.comparing(GroupState::id).thenComparingInt(GroupState::coordinator));
         boolean more =
                 all.size() > MOST_GROUPS || byCoordinator.values().stream().anyMatch(GroupMerge::mayBeCut);
-        return new GroupsReport(more, List.copyOf(all.subList(0, Math.min(all.size(), MOST_GROUPS))));
+        return new GroupsReport(more, isComplete, List.copyOf(all.subList(0, Math.min(all.size(), MOST_GROUPS))));
     }
 
     /** A coordinator that answers with as much as it may does not say whether it has more. */
@@ -72,6 +74,13 @@ final class GroupMerge {
         }
         partitions.sort(Comparator.comparing(GroupLag::topic).thenComparingInt(GroupLag::partition));
         return new GroupState(
-                group.id(), group.type(), group.state(), group.members(), coordinator, sum, List.copyOf(partitions));
+                group.id(),
+                group.type(),
+                group.state(),
+                group.members(),
+                coordinator,
+                sum,
+                List.copyOf(partitions),
+                group.assigned());
     }
 }

@@ -1,5 +1,6 @@
 package io.highwater.console.view;
 
+import io.highwater.broker.inspection.AssignedMember;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -7,9 +8,10 @@ import org.jspecify.annotations.Nullable;
  * Groups of all coordinators that answered.
  *
  * @param more whether there are more groups or partitions, or may be: a coordinator answers with a limited number
+ * @param complete false if a coordinator is missing, silent, or still loading its groups
  * @param groups by id
  */
-public record GroupsReport(boolean more, List<GroupState> groups) {
+public record GroupsReport(boolean more, boolean complete, List<GroupState> groups) {
     /**
      * One group.
      *
@@ -20,9 +22,17 @@ public record GroupsReport(boolean more, List<GroupState> groups) {
      * @param coordinator the broker that coordinates it
      * @param lag of all partitions whose lag is known; never negative
      * @param partitions by topic and index
+     * @param assigned its members with their partitions; none if there are too many to list
      */
     public record GroupState(
-            String id, String type, String state, int members, int coordinator, long lag, List<GroupLag> partitions) {}
+            String id,
+            String type,
+            String state,
+            int members,
+            int coordinator,
+            long lag,
+            List<GroupLag> partitions,
+            List<AssignedMember> assigned) {}
 
     /**
      * How far a group has come in one partition.

@@ -6,14 +6,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Shares one expensive answer among all requests that come at the same time or shortly after. Any thread. */
-final class Shared<T> {
+public final class Shared<T> {
     /** So long after it has come, an answer is given to other requests. */
     private static final long FRESH_NANOS = 500_000_000;
 
     private final LongSupplier clockNanos;
     private @Nullable Asked last;
 
-    Shared() {
+    /** Has no answer yet. */
+    public Shared() {
         this(System::nanoTime);
     }
 
@@ -38,7 +39,8 @@ final class Shared<T> {
         }
     }
 
-    synchronized CompletionStage<T> get(Supplier<CompletionStage<T>> asking) {
+    /** The answer that is under way or fresh, or else a new one. */
+    public synchronized CompletionStage<T> get(Supplier<CompletionStage<T>> asking) {
         Asked known = last;
         if (known == null || !known.isFresh()) {
             known = new Asked(asking.get());

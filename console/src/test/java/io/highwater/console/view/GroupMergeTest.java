@@ -23,7 +23,9 @@ class GroupMergeTest {
                 List.of(new Committed("t", 0, 7), new Committed("t", 1, 12), new Committed("t", 2, 5)));
 
         GroupsReport report = GroupMerge.merge(
-                Map.of(2, List.of(group)), Map.of(new PartitionName("t", 0), 10L, new PartitionName("t", 1), 11L));
+                Map.of(2, List.of(group)),
+                Map.of(new PartitionName("t", 0), 10L, new PartitionName("t", 1), 11L),
+                true);
 
         assertThat(report.groups().get(0).lag()).isEqualTo(3);
         assertThat(report.groups().get(0).partitions())
@@ -39,21 +41,23 @@ class GroupMergeTest {
                 .mapToObj(partition -> new Committed("t", partition, 1))
                 .toList();
 
-        assertThat(GroupMerge.merge(Map.of(1, groups(CoordinatedGroups.MOST_GROUPS)), Map.of())
+        assertThat(GroupMerge.merge(Map.of(1, groups(CoordinatedGroups.MOST_GROUPS)), Map.of(), true)
                         .more())
                 .isTrue();
         assertThat(GroupMerge.merge(
-                                Map.of(1, List.of(new CoordinatedGroup("g", "classic", "Empty", 0, offsets))), Map.of())
+                                Map.of(1, List.of(new CoordinatedGroup("g", "classic", "Empty", 0, offsets))),
+                                Map.of(),
+                                true)
                         .more())
                 .isTrue();
-        assertThat(GroupMerge.merge(Map.of(1, groups(2), 2, groups(3)), Map.of())
+        assertThat(GroupMerge.merge(Map.of(1, groups(2), 2, groups(3)), Map.of(), true)
                         .more())
                 .isFalse();
     }
 
     @Test
     void moreGroupsThanTheBoundAreNotListed() {
-        GroupsReport report = GroupMerge.merge(Map.of(1, groups(GroupMerge.MOST_GROUPS + 1)), Map.of());
+        GroupsReport report = GroupMerge.merge(Map.of(1, groups(GroupMerge.MOST_GROUPS + 1)), Map.of(), true);
 
         assertThat(report.more()).isTrue();
         assertThat(report.groups()).hasSize(GroupMerge.MOST_GROUPS);

@@ -18,6 +18,7 @@ import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.PeerAddresses;
 import io.highwater.controlplane.PluginLoader;
 import io.highwater.controlplane.ProducerIdBlock;
+import io.highwater.controlplane.QuorumState;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
 import io.highwater.controlplane.access.Credentials;
@@ -35,6 +36,7 @@ import io.highwater.controlplane.quorum.Faults;
 import io.highwater.controlplane.quorum.NodeClients;
 import io.highwater.controlplane.quorum.QuorumNode;
 import io.highwater.controlplane.quorum.StaticConfig;
+import io.highwater.controlplane.quorum.VoterRollCall;
 import io.highwater.controlplane.quota.QuotaCallback;
 import io.highwater.controlplane.security.NodeSecurity;
 import io.highwater.controlplane.session.BrokerRegistration;
@@ -88,6 +90,7 @@ public final class KRaftControlPlane implements ControlPlane {
     private record Running(
             NodeClients clients,
             QuorumNode quorum,
+            VoterRollCall rollCall,
             MetadataFeed feed,
             @Nullable ControllerNode controller,
             ControllerChannels channels,
@@ -231,6 +234,7 @@ public final class KRaftControlPlane implements ControlPlane {
         return new Running(
                 clients,
                 quorum,
+                new VoterRollCall(quorum, clients, identity.clusterId()),
                 feed,
                 controller,
                 channels,
@@ -329,6 +333,18 @@ public final class KRaftControlPlane implements ControlPlane {
     public OptionalInt controllerId() {
         Running parts = parts();
         return parts == null ? OptionalInt.empty() : parts.quorum.leader().leaderId();
+    }
+
+    @Override
+    public int activeController() {
+        Running parts = parts();
+        return parts == null ? QuorumState.NONE : parts.quorum.activeController();
+    }
+
+    @Override
+    public CompletionStage<QuorumState> quorumState() {
+        Running parts = parts();
+        return parts == null || closed ? ControlPlane.super.quorumState() : parts.rollCall.call();
     }
 
     @Override
@@ -489,6 +505,7 @@ public final class KRaftControlPlane implements ControlPlane {
         if (parts != null) {
             leaveQuorum();
             parts.channels.close();
+            parts.rollCall.close();
             parts.quorum.closeChannel();
             if (parts.controller != null) {
                 parts.controller.beginShutdown();

@@ -89,6 +89,7 @@ public final class ControllerNode {
         ControllerMetadataMetrics seen = new ControllerMetadataMetrics(Optional.of(metrics));
         faults.onSurvived(seen::incrementMetadataErrorCount);
         feed.install(new RegistrationMetricsPublisher(seen, faults.survivable("controller metrics")));
+        feed.install(new UncleanElections(metrics));
         ControllerRegistrationsPublisher controllers = new ControllerRegistrationsPublisher();
         feed.install(controllers);
         MetadataRoom room = new MetadataRoom(

@@ -1,5 +1,6 @@
 package io.highwater.controlplane.quorum;
 
+import io.highwater.controlplane.QuorumState;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,12 @@ final class CatchUp {
         return appliedOffset + 1 >= last.firstHighWatermark
                 ? null
                 : "it has read the metadata log to offset " + appliedOffset + " of " + (last.firstHighWatermark - 1);
+    }
+
+    /** The leader that has answered within the fetch timeout, or {@link QuorumState#NONE}. */
+    int recentLeader(long nowNanos) {
+        Contact last = contact;
+        return last != null && isRecent(last, nowNanos) ? last.leaderId : QuorumState.NONE;
     }
 
     private boolean isRecent(Contact last, long nowNanos) {

@@ -120,12 +120,7 @@ public final class QuorumInquiry {
 
     private static List<Answer> fetch(
             NodeClient client, List<Node> nodes, @Nullable String clusterId, int epoch, int waitMs) {
-        FetchRequestData request = RaftUtil.singletonFetchRequest(
-                        Topic.CLUSTER_METADATA_TOPIC_PARTITION,
-                        Uuid.METADATA_TOPIC_ID,
-                        log -> log.setCurrentLeaderEpoch(epoch).setLastFetchedEpoch(0))
-                .setClusterId(clusterId)
-                .setMaxBytes(1);
+        FetchRequestData request = emptyFetch(clusterId, epoch);
         List<CompletableFuture<Optional<Answer>>> asked = nodes.stream()
                 .map(node -> client.send(node, MessageRequest.of(request))
                         .thenApply(response -> Optional.of(new Answer(node, (FetchResponseData) response.data())))
@@ -137,6 +132,15 @@ public final class QuorumInquiry {
                 .flatMap(answer -> answer.join().stream())
                 .filter(answer -> !answer.response.responses().isEmpty())
                 .toList();
+    }
+
+    static FetchRequestData emptyFetch(@Nullable String clusterId, int epoch) {
+        return RaftUtil.singletonFetchRequest(
+                        Topic.CLUSTER_METADATA_TOPIC_PARTITION,
+                        Uuid.METADATA_TOPIC_ID,
+                        log -> log.setCurrentLeaderEpoch(epoch).setLastFetchedEpoch(0))
+                .setClusterId(clusterId)
+                .setMaxBytes(1);
     }
 
     /** The other controllers of the settings. Those that are only known by their addresses have negative ids. */

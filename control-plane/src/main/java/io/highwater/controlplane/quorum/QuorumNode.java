@@ -6,6 +6,7 @@ import io.highwater.controlplane.LeaderContact;
 import io.highwater.controlplane.LogDirectoryIdentity;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.NodeSettings;
+import io.highwater.controlplane.QuorumState;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
@@ -285,11 +287,28 @@ public final class QuorumNode {
 
     /** Why this node has not caught up with a leader of the quorum, which may be itself; null if it has. */
     public @Nullable String whyBehind(long appliedOffset) {
-        // A leader has no high watermark before a majority follows it, nor after it has resigned for the lack of one.
-        if (leader().isLeader(settings.nodeId()) && highWatermark().isPresent()) {
+        if (leadsMajority()) {
             return appliedOffset >= 0 ? null : "it is reading the metadata log";
         }
         return catchUp.whyBehind(appliedOffset, System.nanoTime());
+    }
+
+    /** Unlike {@link #leader}, not a controller that has gone. See {@link QuorumState#activeController}. */
+    public int activeController() {
+        return leadsMajority() ? settings.nodeId() : catchUp.recentLeader(System.nanoTime());
+    }
+
+    /** A leader has no high watermark before a majority follows it, nor after it has resigned for the lack of one. */
+    private boolean leadsMajority() {
+        return leader().isLeader(settings.nodeId()) && highWatermark().isPresent();
+    }
+
+    Set<Integer> voterIds() {
+        return RaftClients.voterIds(client);
+    }
+
+    Optional<Node> voter(int id) {
+        return client.voterNode(id, listenerName);
     }
 
     /** Whether its thread has learned nothing for a while, as when the metadata log hangs. Then {@link #leader} may be old. */

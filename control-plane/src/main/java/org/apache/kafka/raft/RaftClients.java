@@ -1,15 +1,18 @@
 package org.apache.kafka.raft;
 
+import java.lang.reflect.Field;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.feature.SupportedVersionRange;
 import org.apache.kafka.common.memory.MemoryPool;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.raft.internals.BlockingMessageQueue;
+import org.apache.kafka.raft.internals.KRaftControlRecordStateMachine;
 import org.apache.kafka.server.common.serialization.RecordSerde;
 
 /**
@@ -29,6 +32,19 @@ public final class RaftClients {
                 .maybeProspectiveState()
                 .filter(state -> !state.epochElection().rejectingVoters().contains(voterId))
                 .isPresent();
+    }
+
+    /** The voters, from the log or else the settings. The library has no getter for them. */
+    public static Set<Integer> voterIds(KafkaRaftClient<?> client) {
+        try {
+            Field field = KafkaRaftClient.class.getDeclaredField("partitionState");
+            field.setAccessible(true);
+            return ((KRaftControlRecordStateMachine) field.get(client))
+                    .lastVoterSet()
+                    .voterIds();
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this version of Kafka's library keeps its voters elsewhere", e);
+        }
     }
 
     /** As the public constructor of {@link KafkaRaftClient}, with {@code batches} in addition. */

@@ -140,9 +140,9 @@ final class StateTopicLoader implements CoordinatorLoader<CoordinatorRecord> {
             ledger.onLoadFailed(partition.partition(), counted);
             LOG.atLevel(e instanceof Error ? Level.ERROR : Level.DEBUG)
                     .setCause(e)
-                    .log("Loading {} ended at offset {}", partition, replay.offset);
+                    .log("[{}] loading ended at offset {}", partition, replay.offset);
             terms.onLoadEnded(partition.partition(), load, () -> {
-                LOG.warn("Cannot load {}, failed at offset {}: {}", partition, replay.offset, e.toString());
+                LOG.warn("[{}] loading failed at offset {}: {}", partition, replay.offset, e.toString());
                 loaded.completeExceptionally(e);
             });
         }
@@ -254,10 +254,10 @@ final class StateTopicLoader implements CoordinatorLoader<CoordinatorRecord> {
                 coordinatorRecord = deserializer.deserialize(record.key(), record.value());
             } catch (Deserializer.UnknownRecordTypeException e) {
                 LOG.warn(
-                        "Skipping a record of unknown type {} at offset {} of {}; a newer broker may have written it",
+                        "[{}] skipping a record of unknown type {} at offset {}; a newer broker may have written it",
+                        partition,
                         e.unknownType(),
-                        record.offset(),
-                        partition);
+                        record.offset());
                 return;
             }
             state.replay(record.offset(), batch.producerId(), batch.producerEpoch(), coordinatorRecord);

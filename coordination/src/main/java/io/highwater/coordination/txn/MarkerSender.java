@@ -154,7 +154,7 @@ final class MarkerSender {
                     // No later attempt could succeed. Waiting for one would make the id unusable for ever.
                     if (deliveries.get(id) == this) {
                         LOG.warn(
-                                "{} refuses the end of a transaction of {} with {}, as producer {} epoch {} and"
+                                "[{}] refuses the end of a transaction of {} with {}, as producer {} epoch {} and"
                                         + " coordinator epoch {} are too old for it; the id goes on without it",
                                 partition,
                                 id,

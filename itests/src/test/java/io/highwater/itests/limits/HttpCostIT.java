@@ -84,6 +84,8 @@ class HttpCostIT {
                 assertThat(log.length()).isLessThan(20_000 + (user.equals(NOBODY) ? sent * LOG_BYTES_OF_DENIAL : 0));
             }
 
+            floodUntilRefused(node);
+
             await().atMost(TIMEOUT).until(() -> memory.heapBytes() < idleHeapBytes + 20 * MIB);
             for (String path : List.of("/api/groups", "/api/why?topic=" + TOPIC, "/api/live", "/metrics")) {
                 awaitServed(path);
@@ -151,6 +153,25 @@ class HttpCostIT {
         }
     }
 
+    /** Ever new connections, each with thousands of requests that need no login. */
+    private void floodUntilRefused(NodeProcess node) throws Exception {
+        byte[] requests =
+                "GET /healthz HTTP/1.1\r\nHost: a\r\n\r\n".repeat(1_000).getBytes(ISO_8859_1);
+        await().atMost(TIMEOUT)
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(1))
+                .until(() -> {
+                    try (HttpCrowd crowd = new HttpCrowd(http, "127.0.0.3")) {
+                        for (int i = 0; i < 100; i++) {
+                            crowd.send(requests);
+                        }
+                        var unused = crowd.heads();
+                    }
+                    return node.console().contains("127.0.0.3: its address has used more than a quarter");
+                });
+        assertBystanderIsServed();
+    }
+
     private void send(HttpCrowd crowd, List<HttpAsk> asks, String user, int size) throws IOException {
         for (int i = 0; i < size; i++) {
             crowd.send(asks.get(i % asks.size()).bytes(user));
@@ -170,7 +191,7 @@ class HttpCostIT {
         awaitServed("/api/cluster");
     }
 
-    /** The crowd has the same address, and may use up the checks of passwords for a moment. */
+    /** The crowd may fill the queue of a route for a moment. */
     private void awaitServed(String path) {
         await().atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
@@ -179,7 +200,7 @@ class HttpCostIT {
 
     private Head askAlone(HttpAsk ask, String user) throws IOException {
         sent++;
-        try (HttpCrowd one = new HttpCrowd(http)) {
+        try (HttpCrowd one = new HttpCrowd(http, "127.0.0.2")) {
             return HttpCrowd.head(one.send(ask.bytes(user)));
         }
     }

@@ -21,13 +21,20 @@ final class HttpCrowd implements AutoCloseable {
     private static final Pattern LENGTH = Pattern.compile("(?i)content-length: (\\d+)");
 
     private final int port;
+    private final String address;
     private final List<Socket> sockets = new ArrayList<>();
 
     /** @param bytes of the body; 0 if it is not announced */
     record Head(int status, long bytes) {}
 
     HttpCrowd(int port) {
+        this(port, "127.0.0.1");
+    }
+
+    /** From a loopback address of its own. */
+    HttpCrowd(int port, String address) {
         this.port = port;
+        this.address = address;
     }
 
     /** On a new connection. */
@@ -36,6 +43,7 @@ final class HttpCrowd implements AutoCloseable {
         sockets.add(socket);
         socket.setReceiveBufferSize(4 << 10);
         socket.setSoTimeout(90_000);
+        socket.bind(new InetSocketAddress(address, 0));
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         try {
             socket.getOutputStream().write(request);

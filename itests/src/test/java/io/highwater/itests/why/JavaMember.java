@@ -22,6 +22,7 @@ final class JavaMember implements AutoCloseable {
     private volatile boolean isClosing;
     private volatile boolean isStalled;
     private volatile int partitions;
+    private volatile Consumer<KafkaConsumer<String, String>> afterPoll = polled -> {};
 
     JavaMember(String servers, String protocol, String group, String topic, String clientId, Map<String, String> more) {
         Map<String, String> settings = new HashMap<>(Map.of(
@@ -50,6 +51,7 @@ final class JavaMember implements AutoCloseable {
                 } else if (!isStalled) {
                     consumer.poll(Duration.ofMillis(200));
                     partitions = consumer.assignment().size();
+                    afterPoll.accept(consumer);
                 }
             }
         } catch (InterruptedException e) {
@@ -62,6 +64,10 @@ final class JavaMember implements AutoCloseable {
     JavaMember awaitPartitions(int count) {
         Stage.eventually().until(() -> partitions == count);
         return this;
+    }
+
+    void afterEachPoll(Consumer<KafkaConsumer<String, String>> step) {
+        afterPoll = step;
     }
 
     void subscribe(String... topics) {

@@ -146,16 +146,25 @@ final class Stage implements AutoCloseable {
         return new JsonObject(run.out());
     }
 
-    /** Asks the first broker that runs, which for most groups is not the coordinator. */
     CommandRun why(String kind, String... more) {
+        List<String> words = new ArrayList<>(List.of("why", kind, name, "--url", url()));
+        words.addAll(List.of(more));
+        return CommandRun.of(words.toArray(String[]::new));
+    }
+
+    String whyCluster() {
+        CommandRun run = CommandRun.of("why", "--url", url());
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        return run.out();
+    }
+
+    /** Of the first broker that runs, which for most groups is not the coordinator. */
+    private String url() {
         TestBroker asked = cluster.brokers().stream()
                 .filter(TestBroker::isRunning)
                 .findFirst()
                 .orElseThrow();
-        List<String> words =
-                new ArrayList<>(List.of("why", kind, name, "--url", "http://127.0.0.1:" + asked.httpPort()));
-        words.addAll(List.of(more));
-        return CommandRun.of(words.toArray(String[]::new));
+        return "http://127.0.0.1:" + asked.httpPort();
     }
 
     static List<JsonObject> objects(JsonObject object, String list) {

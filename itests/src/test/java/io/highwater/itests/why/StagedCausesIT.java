@@ -19,6 +19,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -30,6 +32,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -73,6 +76,9 @@ class StagedCausesIT {
     private static final String HERE = " on 127\\.0\\.0\\.1";
     private static final Map<String, String> SHORT_POLL_INTERVAL = Map.of("max.poll.interval.ms", "4000");
 
+    private static final Map<String, String> NO_AUTO_COMMIT =
+            Map.of("enable.auto.commit", "false", "max.poll.records", "1");
+
     @TempDir
     static Path directory;
 
@@ -94,7 +100,12 @@ class StagedCausesIT {
         scripts.put("records-deleted-kcat", StagedCausesIT::recordsAreDeletedWhileNobodyReads);
         scripts.put("missing-source-streams", StagedCausesIT::aSourceTopicIsMissing);
         scripts.put("partitions-added-streams", stage -> partitionsAreAdded(stage, () -> streamsJoins(stage)));
+        scripts.put("falling-behind", stage -> aMemberIsSlow(stage, 3));
+        scripts.put("catching-up", stage -> aMemberIsSlow(stage, 0));
+        scripts.put("no-commits", StagedCausesIT::aMemberReadsWithoutCommits);
         for (String protocol : List.of("classic", "consumer")) {
+            scripts.put("poison-" + protocol, stage -> aMemberRepeatsARecord(stage, protocol));
+            scripts.put("not-polling-" + protocol, stage -> aMemberStopsPolling(stage, protocol));
             scripts.put("join-and-leave-" + protocol, stage -> javaJoinsAndLeaves(stage, protocol));
             scripts.put("poll-interval-" + protocol, stage -> aMemberDoesNotPoll(stage, protocol));
             scripts.put("subscription-" + protocol, stage -> aSubscriptionChanges(stage, protocol));
@@ -250,6 +261,74 @@ class StagedCausesIT {
         waiting.awaitPartitions(1);
         assertThat(stage.awaitEvent("REBALANCE_HELD_UP").getJsonObject("member").getString("clientId"))
                 .isEqualTo("slow");
+    }
+
+    private static void aMemberRepeatsARecord(Stage stage, String protocol) throws Exception {
+        stage.createTopic();
+        TopicPartition first = new TopicPartition(stage.name, 0);
+        stage.write(stage.producer(Map.of()), "0123456789".split("", 10));
+        stage.java(protocol, "stuck", NO_AUTO_COMMIT).awaitPartitions(2).afterEachPoll(consumer -> {
+            consumer.commitSync(Map.of(first, new OffsetAndMetadata(5)));
+            consumer.seek(first, 5);
+            LockSupport.parkNanos(300_000_000);
+        });
+
+        stage.awaitCause(
+                "MEMBER_REPEATS",
+                "Member \"stuck\"" + HERE + " fetches offset 5 of " + first + " again and again.* stood at offset 5");
+        assertThat(stage.why("group").out()).doesNotContain("Nothing in the cluster holds it back");
+        assertThat(stage.whyCluster()).contains("Group \"" + stage.name + "\"", "fetches offset 5 of " + first);
+    }
+
+    private static void aMemberStopsPolling(Stage stage, String protocol) throws Exception {
+        stage.createTopic();
+        KafkaProducer<String, String> producer = stage.producer(Map.of());
+        stage.write(producer, "read");
+        JavaMember member = stage.java(protocol, "asleep").awaitPartitions(2);
+        stage.awaitSummary("has no lag");
+
+        member.stall();
+        stage.write(producer, "1", "2", "3", "4", "5");
+
+        stage.awaitSummary("5 records behind\\.$");
+        stage.awaitCause(
+                "MEMBER_NOT_FETCHING",
+                "Member \"asleep\"" + HERE + " has not fetched " + stage.name + "-0 .* stood at offset 1");
+        member.resume();
+        stage.awaitSummary("has no lag.* Nothing in the cluster holds it back");
+    }
+
+    /** It commits one record at a time, and so many are written for each. */
+    private static void aMemberIsSlow(Stage stage, int written) throws Exception {
+        stage.createTopic();
+        KafkaProducer<String, String> producer = stage.producer(Map.of());
+        Runnable write = () -> producer.send(new ProducerRecord<>(stage.name, 0, "key", "value"));
+        IntStream.range(0, 5_000).forEach(record -> write.run());
+        stage.java("classic", "slow", NO_AUTO_COMMIT).awaitPartitions(2).afterEachPoll(consumer -> {
+            consumer.commitSync();
+            IntStream.range(0, written).forEach(record -> write.run());
+            LockSupport.parkNanos(200_000_000);
+        });
+
+        stage.awaitCause(
+                written > 0 ? "FALLING_BEHIND" : "CATCHING_UP",
+                "it committed [\\d.]+ records a second, while "
+                        + (written > 0
+                                ? "[\\d.]+ were written.* never"
+                                : "0 were written.* catches up in about \\d+ "));
+    }
+
+    private static void aMemberReadsWithoutCommits(Stage stage) throws Exception {
+        stage.createTopic();
+        KafkaProducer<String, String> producer = stage.producer(Map.of());
+        get(Clients.admin(stage.cluster)
+                .alterConsumerGroupOffsets(
+                        stage.name, Map.of(new TopicPartition(stage.name, 0), new OffsetAndMetadata(0)))
+                .all());
+        stage.write(producer, "1", "2", "3", "4", "5");
+        stage.java("classic", "rare", NO_AUTO_COMMIT).awaitPartitions(2);
+
+        stage.awaitCause("COMMIT_STALLED", "stood at offset 0 .* member \"rare\"" + HERE + ".* fetched on to offset 5");
     }
 
     private static void kcatFlaps(Stage stage) {

@@ -50,13 +50,13 @@ class WhyCommandIT {
     @Test
     void wrongUsageIsRefused() {
         for (List<String> words : List.of(
-                List.of("why"),
+                List.of("why", "orders"),
                 List.of("why", "group"),
                 List.of("why", "broker", "1"),
                 List.of("why", "group", "g", "--url"),
                 List.of("why", "group", "g", "--url", "localhost:9404"),
                 List.of("why", "group", "g", "--url", "http://127.0.0.1:1/#groups"),
-                List.of("why", "group", "g", "--bootstrap-server", "localhost:9092"))) {
+                List.of("why", "group", "g", "--bootstrap-server", "localhost:9092", "--url", "http://a:1"))) {
             CommandRun run = CommandRun.of(words.toArray(String[]::new));
 
             assertThat(run.exitCode()).as("%s", words).isEqualTo(2);

@@ -139,7 +139,7 @@ public final class AsideFiles {
         try {
             if (!content.writeTo(folder, maxBytes) && !content.isRoutine()) {
                 LOG.warn(
-                        "{}: not all removed bytes are kept aside; highwater.aside.max.bytes and the disk had room for {}",
+                        "[{}] not all removed bytes are kept aside; highwater.aside.max.bytes and the disk had room for {}",
                         partition.topicPartition(),
                         maxBytes);
             }

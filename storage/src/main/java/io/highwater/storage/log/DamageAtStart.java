@@ -93,12 +93,12 @@ final class DamageAtStart {
     LogOpenOptions confirmedOptions() {
         String doubt = stored.doubtAboutStart();
         if (doubt != null) {
-            log.warn("{}: {}; the lower offset counts", options.topicPartition(), doubt);
+            log.warn("[{}] {}; the lower offset counts", options.topicPartition(), doubt);
         }
         long firstDirty = options.firstDirtyOffset();
         if (known.gapsBelow() > 0 && known.gapsBelow() < firstDirty) {
             log.warn(
-                    "{}: cleaner-offset-checkpoint has the offset {}, but no compaction is known behind {}; the lower offset counts",
+                    "[{}] cleaner-offset-checkpoint has the offset {}, but no compaction is known behind {}; the lower offset counts",
                     options.topicPartition(),
                     firstDirty,
                     known.gapsBelow());

@@ -45,7 +45,7 @@ final class FetchedGaps {
                         Errors.CORRUPT_MESSAGE, "offset " + gap + " is missing, and the topic is not compacted");
             }
             log.warn(
-                    "{}: the leader still has no offset {}. Unless the topic once was compacted, it has lost records. This replica copies its log with that gap, and with others below offset {}",
+                    "[{}] the leader still has no offset {}. Unless the topic once was compacted, it has lost records. This replica copies its log with that gap, and with others below offset {}",
                     state.topicPartition,
                     gap,
                     leaderHighWatermark);

@@ -44,7 +44,7 @@ final class FutureTimestamps {
         if (timestampMs > nowMs + MAX_SKEW_MS
                 && !Objects.equals(warned.put(what, segment.baseOffset()), segment.baseOffset())) {
             log.warn(
-                    "{}: {} has a timestamp in the future, {} ({}); until then {} neither this segment nor later ones",
+                    "[{}] {} has a timestamp in the future, {} ({}); until then {} neither this segment nor later ones",
                     state.topicPartition,
                     segment.path().getFileName(),
                     timestampMs,

@@ -48,7 +48,7 @@ final class LeaderEpochRepair {
             return LeaderEpochHistory.open(directory);
         } catch (IOException e) {
             log.warn(
-                    "{}: cannot read the file of leader epochs, reads them from the batches: {}",
+                    "[{}] cannot read the file of leader epochs, reads them from the batches: {}",
                     partition,
                     e.toString());
             return LeaderEpochHistory.lost(directory);
@@ -85,7 +85,7 @@ final class LeaderEpochRepair {
             long wrong = at < 0 ? -1 : runsOf(base).firstContradiction(epochs.entries(), localStart, logEnd);
             if (wrong >= 0) {
                 log.warn(
-                        "{}: the file of leader epochs contradicts the batch at offset {}; the epochs are read from the batches",
+                        "[{}] the file of leader epochs contradicts the batch at offset {}; the epochs are read from the batches",
                         partition,
                         wrong);
                 EpochRuns.around(bases, at, epochs.entries(), this::runsOf).correct(epochs, logStart, logEnd);

@@ -313,7 +313,7 @@ public final class LogChecks {
         try {
             state.damage.noteSizes(former -> truncating || state.whyUnusable() != null ? null : sizes(former));
         } catch (IOException e) {
-            log.warn("{}: cannot write {}: {}", state.topicPartition, SegmentSizes.FILE_NAME, e.toString());
+            log.warn("[{}] cannot write {}: {}", state.topicPartition, SegmentSizes.FILE_NAME, e.toString());
         }
         return state.damage.expectsSizes();
     }
@@ -350,7 +350,7 @@ public final class LogChecks {
         try {
             damage.store();
         } catch (IOException e) {
-            log.warn("{}: cannot write {}: {}", partition, KnownDamage.FILE_NAME, e.toString());
+            log.warn("[{}] cannot write {}: {}", partition, KnownDamage.FILE_NAME, e.toString());
         }
     }
 }

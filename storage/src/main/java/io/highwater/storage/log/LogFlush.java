@@ -114,7 +114,7 @@ final class LogFlush {
             state.epochs.flush();
             return true;
         } catch (IOException e) {
-            log.warn("{}: cannot write the leader epochs, will try again: {}", state.topicPartition, e.toString());
+            log.warn("[{}] cannot write the leader epochs, will try again: {}", state.topicPartition, e.toString());
             return false;
         }
     }

@@ -87,7 +87,7 @@ final class LogLoader {
         if (segment.condition().isDamaged()) {
             throw overflow;
         }
-        log.warn("{}: {}; the segment is split", options.topicPartition(), overflow.getMessage());
+        log.warn("[{}] {}; the segment is split", options.topicPartition(), overflow.getMessage());
         damage.beforeShrinking(segment.baseOffset());
         abandon();
         segments.removeAll(segments.all());
@@ -102,7 +102,7 @@ final class LogLoader {
         long logEndOffset = findEnd();
         if (logEndOffset < options.logStartOffset()) {
             log.warn(
-                    "{}: the log ends at offset {}, before its log start offset {}; it is emptied and begins there",
+                    "[{}] the log ends at offset {}, before its log start offset {}; it is emptied and begins there",
                     options.topicPartition(),
                     logEndOffset,
                     options.logStartOffset());
@@ -120,7 +120,7 @@ final class LogLoader {
         long claimedEnd = damage.stored().claimedEnd();
         if (logEndOffset < claimedEnd) {
             log.warn(
-                    "{}: the log ends at offset {}, but a checkpoint has {}; it may lack committed records",
+                    "[{}] the log ends at offset {}, but a checkpoint has {}; it may lack committed records",
                     options.topicPartition(),
                     logEndOffset,
                     claimedEnd);
@@ -204,7 +204,7 @@ final class LogLoader {
                     && (segment == segments.active()
                             ? !continuesBehindLostEnd()
                             : !damage.findsBadBatches(segment, nextBase))) {
-                log.warn("{}: the indexes of a segment are rebuilt: {}", options.topicPartition(), flaw);
+                log.warn("[{}] the indexes of a segment are rebuilt: {}", options.topicPartition(), flaw);
                 rebuildIndexes(segment);
             }
             if (flaw != null) {
@@ -294,10 +294,10 @@ final class LogLoader {
                 folder = options.aside()
                         .keep("At a start, " + what, new CutBytes(from, verdict.sizeBytes(), cut.firstOffset()));
             } catch (IOException e) {
-                log.warn("{}: cannot keep the end of the log aside: {}", options.topicPartition(), e.toString());
+                log.warn("[{}] cannot keep the end of the log aside: {}", options.topicPartition(), e.toString());
             }
         }
-        log.warn("{}: {}{}", options.topicPartition(), what, folder == null ? "" : ", and kept in " + folder);
+        log.warn("[{}] {}{}", options.topicPartition(), what, folder == null ? "" : ", and kept in " + folder);
         wasCut = true;
         drop(behind);
     }
@@ -359,7 +359,7 @@ final class LogLoader {
         if (damage.findsBadBatches(segment, DamageAtStart.endOf(segment, segments))) {
             return; // the step skips them now
         }
-        log.warn("{}: the indexes of a segment are rebuilt: {}", options.topicPartition(), failure.getMessage());
+        log.warn("[{}] the indexes of a segment are rebuilt: {}", options.topicPartition(), failure.getMessage());
         rebuildIndexes(segment);
         Segment next = segments.higher(segment.baseOffset());
         if (next != null) {
@@ -404,7 +404,7 @@ final class LogLoader {
             segments.active().findEnd();
         } catch (CorruptRecordException e) {
             log.warn(
-                    "{}: the last segment was damaged after a clean shutdown and is recovered: {}",
+                    "[{}] the last segment was damaged after a clean shutdown and is recovered: {}",
                     options.topicPartition(),
                     e.getMessage());
             recover(segments.active());

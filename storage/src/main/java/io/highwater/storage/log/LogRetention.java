@@ -152,7 +152,7 @@ final class LogRetention {
     private int remove(List<Segment> head, String why) {
         state.segments.removeAll(head);
         log.info(
-                "{}: deleting {} segments below offset {}: {}",
+                "[{}] deleting {} segments below offset {}: {}",
                 state.topicPartition,
                 head.size(),
                 state.segments.first().baseOffset(),

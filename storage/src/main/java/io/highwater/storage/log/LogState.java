@@ -166,7 +166,7 @@ final class LogState {
     /** The disk failed in the middle of a change; from now on the log refuses everything. */
     void fail(IOException cause) {
         log.error(
-                "{}: the log failed in the middle of a change and refuses everything until it is recovered",
+                "[{}] the log failed in the middle of a change and refuses everything until it is recovered",
                 topicPartition,
                 cause);
         broken = cause;

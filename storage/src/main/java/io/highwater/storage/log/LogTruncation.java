@@ -53,7 +53,7 @@ final class LogTruncation {
             point.passed().forEach(damage -> state.checks.onFound(last, damage));
             long offset = point.offset();
             state.checks.beforeTruncation();
-            log.info("{}: truncating from offset {} to {}", state.topicPartition, state.logEndOffset, offset);
+            log.info("[{}] truncating from offset {} to {}", state.topicPartition, state.logEndOffset, offset);
             if (last != state.segments.active()) {
                 state.damage.forgetSizes(last.baseOffset(), Long.MAX_VALUE);
             }
@@ -128,7 +128,7 @@ final class LogTruncation {
             state.notCheckpointed = null;
         } catch (IOException e) {
             log.warn(
-                    "{}: refuses records until the checkpoints are written after its truncation: {}",
+                    "[{}] refuses records until the checkpoints are written after its truncation: {}",
                     state.topicPartition,
                     e.toString());
             state.notCheckpointed = e;
@@ -146,7 +146,7 @@ final class LogTruncation {
      * As {@link #restartAt}, but without checkpoints and so without waiting for the disk; for a log without records.
      */
     void startAt(long offset, long nowMs) throws IOException {
-        log.info("{}: deleting all records; the log now begins at offset {}", state.topicPartition, offset);
+        log.info("[{}] deleting all records; the log now begins at offset {}", state.topicPartition, offset);
         state.checks.beforeTruncation();
         state.startedAt(offset, offset);
         try {

@@ -117,7 +117,7 @@ final class LogWriter {
         old.endsAt(baseOffset);
         state.segments.add(newSegment);
         PendingSnapshot snapshot = producers.takeUnwrittenSnapshot();
-        log.debug("{}: rolled a new segment at offset {}", state.topicPartition, baseOffset);
+        log.debug("[{}] rolled a new segment at offset {}", state.topicPartition, baseOffset);
         state.files.tasks().soon("flush " + old, () -> {
             if (snapshot != null) {
                 write(snapshot);
@@ -177,7 +177,7 @@ final class LogWriter {
     }
 
     AppendResult diskFailed(IOException e) {
-        log.warn("{}: cannot append at offset {}: {}", state.topicPartition, state.logEndOffset, e.toString());
+        log.warn("[{}] cannot append at offset {}: {}", state.topicPartition, state.logEndOffset, e.toString());
         return AppendResult.diskFailed(e);
     }
 
@@ -210,7 +210,7 @@ final class LogWriter {
         try {
             snapshot.write();
         } catch (IOException e) {
-            log.warn("{}: cannot write a producer snapshot: {}", state.topicPartition, e.toString());
+            log.warn("[{}] cannot write a producer snapshot: {}", state.topicPartition, e.toString());
         }
     }
 }

@@ -54,7 +54,7 @@ final class RecentBatchSearch {
             search(batches);
         } catch (DamagedSegmentException e) {
             log.warn(
-                    "{}: {}; batches that producers send again may not be recognized as duplicates",
+                    "[{}] {}; batches that producers send again may not be recognized as duplicates",
                     state.topicPartition,
                     e.getMessage());
         }

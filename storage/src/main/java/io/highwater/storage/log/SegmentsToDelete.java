@@ -62,7 +62,7 @@ final class SegmentsToDelete {
                             + " were deleted because of a higher log start offset",
                     new DeletedSegment(segment.path()));
         } catch (IOException | UnsupportedOperationException e) {
-            log.warn("{}: cannot keep {} aside: {}", state.topicPartition, segment, e.toString());
+            log.warn("[{}] cannot keep {} aside: {}", state.topicPartition, segment, e.toString());
         }
     }
 

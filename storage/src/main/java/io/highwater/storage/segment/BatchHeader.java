@@ -87,6 +87,11 @@ public final class BatchHeader {
         return hasFirst ? buffer.getLong(position + BASE_TIMESTAMP) : maxTimestamp(buffer, position);
     }
 
+    /** What the timestamps of the records of a batch of format 2 are relative to. */
+    public static long baseTimestamp(ByteBuffer buffer, int position) {
+        return buffer.getLong(position + BASE_TIMESTAMP);
+    }
+
     /** Format version of the batch. */
     public static byte magic(ByteBuffer buffer, int position) {
         return buffer.get(position + MAGIC);

@@ -397,6 +397,7 @@ final class FetchOperation {
 
     private void count() {
         boolean consumer = FetchRequest.isConsumer(replicaId);
+        boolean isWatched = consumer && services.traffic().readers().isActive();
         for (int i = 0; i < outcomes.length; i++) {
             Partition partition = lookups[i].partition();
             FetchOutcome outcome = outcomes[i];
@@ -404,6 +405,16 @@ final class FetchOperation {
                 continue;
             }
             int sizeBytes = outcome.slice().sizeBytes();
+            if (isWatched) {
+                services.traffic()
+                        .readers()
+                        .onFetch(
+                                partition.topicPartition(),
+                                request.client().address(),
+                                Objects.requireNonNullElse(request.clientId(), ""),
+                                wanted.get(i).fetchOffset(),
+                                sizeBytes > 0);
+            }
             if (outcome.error() != Errors.NONE && !outcome.isRemote()) {
                 partition.traffic().fetchFailed();
                 if (consumer && outcome.error() == Errors.OFFSET_OUT_OF_RANGE) {

@@ -141,9 +141,9 @@ final class ShareFetchOperation {
                 }
             } catch (IOException | RuntimeException e) {
                 LOG.warn(
-                        "Share group {} cannot read {}",
-                        read.id().group(),
+                        "[{}] share group {} cannot read",
                         read.shared().partition().topicPartition(),
+                        read.id().group(),
                         e);
                 read.fail(new ApiError(
                         e instanceof CodecUnavailableException

@@ -28,6 +28,7 @@ final class HttpConnections {
     private final LongSupplier monotonicMs;
     private final HttpMemory memory;
     private final RefusedClientLog closings = new RefusedClientLog(LOG, "closed an HTTP connection of");
+    private final LoopShares shares = new LoopShares(closings);
     private final Map<HttpConnection, Use> open = new ConcurrentHashMap<>();
     private volatile long timer = -1;
 
@@ -103,6 +104,7 @@ final class HttpConnections {
         connection.exceptionHandler(
                 cause -> LOG.debug("{} broke its connection: {}", connection.remoteAddress(), cause.toString()));
         ChannelHandlerContext context = context(connection);
+        shares.onConnected(context.channel());
         RequestMeter.install(context, new ClientAccount(context.channel(), memory, closings));
         if (open.size() >= limits.most && !makeRoom()) {
             close(connection, "there are " + limits.most + " connections already, and all are in use");

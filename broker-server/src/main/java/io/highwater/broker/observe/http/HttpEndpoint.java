@@ -193,6 +193,9 @@ public final class HttpEndpoint {
 
     /** Decodes the query here: otherwise a malformed one would fail inside a route and get no answer. */
     private void handleReadable(HttpServerRequest request) {
+        if (ClientAccount.of(request).isGone()) {
+            return; // it was sent ahead, and its connection has ended since
+        }
         connections.asked(request);
         long beginNanos = System.nanoTime();
         request.response()
@@ -227,7 +230,7 @@ public final class HttpEndpoint {
             return;
         }
         HttpRights asked = rights;
-        if (asked == null || guard.needsNoUser(request)) {
+        if (asked == null || (guard.needsNoUser(request) && !HttpRights.readsRecords(request))) {
             route(request);
             return;
         }

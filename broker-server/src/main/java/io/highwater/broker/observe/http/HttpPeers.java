@@ -43,6 +43,9 @@ public final class HttpPeers implements Peers {
     /** Longest wait for an answer. */
     static final int TIMEOUT_MS = 500;
 
+    /** A broker's first answer takes long, because it loads classes. */
+    private static final int PATIENT_TIMEOUT_MS = 4_000;
+
     /** So long after a failure a broker counts as silent. */
     private static final long SILENT_FOR_MS = 2_000;
 
@@ -112,6 +115,11 @@ public final class HttpPeers implements Peers {
                     .whenComplete((answer, failure) -> peer.tried.set(false));
         }
         return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletionStage<@Nullable InspectionResponse> askPatiently(BrokerView broker, InspectionRequest request) {
+        return inspect(broker, request, PATIENT_TIMEOUT_MS);
     }
 
     CompletionStage<@Nullable InspectionResponse> inspect(BrokerView broker, InspectionRequest request, int timeoutMs) {
@@ -244,7 +252,7 @@ public final class HttpPeers implements Peers {
 
     private synchronized @Nullable Connected connected() {
         if (connected == null && !closed) {
-            HttpClientOptions options = new HttpClientOptions().setConnectTimeout(TIMEOUT_MS);
+            HttpClientOptions options = new HttpClientOptions().setConnectTimeout(PATIENT_TIMEOUT_MS);
             security.secure(options);
             HttpClientAgent client = vertx.httpClientBuilder()
                     .with(options)

@@ -25,20 +25,26 @@ import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizerNotReadyException;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out who sends a request, and whether that user may: all needs DESCRIBE on the cluster, and to command step mode
- * ALTER. Logins may wait for plugins, so this runs on worker threads. Those that check a password are few and do nothing
+ * Finds out who sends a request, and whether that user may: records need READ on their topic, commands of step mode ALTER on the
+ * cluster, and all else DESCRIBE on it. Logins may wait for plugins, so this runs on worker threads. Those that check a password are few and do nothing
  * else, so that guessing leaves the others free. Wrong passwords are answered late.
  */
 public final class HttpRights {
+    /** Followed by the topic, a slash and the partition. */
+    public static final String RECORDS = "/api/records/";
+
     private static final String STEP_MODE = "/api/step";
     static final int UNAUTHORIZED = 401;
     private static final int FORBIDDEN = 403;
+    private static final int NOT_FOUND = 404;
     private static final int UNAVAILABLE = 503;
     private static final Refusal WRONG_PASSWORD = new Refusal(UNAUTHORIZED, "nobody has this name and password");
     private static final Refusal NOT_LOADED =
@@ -50,6 +56,7 @@ public final class HttpRights {
     private final Authorizer authorizer;
     private final BooleanSupplier isLoaded;
     private final long failureDelayMs;
+    private final boolean clientsLogIn;
     private final WorkerExecutor passwordThreads;
 
     /** Not the workers of Vert.x, which connect to other brokers. */
@@ -66,9 +73,16 @@ public final class HttpRights {
      *
      * @param isLoaded whether the node knows its users and ACLs
      * @param failureDelayMs {@code connection.failed.authentication.delay.ms}
+     * @param clientsLogIn whether a listener asks who its clients are. Then nobody reads records without a name
      */
     public HttpRights(
-            Vertx vertx, HttpLogins logins, Authorizer authorizer, BooleanSupplier isLoaded, long failureDelayMs) {
+            Vertx vertx,
+            HttpLogins logins,
+            Authorizer authorizer,
+            BooleanSupplier isLoaded,
+            long failureDelayMs,
+            boolean clientsLogIn) {
+        this.clientsLogIn = clientsLogIn;
         this.vertx = vertx;
         this.logins = logins;
         this.authorizer = authorizer;
@@ -83,15 +97,14 @@ public final class HttpRights {
         SSLSession session = request.isSSL() ? request.connection().sslSession() : null;
         InetAddress from = address(request);
         SocketAddress client = request.remoteAddress();
-        boolean commands =
-                request.path().startsWith(STEP_MODE) && request.method().equals(HttpMethod.POST);
+        Access needed = neededFor(request);
         Callable<@Nullable Refusal> check = () -> mayDo(
                 new Caller(
                         logins.principal(session, authorization, from),
                         from,
                         "HTTP",
                         session == null ? SecurityProtocol.PLAINTEXT : SecurityProtocol.SSL),
-                commands ? AclOperation.ALTER : AclOperation.DESCRIBE);
+                needed);
         Refusal ifUnknown = isLoaded.getAsBoolean() ? WRONG_PASSWORD : NOT_LOADED;
         return run(check, logins.mustCheckPassword(authorization, from), from).recover(cause -> {
             if (cause instanceof AuthorizerNotReadyException) {
@@ -101,6 +114,20 @@ public final class HttpRights {
                     ? refuseLate(from, client, ifUnknown)
                     : Future.failedFuture(cause);
         });
+    }
+
+    /** The token says nothing about topics, so it is not enough for these. */
+    static boolean readsRecords(HttpServerRequest request) {
+        return request.path().startsWith(RECORDS);
+    }
+
+    private static Access neededFor(HttpServerRequest request) {
+        if (readsRecords(request)) {
+            return Access.toTopic(AclOperation.READ, Route.part(request, 2));
+        }
+        boolean commands =
+                request.path().startsWith(STEP_MODE) && request.method().equals(HttpMethod.POST);
+        return Access.toCluster(commands ? AclOperation.ALTER : AclOperation.DESCRIBE);
     }
 
     private Future<@Nullable Refusal> run(
@@ -145,19 +172,25 @@ public final class HttpRights {
         }
     }
 
-    private @Nullable Refusal mayDo(Caller caller, AclOperation operation) {
-        if (new Question(caller, authorizer).allows(Access.toCluster(operation))) {
+    private @Nullable Refusal mayDo(Caller caller, Access access) {
+        boolean isAnonymous = caller.principal().equals(KafkaPrincipal.ANONYMOUS);
+        boolean isOfTopic = access.type() == ResourceType.TOPIC;
+        if (isOfTopic && !Topic.isValid(access.name())) {
+            return new Refusal(NOT_FOUND, "records are at " + RECORDS + "TOPIC/NUMBER");
+        }
+        if (!(isOfTopic && isAnonymous && clientsLogIn) && new Question(caller, authorizer).allows(access)) {
             return null;
         }
-        return caller.principal().equals(KafkaPrincipal.ANONYMOUS)
+        return isAnonymous
                 ? new Refusal(
                         UNAUTHORIZED,
                         "this needs the name and password of a user, or a client certificate, with the right to "
-                                + operation + " the cluster")
+                                + access.operation() + (isOfTopic ? " topic " + access.name() : " the cluster"))
                 : new Refusal(
                         FORBIDDEN,
                         caller.principal() + " lacks a right: kafka-acls --add --allow-principal " + caller.principal()
-                                + " --operation " + operation + " --cluster");
+                                + " --operation " + access.operation()
+                                + (isOfTopic ? " --topic " + access.name() : " --cluster"));
     }
 
     /** In the audit log, a request is one that describes the cluster. */

@@ -12,6 +12,8 @@ import io.highwater.broker.inspection.InspectionResponse;
 import io.highwater.broker.inspection.InspectionResponse.ReplicaAnswer;
 import io.highwater.broker.inspection.InspectionResponse.Unread;
 import io.highwater.broker.inspection.IsrFilter;
+import io.highwater.broker.inspection.NodeFacts;
+import io.highwater.broker.inspection.NodeQuery;
 import io.highwater.broker.inspection.TopicAcks;
 import io.highwater.broker.observe.journal.IsrChange;
 import io.vertx.core.json.JsonObject;
@@ -44,7 +46,8 @@ final class LocalFormat {
             boolean groups,
             boolean transactions,
             boolean acks,
-            @Nullable GroupQuery groupFacts) {}
+            @Nullable GroupQuery groupFacts,
+            @Nullable NodeQuery node) {}
 
     record Response(
             int version,
@@ -58,7 +61,9 @@ final class LocalFormat {
             List<CoordinatedTransaction> transactions,
             List<TopicAcks> acks,
             @Nullable GroupFacts groupFacts,
-            List<String> stalledDisks) {}
+            List<String> notLoaded,
+            List<String> stalledDisks,
+            @Nullable NodeFacts node) {}
 
     static Request request(InspectionRequest request) {
         List<Replica> replicas = request.replicas().stream()
@@ -73,7 +78,8 @@ final class LocalFormat {
                 request.groups(),
                 request.transactions(),
                 request.acks(),
-                request.groupFacts());
+                request.groupFacts(),
+                request.node());
     }
 
     static Response response(int brokerId, String clusterId, InspectionResponse response) {
@@ -89,7 +95,9 @@ final class LocalFormat {
                 response.transactions(),
                 response.acks(),
                 response.groupFacts(),
-                response.stalledDisks());
+                response.notLoaded(),
+                response.stalledDisks(),
+                response.node());
     }
 
     /** The version in which a request is answered. Releases 151b9bd and b8b1a7e4 name none. */

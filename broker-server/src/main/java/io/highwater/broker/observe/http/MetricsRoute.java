@@ -39,7 +39,7 @@ final class MetricsRoute implements HttpRoutes {
         }
         HttpServerResponse response = request.response();
         ScrapeStream stream = new ScrapeStream(response, ClientAccount.of(request));
-        if (!scrapes.begin(stream)) {
+        if (!scrapes.begin(stream, request.remoteAddress().hostAddress())) {
             throw new BadRequestException(UNAVAILABLE, Scrapes.MOST + " scrapes are under way already");
         }
         response.setChunked(true).putHeader("Content-Type", PROMETHEUS_TEXT);

@@ -1,7 +1,6 @@
 package io.highwater.broker.observe.status;
 
 import io.highwater.broker.disk.DirectoryDisk;
-import io.highwater.broker.inspection.CoordinatedGroup;
 import io.highwater.broker.inspection.CoordinatedTransaction;
 import io.highwater.broker.inspection.EventFilter;
 import io.highwater.broker.inspection.EventPage;
@@ -13,6 +12,8 @@ import io.highwater.broker.inspection.InspectionResponse;
 import io.highwater.broker.inspection.InspectionResponse.ReplicaAnswer;
 import io.highwater.broker.inspection.InspectionResponse.Unread;
 import io.highwater.broker.inspection.IsrFilter;
+import io.highwater.broker.inspection.NodeFacts;
+import io.highwater.broker.inspection.NodeQuery;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.RemoteState;
 import io.highwater.broker.inspection.ReplicaState;
@@ -67,7 +68,8 @@ public final class BrokerStatus {
             Partitions partitions,
             CoordinatedGroups groups,
             CoordinatedTransactions transactions,
-            GroupFactSource groupFacts) {}
+            GroupFactSource groupFacts,
+            NodeFactSource node) {}
 
     /** Of a node that has no replicas yet. */
     public BrokerStatus(int nodeId, String clusterId, Journal journal, IsrHistory isrHistory) {
@@ -83,12 +85,15 @@ public final class BrokerStatus {
             GroupCoordination groups,
             TransactionCoordination transactions,
             MissedReads missedReads,
-            UnfinishedRecords unfinished) {
+            UnfinishedRecords unfinished,
+            CommitMarks marks,
+            NodeFactSource node) {
         hosted = new Hosted(
                 partitions,
                 new CoordinatedGroups(groups),
                 new CoordinatedTransactions(transactions),
-                new GroupFactSource(groups, missedReads, unfinished));
+                new GroupFactSource(groups, missedReads, unfinished, marks),
+                node);
     }
 
     /** From now on replicas have these remote parts. */
@@ -120,7 +125,7 @@ public final class BrokerStatus {
     public CompletionStage<InspectionResponse> answer(InspectionRequest request) {
         Hosted here = hosted;
         GroupQuery query = request.groupFacts();
-        CompletionStage<InspectionResponse> rest = answer(here, request);
+        CompletionStage<InspectionResponse> rest = withNode(here, request.node(), answer(here, request));
         if (query == null) {
             return rest;
         }
@@ -138,6 +143,15 @@ public final class BrokerStatus {
                 (response, facts) -> response.with(facts).withStalled(stalled));
     }
 
+    private CompletionStage<InspectionResponse> withNode(
+            @Nullable Hosted here, @Nullable NodeQuery query, CompletionStage<InspectionResponse> rest) {
+        if (here == null || query == null) {
+            return rest;
+        }
+        NodeFacts facts = here.node.answer(query, this::replica);
+        return rest.thenApply(response -> response.withNode(facts));
+    }
+
     private CompletionStage<InspectionResponse> answer(@Nullable Hosted here, InspectionRequest request) {
         EventFilter events = request.events();
         IsrFilter isrChanges = request.isrChanges();
@@ -149,13 +163,14 @@ public final class BrokerStatus {
                 List.of(),
                 List.of(),
                 request.acks() ? acks(here) : List.of(),
-                null,
+                here == null && request.groups() ? GroupFactSource.NOT_READY : null,
                 request.acks() ? notLoaded() : List.of());
         if (here == null || !(request.groups() || request.transactions())) {
             return CompletableFuture.completedFuture(own);
         }
-        CompletionStage<List<CoordinatedGroup>> groups =
-                request.groups() ? here.groups.all() : CompletableFuture.completedFuture(List.of());
+        CompletionStage<CoordinatedGroups.Listing> groups = request.groups()
+                ? here.groups.matching(id -> true).exceptionally(failure -> CoordinatedGroups.Listing.NOT_READY)
+                : CompletableFuture.completedFuture(CoordinatedGroups.Listing.NONE);
         CompletionStage<List<CoordinatedTransaction>> transactions =
                 request.transactions() ? here.transactions.open() : CompletableFuture.completedFuture(List.of());
         return groups.thenCombine(
@@ -165,10 +180,10 @@ public final class BrokerStatus {
                         own.unread(),
                         own.events(),
                         own.isrChanges(),
-                        allGroups,
+                        allGroups.groups(),
                         openTransactions,
                         own.acks(),
-                        null,
+                        allGroups.isReady() ? null : GroupFactSource.NOT_READY,
                         own.notLoaded()));
     }
 
@@ -195,9 +210,10 @@ public final class BrokerStatus {
 
     private ReplicaAnswer replica(PartitionLookup found) {
         Partition partition = found.partition();
-        if (partition == null) {
-            return new ReplicaAnswer(null, found.error().name());
-        }
+        return partition == null ? new ReplicaAnswer(null, found.error().name()) : replica(partition);
+    }
+
+    private ReplicaAnswer replica(Partition partition) {
         ReplicaState state = partition.stateUnlessHung();
         return state == null
                 ? new ReplicaAnswer(null, Errors.REQUEST_TIMED_OUT.name())

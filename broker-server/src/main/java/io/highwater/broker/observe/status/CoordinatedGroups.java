@@ -1,11 +1,13 @@
 package io.highwater.broker.observe.status;
 
+import io.highwater.broker.inspection.AssignedMember;
 import io.highwater.broker.inspection.CoordinatedGroup;
 import io.highwater.broker.inspection.CoordinatedGroup.Committed;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.group.GroupRequestContext;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,17 +43,26 @@ public final class CoordinatedGroups {
     /** Less than other brokers wait for this one, so that a silent share coordinator hides only its own offsets. */
     private static final long SHARE_TIMEOUT_MS = 300;
 
+    /** A read of stable offsets waits until the coordinator's writes are committed, which they may never be. */
+    private static final long STABLE_TIMEOUT_MS = 250;
+
+    /** In the limit of an answer, a member counts as so many partitions. */
+    private static final int MEMBER_WEIGHT = 10;
+
     private final GroupCoordination groups;
     private final int mostGroups;
     private final int mostOffsets;
     private final long shareTimeoutMs;
+    private final int maxAssigned;
 
     /** Tells of so many as a page may show. */
     CoordinatedGroups(GroupCoordination groups) {
-        this(groups, MOST_GROUPS, MOST_OFFSETS, SHARE_TIMEOUT_MS);
+        this(groups, MOST_GROUPS, MOST_OFFSETS, SHARE_TIMEOUT_MS, MOST_OFFSETS);
     }
 
-    CoordinatedGroups(GroupCoordination groups, int mostGroups, int mostOffsets, long shareTimeoutMs) {
+    /** @param maxAssigned how many partitions of members an answer lists */
+    CoordinatedGroups(GroupCoordination groups, int mostGroups, int mostOffsets, long shareTimeoutMs, int maxAssigned) {
+        this.maxAssigned = maxAssigned;
         this.groups = groups;
         this.mostGroups = mostGroups;
         this.mostOffsets = mostOffsets;
@@ -75,12 +86,15 @@ public final class CoordinatedGroups {
      * @param isCut whether a limit was reached
      * @param pendingOffsets those whose offsets an open transaction is about to change
      */
-    record Listing(boolean isReady, boolean isCut, List<CoordinatedGroup> groups, Set<String> pendingOffsets) {}
+    record Listing(boolean isReady, boolean isCut, List<CoordinatedGroup> groups, Set<String> pendingOffsets) {
+        static final Listing NONE = new Listing(true, false, List.of(), Set.of());
+        static final Listing NOT_READY = new Listing(false, false, List.of(), Set.of());
+    }
 
     /** Those with these ids. Fails if the coordinator is closed. */
     CompletableFuture<Listing> matching(Predicate<String> ids) {
         if (!groups.isInUse()) {
-            return CompletableFuture.completedFuture(new Listing(true, false, List.of(), Set.of()));
+            return CompletableFuture.completedFuture(Listing.NONE);
         }
         return groups.listGroups(caller(ApiKeys.LIST_GROUPS, LIST_VERSION), new ListGroupsRequestData())
                 .thenCompose(listed -> {
@@ -119,36 +133,53 @@ public final class CoordinatedGroups {
                 .sorted((one, other) -> one.groupId().compareTo(other.groupId()))
                 .limit(mostGroups)
                 .toList();
-        CompletableFuture<Map<String, Integer>> members = GroupSizes.of(groups, some);
+        CompletableFuture<Map<String, GroupMembers.Members>> members = GroupMembers.of(groups, some);
         List<CompletableFuture<List<Committed>>> offsets = some.stream()
-                .map(group -> group.groupType().equalsIgnoreCase(GroupSizes.SHARE)
+                .map(group -> group.groupType().equalsIgnoreCase(GroupMembers.SHARE)
                         ? startOffsets(group)
                         : offsets(group, pending).thenApply(CoordinatedGroups::committed))
                 .toList();
         return CompletableFuture.allOf(offsets.toArray(new CompletableFuture<?>[0]))
-                .thenCombine(members, (done, sizes) -> put(some, sizes, offsets, mostOffsets));
+                .thenCombine(members, (done, found) -> put(some, found, offsets));
     }
 
-    private static List<CoordinatedGroup> put(
+    private List<CoordinatedGroup> put(
             List<ListedGroup> some,
-            Map<String, Integer> members,
-            List<CompletableFuture<List<Committed>>> offsets,
-            int mostOffsets) {
+            Map<String, GroupMembers.Members> members,
+            List<CompletableFuture<List<Committed>>> offsets) {
         List<CoordinatedGroup> told = new ArrayList<>();
         int left = mostOffsets;
+        int roomForMembers = maxAssigned;
         for (int i = 0; i < some.size(); i++) {
             ListedGroup group = some.get(i);
             List<Committed> committed =
                     offsets.get(i).join().stream().limit(left).toList();
             left -= committed.size();
+            GroupMembers.Members found = members.get(group.groupId());
+            List<AssignedMember> assigned = new ArrayList<>();
+            if (found != null && roomForMembers > 0) {
+                roomForMembers = list(found, assigned, roomForMembers);
+            }
             told.add(new CoordinatedGroup(
                     group.groupId(),
                     group.groupType(),
                     group.groupState(),
-                    members.getOrDefault(group.groupId(), -1),
-                    committed));
+                    found == null ? -1 : found.count(),
+                    committed,
+                    roomForMembers < 0 ? List.of() : assigned));
         }
         return told;
+    }
+
+    /** Returns the room that is left, which is negative if the members do not fit. */
+    private static int list(GroupMembers.Members members, List<AssignedMember> target, int room) {
+        int left = room;
+        for (Iterator<AssignedMember> each = members.assigned().get().iterator(); left >= 0 && each.hasNext(); ) {
+            AssignedMember member = each.next();
+            target.add(member);
+            left -= MEMBER_WEIGHT + member.partitions().size();
+        }
+        return left;
     }
 
     private static List<Committed> committed(OffsetFetchResponseGroup answer) {
@@ -167,7 +198,10 @@ public final class CoordinatedGroups {
         OffsetFetchRequestGroup all =
                 new OffsetFetchRequestGroup().setGroupId(group.groupId()).setTopics(null);
         GroupRequestContext caller = caller(ApiKeys.OFFSET_FETCH, OFFSETS_BY_NAME_VERSION);
+        var late = new OffsetFetchResponseGroup().setErrorCode(Errors.REQUEST_TIMED_OUT.code());
         return groups.fetchOffsets(caller, all, true)
+                .copy()
+                .completeOnTimeout(late, STABLE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .thenCompose(stable -> {
                     if (GroupCoordination.hasUnstable(stable)) {
                         pending.add(group.groupId());

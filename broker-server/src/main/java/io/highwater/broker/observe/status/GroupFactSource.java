@@ -31,8 +31,11 @@ final class GroupFactSource {
     private final GroupHistory history;
     private final MissedReads missedReads;
     private final UnfinishedRecords unfinished;
+    private final CommitMarks marks;
 
-    GroupFactSource(GroupCoordination coordination, MissedReads missedReads, UnfinishedRecords unfinished) {
+    GroupFactSource(
+            GroupCoordination coordination, MissedReads missedReads, UnfinishedRecords unfinished, CommitMarks marks) {
+        this.marks = marks;
         this.groups = new CoordinatedGroups(coordination);
         this.history = coordination.history();
         this.missedReads = missedReads;
@@ -94,7 +97,8 @@ final class GroupFactSource {
                 rebalance == null ? null : report(rebalance),
                 reports(now.holdUps().stream().limit(MAX_HOLD_UPS).toList()),
                 now.status(),
-                hasPendingOffsets);
+                hasPendingOffsets,
+                marks.of(group.id()));
     }
 
     private static List<GroupEventReport> reports(List<GroupEvent> events) {

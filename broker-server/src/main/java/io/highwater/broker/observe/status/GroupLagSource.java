@@ -56,7 +56,7 @@ public final class GroupLagSource implements GroupMetrics.View {
             Peers peers,
             Clock clock) {
         this.groups = groups;
-        this.local = new CoordinatedGroups(groups, Integer.MAX_VALUE, Integer.MAX_VALUE, SHARE_TIMEOUT_MS);
+        this.local = new CoordinatedGroups(groups, Integer.MAX_VALUE, Integer.MAX_VALUE, SHARE_TIMEOUT_MS, 0);
         this.partitions = partitions;
         this.elsewhere = new RemoteLag(nodeId, image, peers, clock::monotonicMs);
         this.clock = clock;

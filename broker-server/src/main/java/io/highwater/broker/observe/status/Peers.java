@@ -16,4 +16,9 @@ public interface Peers {
      * @return its answer; null if it does not answer in time. Never fails
      */
     CompletionStage<@Nullable InspectionResponse> ask(BrokerView broker, InspectionRequest request);
+
+    /** The same with a longer wait, and also if the broker was silent a moment ago. For answers that blame a broker. */
+    default CompletionStage<@Nullable InspectionResponse> askPatiently(BrokerView broker, InspectionRequest request) {
+        return ask(broker, request);
+    }
 }

@@ -6,20 +6,26 @@ import io.highwater.broker.inspection.GroupFacts;
 import io.highwater.broker.inspection.GroupFacts.GroupDetails;
 import io.highwater.broker.inspection.LeaderState;
 import io.highwater.broker.inspection.LeaderState.BlockingTransaction;
+import io.highwater.broker.inspection.NodeFacts;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.inspection.UnfinishedRecord;
 import io.highwater.broker.observe.journal.MissedRead;
+import io.highwater.broker.observe.journal.PartitionReaders;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
+import io.highwater.controlplane.QuorumState;
 import io.highwater.controlplane.TopicView;
 import io.highwater.coordination.history.Phrases;
 import io.highwater.coordination.runtime.StateTopic;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
@@ -32,22 +38,37 @@ import org.jspecify.annotations.Nullable;
  * @param leaders the state of the leader of each partition in question, if it answered
  * @param lost the partitions whose leader has its replica offline, and that leader
  * @param full those whose leader has a full disk, and that leader
- * @param stalled a phrase for each disk that hangs or crawls, by broker
+ * @param readers what the replicas have seen of consumers, where a commit stands still; by broker
  * @param transactions the open ones, if a leader knows of one
- * @param gaps a sentence for each broker that could not be asked, by broker
  */
 record Evidence(
         ClusterImage image,
         long wallMs,
+        Nodes nodes,
         Map<Integer, GroupFacts> facts,
         Map<PartitionName, ReplicaState> leaders,
         Map<PartitionName, Integer> lost,
         Map<PartitionName, Integer> full,
-        Map<Integer, List<String>> stalled,
-        List<CoordinatedTransaction> transactions,
-        Map<Integer, String> gaps) {
+        Map<PartitionName, Map<Integer, PartitionReaders>> readers,
+        List<CoordinatedTransaction> transactions) {
     /** A transaction holds readers back once it has been open for so long. */
     static final long LONG_TRANSACTION_MS = 5_000;
+
+    /**
+     * The controllers and brokers.
+     *
+     * @param self the node that asks
+     * @param silent the brokers that were asked and have not answered
+     * @param stalled a phrase for each disk that hangs or crawls, by broker
+     * @param gaps a sentence for each broker whose answer is missing or incomplete
+     */
+    record Nodes(
+            int self,
+            QuorumState quorum,
+            Set<Integer> silent,
+            Map<Integer, NodeFacts> facts,
+            Map<Integer, List<String>> stalled,
+            Map<Integer, String> gaps) {}
 
     record Coordinated(int coordinator, GroupDetails details) {
         String id() {
@@ -62,6 +83,10 @@ record Evidence(
      * @param end how it will end, as a sentence
      */
     record LongTransaction(long firstOffset, long ageMs, String phrase, String end) {}
+
+    List<String> gaps() {
+        return List.copyOf(nodes.gaps.values());
+    }
 
     /** By id. While a group moves two brokers may have it; then the metadata decide. */
     List<Coordinated> groups() {
@@ -79,6 +104,10 @@ record Evidence(
     /** The partition whose leader coordinates a group; null before the first group of the cluster. */
     @Nullable
     PartitionView statePartition(String group) {
+        return statePartition(image, group);
+    }
+
+    static @Nullable PartitionView statePartition(ClusterImage image, String group) {
         TopicView offsets = image.topic(Topic.GROUP_METADATA_TOPIC_NAME);
         return offsets == null
                 ? null
@@ -114,6 +143,16 @@ record Evidence(
         return names;
     }
 
+    /** The committed offset in each of those partitions, or -1. */
+    static Map<PartitionName, Long> offsets(ClusterImage image, GroupDetails group) {
+        Map<PartitionName, Long> offsets = new TreeMap<>();
+        partitions(image, group).forEach(name -> offsets.put(name, -1L));
+        group.group()
+                .committed()
+                .forEach(each -> offsets.put(new PartitionName(each.topic(), each.partition()), each.offset()));
+        return offsets;
+    }
+
     static List<PartitionName> partitions(ClusterImage image, String topic) {
         TopicView found = image.topic(topic);
         return found == null
@@ -123,9 +162,16 @@ record Evidence(
                         .toList();
     }
 
-    boolean isOffline(PartitionName name) {
-        PartitionView partition = image.partition(name.topic(), name.partition());
-        return partition != null && partition.leader() == PartitionView.NO_LEADER;
+    /** Those that exist. */
+    List<PartitionView> views(Collection<PartitionName> names) {
+        return names.stream()
+                .map(name -> image.partition(name.topic(), name.partition()))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    static PartitionName name(PartitionView partition) {
+        return new PartitionName(partition.topic(), partition.index());
     }
 
     /** The one that holds back the last stable offset of a partition; null if none has for long. */

@@ -15,6 +15,7 @@ import io.highwater.broker.observe.why.Evidence.Coordinated;
 import io.highwater.broker.observe.why.Setbacks.Setback;
 import io.highwater.broker.observe.why.WhyReport.Finding;
 import io.highwater.controlplane.PartitionView;
+import io.highwater.coordination.history.GroupCause;
 import io.highwater.coordination.history.Phrases;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,6 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The answer about one group. Pure. */
@@ -36,6 +38,7 @@ final class GroupDiagnosis {
     private final GroupDetails details;
     private final CoordinatedGroup group;
     private final List<Setback> setbacks;
+    private final List<Finding> progress;
     private final RecentEvents recent;
 
     GroupDiagnosis(Evidence evidence, Coordinated found) {
@@ -44,6 +47,7 @@ final class GroupDiagnosis {
         this.details = found.details();
         this.group = details.group();
         this.setbacks = Setbacks.of(evidence, details);
+        this.progress = ProgressFindings.of(evidence, details);
         List<GroupEventReport> events = new ArrayList<>(evidence.events(group.id()));
         setbacks.stream().filter(each -> each.sentence() == null).forEach(each -> events.add(each.event()));
         this.recent = RecentEvents.of(events, evidence.wallMs());
@@ -58,14 +62,14 @@ final class GroupDiagnosis {
     private static @Nullable WhyReport withoutCoordinator(Evidence evidence, String id) {
         PartitionView state = evidence.statePartition(id);
         if (state == null) {
-            return null;
+            return NodeFindings.unlessCertain(evidence, "group " + quoted(id));
         }
         GroupFacts facts = evidence.facts().get(state.leader());
         if (facts != null && facts.ready()) {
             return null;
         }
         RecentEvents recent = RecentEvents.of(evidence.events(id), evidence.wallMs());
-        List<Finding> findings = new ArrayList<>();
+        List<Finding> findings = new ArrayList<>(NodeFindings.of(evidence, List.of(state)));
         String summary = "The state of group " + quoted(id) + " is not known";
         if (state.leader() == PartitionView.NO_LEADER) {
             summary += ".";
@@ -77,25 +81,47 @@ final class GroupDiagnosis {
                             + "-" + state.index() + " on " + Sentences.brokers(state.replicas()) + " can lead."));
         } else {
             summary += ": its coordinator is broker " + state.leader() + ".";
+            findings.addAll(ofCoordinator(evidence, state));
         }
         findings.addAll(recent.findings(Set.of()));
-        return new WhyReport(summary, findings, List.copyOf(evidence.gaps().values()), newest(recent));
+        return new WhyReport(summary, findings, evidence.gaps(), newest(recent));
+    }
+
+    private static List<Finding> ofCoordinator(Evidence evidence, PartitionView state) {
+        return new PartitionFindings(evidence, List.of(state))
+                .ofWriting().stream()
+                        .map(each -> new Finding(
+                                each.cause(),
+                                true,
+                                null,
+                                "Its commits and rebalances are stored in " + Evidence.name(state) + ". "
+                                        + each.text()))
+                        .toList();
     }
 
     private WhyReport report() {
-        List<Finding> findings = new ArrayList<>(present());
+        List<PartitionView> read = evidence.views(Evidence.partitions(evidence.image(), details));
+        PartitionView state = evidence.statePartition(group.id());
+        List<Finding> findings = new ArrayList<>(NodeFindings.of(
+                evidence, Stream.concat(read.stream(), Stream.ofNullable(state)).toList()));
+        if (state != null) {
+            findings.addAll(ofCoordinator(evidence, state));
+        }
+        findings.addAll(new PartitionFindings(evidence, read).ofReading());
+        findings.addAll(present());
         Set<String> named = findings.stream()
                 .filter(Finding::trouble)
                 .map(Finding::cause)
                 .collect(Collectors.toCollection(HashSet::new));
-        boolean isWell = named.isEmpty() && evidence.gaps().isEmpty() && details.rebalance() == null;
+        boolean isWell =
+                named.isEmpty() && evidence.gaps().isEmpty() && details.rebalance() == null && progress.isEmpty();
         findings.addAll(recent.findings(named));
         long rebalances = recent.rebalancesInTheLastHour();
         String summary = "Group " + quoted(group.id()) + " (" + group.type().toLowerCase(Locale.ROOT) + ", on broker "
                 + coordinator + ") " + state() + "."
                 + (rebalances > 1 ? " It rebalanced at least " + rebalances + " times in the last hour." : "")
                 + (isWell && group.members() > 0 ? " Nothing in the cluster holds it back now." : "");
-        return new WhyReport(summary, findings, List.copyOf(evidence.gaps().values()), newest(recent));
+        return new WhyReport(summary, findings, evidence.gaps(), newest(recent));
     }
 
     private static List<GroupEventReport> newest(RecentEvents recent) {
@@ -106,8 +132,28 @@ final class GroupDiagnosis {
         return recent;
     }
 
+    /** Its state and its worst trouble, for an answer in which partitions and transactions have their own sentences. */
+    Finding inOneSentence() {
+        String state = "Group " + quoted(group.id()) + " " + state() + ".";
+        return present().stream()
+                .filter(Finding::trouble)
+                .findFirst()
+                .or(() -> progress.stream().findFirst())
+                .or(() -> recent.findings(Set.of()).stream()
+                        .filter(each -> each.cause().equals(GroupCause.RECORDS_DELETED.name()))
+                        .findFirst())
+                .map(each -> new Finding(each.cause(), each.trouble(), each.member(), state + " " + brief(each)))
+                .orElseGet(() -> new Finding("READER", false, null, state));
+    }
+
+    private static String brief(Finding finding) {
+        return finding.cause().equals(GroupCause.OPEN_TRANSACTION.name())
+                ? "It waits for an open transaction."
+                : finding.text();
+    }
+
     /** "is stable with 2 members, and 17 records behind". */
-    String state() {
+    private String state() {
         String words = group.state().replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
         String state = (words.endsWith(" rebalance") ? "is rebalancing" : "is " + words)
                 + (group.members() > 0 ? " with " + count(group.members(), "member") : "");
@@ -125,16 +171,16 @@ final class GroupDiagnosis {
         return state + ", and " + (isKnown ? "" : "at least ") + count(lag, "record") + " behind";
     }
 
-    /** What holds now. */
-    List<Finding> present() {
+    /** What holds now in the group itself. */
+    private List<Finding> present() {
         List<Finding> findings = new ArrayList<>();
         addRebalance(findings);
         Finding flapping = recent.flapping();
         if (flapping != null) {
             findings.add(flapping);
         }
-        Sentences.addOffline(evidence, Evidence.partitions(evidence.image(), details), findings);
         addSetbacks(findings);
+        findings.addAll(progress);
         addMembership(findings);
         return findings;
     }

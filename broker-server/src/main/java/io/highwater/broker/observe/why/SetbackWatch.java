@@ -2,6 +2,9 @@ package io.highwater.broker.observe.why;
 
 import io.highwater.broker.inspection.GroupEventReport;
 import io.highwater.broker.inspection.GroupMember;
+import io.highwater.broker.inspection.ReplicaState;
+import io.highwater.broker.observe.status.CommitMarks;
+import io.highwater.broker.observe.status.CoordinatedGroups;
 import io.highwater.broker.observe.why.Evidence.Coordinated;
 import io.highwater.broker.observe.why.Setbacks.Setback;
 import io.highwater.coordination.group.GroupCoordination;
@@ -17,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes an event of what holds a group of this coordinator back, so that it is known after it has passed. Each setback
- * is reported once, and each cause once for a group in one look. One thread.
+ * is reported once, and each cause once for a group in one check. It also notes where the groups stand. One thread.
  */
 public final class SetbackWatch {
     /** How often it looks. A transaction or record that holds a group back for less may get no event. */
@@ -30,13 +33,15 @@ public final class SetbackWatch {
 
     private final Inquiry inquiry;
     private final GroupCoordination groups;
+    private final CommitMarks marks;
     private Set<Key> known = Set.of();
     private boolean isLooking;
 
     private record Key(String group, String setback) {}
 
     /** Looks at nothing yet. */
-    public SetbackWatch(Inquiry inquiry, GroupCoordination groups) {
+    public SetbackWatch(Inquiry inquiry, GroupCoordination groups, CommitMarks marks) {
+        this.marks = marks;
         this.inquiry = inquiry;
         this.groups = groups;
     }
@@ -48,16 +53,32 @@ public final class SetbackWatch {
         }
         isLooking = true;
         var unused = inquiry.ownGroups()
-                .thenAcceptAsync(
-                        evidence -> news(evidence).forEach(groups.history().events()::add), inquiry.merging())
+                .thenAcceptAsync(this::onEvidence, inquiry.merging())
                 .whenCompleteAsync(
                         (done, failure) -> {
                             isLooking = false;
                             if (failure != null) {
-                                LOG.warn("Cannot look for what holds groups back", failure);
+                                LOG.warn("The check for stalled groups failed", failure);
                             }
                         },
                         inquiry.merging());
+    }
+
+    private void onEvidence(Evidence evidence) {
+        news(evidence).forEach(groups.history().events()::add);
+        List<CommitMarks.Seen> seen = new ArrayList<>();
+        for (Coordinated group : evidence.groups()) {
+            if (group.details().group().members() > 0) {
+                Evidence.offsets(evidence.image(), group.details()).forEach((name, offset) -> {
+                    ReplicaState leader = evidence.leaders().get(name);
+                    if (leader != null && seen.size() < CoordinatedGroups.MOST_OFFSETS) {
+                        seen.add(new CommitMarks.Seen(
+                                group.id(), name, offset, leader.logStartOffset(), leader.highWatermark()));
+                    }
+                });
+            }
+        }
+        marks.onChecked(seen);
     }
 
     private List<GroupEvent> news(Evidence evidence) {

@@ -11,6 +11,7 @@ import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.inspection.UnfinishedRecord;
 import io.highwater.broker.observe.journal.MissedRead;
+import io.highwater.broker.observe.status.CommitMarks;
 import io.highwater.broker.observe.why.Evidence.LongTransaction;
 import io.highwater.coordination.history.GroupCause;
 import java.util.ArrayList;
@@ -24,9 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds what holds a group back in its partitions, which its coordinator cannot see. Pure. */
 final class Setbacks {
-    /** A consumer that has read everything may have committed the offset of a transaction's marker, or of two. */
-    private static final int MARKERS = 2;
-
     private final Evidence evidence;
     private final GroupDetails details;
     private final Set<PartitionName> partitions;
@@ -82,7 +80,7 @@ final class Setbacks {
         if (open == null
                 || details.group().members() == 0
                 || position > open.firstOffset()
-                || position < open.firstOffset() - MARKERS) {
+                || position < open.firstOffset() - CommitMarks.MARKERS) {
             return null;
         }
         String place = " at offset " + open.firstOffset() + " of " + name;

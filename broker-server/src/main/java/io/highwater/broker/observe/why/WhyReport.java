@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer about a group or a topic. Its sentences are one line each, without control characters.
+ * The answer about a group, a topic or the cluster. Its sentences are one line each, without control characters.
  *
  * @param summary what state it is in
  * @param findings what holds now, then what happened lately
@@ -21,9 +21,15 @@ public record WhyReport(String summary, List<Finding> findings, List<String> gap
      * One reason.
      *
      * @param cause a name from docs/why.md
-     * @param trouble whether it keeps records from being read or written now
+     * @param trouble whether it keeps records from being read or written now, or a node is down
      * @param member the one behind it; null if there is none
+     * @param cluster whether it is about controllers or brokers. Those come first, and can explain the others
      */
     public record Finding(
-            String cause, boolean trouble, @Nullable GroupMember member, String text) {}
+            String cause, boolean trouble, @Nullable GroupMember member, String text, boolean cluster) {
+        /** About partitions or a group. */
+        public Finding(String cause, boolean trouble, @Nullable GroupMember member, String text) {
+            this(cause, trouble, member, text, false);
+        }
+    }
 }

@@ -1,5 +1,5 @@
 /**
- * Says why a group rebalances or stands still. {@link io.highwater.broker.observe.why.Inquiry} asks all brokers for
+ * Says what is wrong with a group, a topic or the cluster. {@link io.highwater.broker.observe.why.Inquiry} asks all brokers for
  * {@link io.highwater.broker.observe.why.Evidence}; pure classes make sentences of it.
  *
  * <p>Thread: the one that computes HTTP answers.

@@ -99,7 +99,7 @@ class HttpRightsTest {
                         new Metrics(1, Dialects.usual()),
                         () -> null,
                         security,
-                        new HttpRights(vertx, logins, new ByName(), () -> isLoaded, 1),
+                        new HttpRights(vertx, logins, new ByName(), () -> isLoaded, 1, true),
                         List.of(() -> List.of(Route.get("/broken", HttpRightsTest::failOnPurpose))))
                 .start("127.0.0.1", 0)
                 .toCompletionStage()

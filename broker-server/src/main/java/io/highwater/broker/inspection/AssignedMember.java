@@ -1,0 +1,6 @@
+package io.highwater.broker.inspection;
+
+import java.util.List;
+
+/** A member of a group, and the partitions that it has now. */
+public record AssignedMember(GroupMember member, List<PartitionName> partitions) {}

@@ -1,0 +1,32 @@
+package io.highwater.broker.inspection;
+
+import io.highwater.broker.observe.journal.PartitionReaders;
+import java.util.List;
+
+/**
+ * The state of one broker. What a {@link NodeQuery} has not asked for is empty.
+ *
+ * @param offlineReplicas how many of its replicas have failed
+ * @param refused the kinds of new state that it has no room for, in words
+ * @param troubled the partitions that it leads and that are in trouble
+ * @param more whether {@code troubled} or {@code topics} is cut
+ */
+public record NodeFacts(
+        List<Directory> directories,
+        int offlineReplicas,
+        List<String> refused,
+        List<InspectionResponse.ReplicaAnswer> troubled,
+        List<TopicUsage> topics,
+        boolean more,
+        List<PartitionReaders> readers) {
+    /** A log directory. The sizes are those of its disk, and -1 if they cannot be read. */
+    public record Directory(String path, boolean online, long freeBytes, long totalBytes) {}
+
+    /**
+     * What one topic uses on this broker. The counters begin at 0 when the broker starts.
+     *
+     * @param bytes of its replicas here
+     * @param leaderBytes of those that lead
+     */
+    public record TopicUsage(String topic, long bytes, long leaderBytes, long recordsIn, long bytesIn, long bytesOut) {}
+}

@@ -1,0 +1,12 @@
+package io.highwater.broker.inspection;
+
+import java.util.List;
+
+/**
+ * Asks a broker for its {@link NodeFacts}.
+ *
+ * @param troubles whether the partitions in trouble are wanted
+ * @param usage whether the sizes and counters of topics are wanted
+ * @param readers partitions whose consumers are wanted; the broker watches them from now on, for a minute
+ */
+public record NodeQuery(boolean troubles, boolean usage, List<PartitionName> readers) {}

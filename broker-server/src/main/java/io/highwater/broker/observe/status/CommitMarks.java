@@ -1,0 +1,96 @@
+package io.highwater.broker.observe.status;
+
+import io.highwater.broker.inspection.CommitProgress;
+import io.highwater.broker.inspection.PartitionName;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Remembers where the groups of this coordinator stood at its regular checks. Any thread. */
+public final class CommitMarks {
+    /** A consumer that has read everything may have committed the offset of a transaction's marker, or of two. */
+    public static final int MARKERS = 2;
+
+    /** Rates are measured over once to twice this time. */
+    private static final long WINDOW_MS = 29_000;
+
+    /** Marks are dropped if the checks have paused for so long, because the commit may have moved and come back. */
+    private static final long MAX_PAUSE_MS = 120_000;
+
+    private final LongSupplier monotonicMs;
+    private volatile Map<String, Map<PartitionName, Marks>> byGroup = Map.of();
+
+    /**
+     * What one check has found in a partition.
+     *
+     * @param offset the committed one; -1 without one
+     */
+    public record Seen(String group, PartitionName partition, long offset, long logStartOffset, long highWatermark) {}
+
+    private record Mark(long atMs, long offset, long highWatermark) {
+        CommitProgress.Mark report(long nowMs) {
+            return new CommitProgress.Mark(nowMs - atMs, offset, highWatermark);
+        }
+    }
+
+    private record Marks(@Nullable Mark waiting, Mark older, Mark newer, Mark last) {}
+
+    /** Knows no group yet. */
+    public CommitMarks(LongSupplier monotonicMs) {
+        this.monotonicMs = monotonicMs;
+    }
+
+    /** The result of a check. Partitions that it lacks are forgotten. One thread. */
+    public void onChecked(List<Seen> all) {
+        long nowMs = monotonicMs.getAsLong();
+        Map<String, Map<PartitionName, Marks>> next = new HashMap<>();
+        for (Seen seen : all) {
+            Marks before = byGroup.getOrDefault(seen.group, Map.of()).get(seen.partition);
+            next.computeIfAbsent(seen.group, id -> new TreeMap<>()).put(seen.partition, next(before, seen, nowMs));
+        }
+        byGroup = next;
+    }
+
+    private static Marks next(@Nullable Marks before, Seen seen, long nowMs) {
+        Mark now = new Mark(nowMs, seen.offset, seen.highWatermark);
+        Mark waiting = seen.highWatermark > Math.max(seen.offset, seen.logStartOffset) ? now : null;
+        if (before == null
+                || now.offset < before.last.offset
+                || now.highWatermark < before.last.highWatermark
+                || nowMs - before.last.atMs > MAX_PAUSE_MS) {
+            return new Marks(waiting, now, now, now);
+        }
+        if (waiting != null && before.waiting != null && isSameWait(before.waiting, now)) {
+            waiting = before.waiting;
+        }
+        return nowMs - before.newer.atMs >= WINDOW_MS
+                ? new Marks(waiting, before.newer, now, now)
+                : new Marks(waiting, before.older, before.newer, now);
+    }
+
+    /** What waited may have been only markers. Then the wait begins with the next record. */
+    private static boolean isSameWait(Mark first, Mark now) {
+        return first.offset == now.offset
+                && (first.highWatermark - first.offset > MARKERS || first.highWatermark == now.highWatermark);
+    }
+
+    /** Partitions without lag and without new records are left out. */
+    public List<CommitProgress> of(String group) {
+        long nowMs = monotonicMs.getAsLong();
+        List<CommitProgress> progress = new ArrayList<>();
+        byGroup.getOrDefault(group, Map.of()).forEach((partition, marks) -> {
+            Mark waiting = marks.waiting;
+            if (waiting != null
+                    || marks.older.highWatermark != marks.last.highWatermark
+                    || marks.older.offset != marks.last.offset) {
+                progress.add(new CommitProgress(
+                        partition, waiting == null ? null : waiting.report(nowMs), marks.older.report(nowMs)));
+            }
+        });
+        return progress;
+    }
+}

@@ -1,0 +1,136 @@
+package io.highwater.broker.observe.status;
+
+import io.highwater.broker.inspection.InspectionRequest;
+import io.highwater.broker.inspection.InspectionResponse.ReplicaAnswer;
+import io.highwater.broker.inspection.LeaderState;
+import io.highwater.broker.inspection.NodeFacts;
+import io.highwater.broker.inspection.NodeQuery;
+import io.highwater.broker.inspection.PartitionName;
+import io.highwater.broker.inspection.RemoteState;
+import io.highwater.broker.inspection.ReplicaState;
+import io.highwater.broker.limits.StateKind;
+import io.highwater.broker.limits.StateLimit;
+import io.highwater.broker.observe.journal.PartitionReaders;
+import io.highwater.broker.observe.journal.ReaderWatch;
+import io.highwater.broker.partition.Partition;
+import io.highwater.broker.replicas.DirectoryView;
+import io.highwater.broker.replicas.Partitions;
+import io.highwater.replication.DiskHealth;
+import io.highwater.storage.dir.DiskSpace;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Answers a {@link NodeQuery}. Any thread; the lock of each replica is held for one look. */
+public final class NodeFactSource {
+    /** A write that has waited for so long is trouble. */
+    public static final long SLOW_WRITE_MS = 1_000;
+
+    /** So is a follower in the ISR that has not fetched for so long. */
+    public static final long SILENT_FOLLOWER_MS = 5_000;
+
+    private static final int MAX_TOPICS = 2_000;
+
+    private final Partitions partitions;
+    private final ReaderWatch readers;
+    private final StateLimit limit;
+
+    /** Reads nothing yet. */
+    public NodeFactSource(Partitions partitions, ReaderWatch readers, StateLimit limit) {
+        this.partitions = partitions;
+        this.readers = readers;
+        this.limit = limit;
+    }
+
+    /** @param inspection the state of one replica */
+    NodeFacts answer(NodeQuery query, Function<Partition, ReplicaAnswer> inspection) {
+        List<ReplicaAnswer> troubled = !query.troubles()
+                ? List.of()
+                : partitions.hosted().stream()
+                        .filter(partition ->
+                                !partition.isGone() && partition.role().leading())
+                        .map(inspection)
+                        .filter(NodeFactSource::isInTrouble)
+                        .limit(InspectionRequest.MOST_REPLICAS)
+                        .toList();
+        List<NodeFacts.TopicUsage> topics = query.usage() ? usage() : List.of();
+        return new NodeFacts(
+                partitions.directories().stream().map(this::directory).toList(),
+                partitions.offlineCount(),
+                Stream.of(StateKind.values())
+                        .filter(limit::isFull)
+                        .map(StateKind::inWords)
+                        .toList(),
+                troubled,
+                topics,
+                troubled.size() == InspectionRequest.MOST_REPLICAS || topics.size() == MAX_TOPICS,
+                readers(query.readers()));
+    }
+
+    /** Replicas that are only out of sync are left out, because the metadata show them. */
+    private static boolean isInTrouble(ReplicaAnswer answer) {
+        ReplicaState state = answer.state();
+        LeaderState leader = state == null ? null : state.asLeader();
+        if (state == null || leader == null) {
+            return false;
+        }
+        RemoteState remote = state.remote();
+        return answer.diskFull()
+                || state.isUnderMinIsr()
+                || !state.damaged().isEmpty()
+                || (remote != null && remote.problem() != null)
+                || leader.openTransaction() != null
+                || leader.waiting().stream().anyMatch(write -> write.ageMs() >= SLOW_WRITE_MS)
+                || leader.followers().stream()
+                        .anyMatch(follower -> follower.silentMs() >= SILENT_FOLLOWER_MS
+                                && leader.inSyncReplicas().contains(follower.replicaId()));
+    }
+
+    private NodeFacts.Directory directory(DirectoryView directory) {
+        String path = directory.path().toString();
+        boolean hangs = partitions.disks().stream()
+                .anyMatch(disk -> disk.path().equals(directory.path()) && disk.state() == DiskHealth.State.HANGS);
+        try {
+            DiskSpace space = hangs || !directory.online() ? new DiskSpace(-1, -1) : DiskSpace.of(directory.path());
+            return new NodeFacts.Directory(path, directory.online(), space.usableBytes(), space.totalBytes());
+        } catch (IOException e) {
+            return new NodeFacts.Directory(path, directory.online(), -1, -1);
+        }
+    }
+
+    private List<NodeFacts.TopicUsage> usage() {
+        Map<String, List<Partition>> byTopic = partitions.hosted().stream()
+                .filter(partition -> !partition.isGone())
+                .collect(Collectors.groupingBy(
+                        partition -> partition.topicPartition().topic(), TreeMap::new, Collectors.toList()));
+        return byTopic.entrySet().stream()
+                .limit(MAX_TOPICS)
+                .map(topic -> usage(topic.getKey(), topic.getValue()))
+                .toList();
+    }
+
+    private static NodeFacts.TopicUsage usage(String topic, List<Partition> replicas) {
+        long bytes = 0;
+        long leaderBytes = 0;
+        for (Partition replica : replicas) {
+            long size = replica.log().sizeBytes();
+            bytes += size;
+            leaderBytes += replica.role().leading() ? size : 0;
+        }
+        return replicas.get(0).traffic().usage(topic, bytes, leaderBytes);
+    }
+
+    private List<PartitionReaders> readers(List<PartitionName> names) {
+        return names.stream()
+                .limit(InspectionRequest.MOST_REPLICAS)
+                .map(name -> partitions.lookup(name.topic(), name.partition()).partition())
+                .filter(Objects::nonNull)
+                .flatMap(partition -> readers.ask(partition.topicPartition()).stream())
+                .toList();
+    }
+}

@@ -1,0 +1,54 @@
+package io.highwater.broker.observe.why;
+
+import static io.highwater.broker.observe.why.Sentences.count;
+
+import io.highwater.broker.observe.why.WhyReport.Finding;
+import io.highwater.controlplane.PartitionView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** The answer about the whole cluster: its nodes, then its partitions, then the groups in trouble. Pure. */
+final class ClusterDiagnosis {
+    /** More groups get no sentence. */
+    private static final int MAX_GROUPS = 10;
+
+    private ClusterDiagnosis() {}
+
+    static WhyReport of(Evidence evidence) {
+        List<PartitionView> partitions = new ArrayList<>();
+        evidence.image().topics().forEach(topic -> partitions.addAll(topic.partitions()));
+        List<Finding> rest = new ArrayList<>(new PartitionFindings(evidence, partitions).all());
+        List<Evidence.Coordinated> groups = evidence.groups();
+        // A group without members may have been given up long ago.
+        List<Finding> ofGroups = groups.stream()
+                .filter(group -> group.details().group().members() != 0)
+                .map(group -> new GroupDiagnosis(evidence, group).inOneSentence())
+                .filter(Finding::trouble)
+                .toList();
+        rest.addAll(ofGroups.subList(0, Math.min(MAX_GROUPS, ofGroups.size())));
+        rest.sort(Comparator.comparing(finding -> !finding.trouble()));
+        List<Finding> findings = new ArrayList<>(NodeFindings.of(evidence, partitions));
+        findings.addAll(rest);
+        String size = count(evidence.image().brokers().size(), "broker") + ", " + count(partitions.size(), "partition")
+                + " and " + (evidence.gaps().isEmpty() ? "" : "at least ") + count(groups.size(), "group");
+        String more = ofGroups.size() > MAX_GROUPS
+                ? " Of " + ofGroups.size() + " groups in trouble, " + MAX_GROUPS + " are listed."
+                : "";
+        return new WhyReport(
+                "The cluster has " + size + ". " + verdict(findings, evidence) + more,
+                findings,
+                evidence.gaps(),
+                List.of());
+    }
+
+    private static String verdict(List<Finding> findings, Evidence evidence) {
+        if (findings.stream().anyMatch(Finding::trouble)) {
+            return "It is in trouble.";
+        }
+        if (!evidence.gaps().isEmpty()) {
+            return "Not all of it could be checked.";
+        }
+        return findings.isEmpty() ? "No trouble was found." : "Nothing was found that stops writes or reads.";
+    }
+}

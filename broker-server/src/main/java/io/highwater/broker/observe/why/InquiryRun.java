@@ -1,0 +1,311 @@
+package io.highwater.broker.observe.why;
+
+import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.inspection.CoordinatedTransaction;
+import io.highwater.broker.inspection.GroupFacts;
+import io.highwater.broker.inspection.GroupFacts.GroupDetails;
+import io.highwater.broker.inspection.GroupQuery;
+import io.highwater.broker.inspection.InspectionRequest;
+import io.highwater.broker.inspection.InspectionResponse;
+import io.highwater.broker.inspection.InspectionResponse.ReplicaAnswer;
+import io.highwater.broker.inspection.NodeFacts;
+import io.highwater.broker.inspection.NodeQuery;
+import io.highwater.broker.inspection.PartitionName;
+import io.highwater.broker.inspection.ReplicaState;
+import io.highwater.broker.observe.journal.PartitionReaders;
+import io.highwater.controlplane.BrokerView;
+import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.Hosts;
+import io.highwater.controlplane.PartitionView;
+import io.highwater.controlplane.QuorumState;
+import io.highwater.coordination.history.Phrases;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the {@link Evidence} for one answer. It asks all brokers about themselves and their groups, then the replicas
+ * of the partitions in question, and the transaction coordinators if a transaction is open. Its fields change on the
+ * inquiry's thread.
+ */
+final class InquiryRun {
+    /** The coordinator here may be too busy to answer. */
+    private static final long OWN_TIMEOUT_MS = 10_000;
+
+    private final Inquiry inquiry;
+    private final Scope scope;
+    private final @Nullable String name;
+    private final BooleanSupplier isAbandoned;
+    private final int self;
+    private final ClusterImage image;
+
+    private final Set<Integer> silent = new TreeSet<>();
+    private final Map<Integer, NodeFacts> nodes = new TreeMap<>();
+    private final Map<Integer, List<String>> stalled = new TreeMap<>();
+    private final Map<Integer, String> gaps = new TreeMap<>();
+    private final Map<Integer, GroupFacts> facts = new TreeMap<>();
+    private final Map<PartitionName, ReplicaState> leaders = new HashMap<>();
+    private final Map<PartitionName, Integer> lost = new TreeMap<>();
+    private final Map<PartitionName, Integer> full = new TreeMap<>();
+    private final Map<PartitionName, Map<Integer, PartitionReaders>> readers = new HashMap<>();
+    private final List<CoordinatedTransaction> transactions = new ArrayList<>();
+
+    /** What an answer is about. */
+    enum Scope {
+        CLUSTER,
+        TOPIC,
+        GROUP,
+        OWN_GROUPS
+    }
+
+    /** @param name of the topic or group */
+    InquiryRun(Inquiry inquiry, Scope scope, @Nullable String name, BooleanSupplier isAbandoned) {
+        this.inquiry = inquiry;
+        this.scope = scope;
+        this.name = name;
+        this.isAbandoned = isAbandoned;
+        this.self = inquiry.self().nodeId();
+        this.image = inquiry.image().get();
+    }
+
+    CompletionStage<Evidence> start() {
+        // The regular check makes no sentence about the quorum.
+        CompletionStage<QuorumState> quorum = scope == Scope.OWN_GROUPS
+                ? CompletableFuture.completedFuture(new QuorumState(QuorumState.NONE, List.of()))
+                : inquiry.quorum().get();
+        return ask(Set.of(self), id -> firstQuestion(true), this::onFacts)
+                .thenCompose(done -> ask(others(), id -> firstQuestion(scope != Scope.OWN_GROUPS), this::onFacts))
+                .thenCompose(done -> askReplicas())
+                .thenCompose(done -> ask(
+                        isTransactionOpen() ? allBrokers() : Set.of(),
+                        id -> InspectionRequest.openTransactions(),
+                        (id, answer) -> transactions.addAll(answer.transactions())))
+                .thenCombineAsync(quorum, (done, state) -> evidence(state), inquiry.merging());
+    }
+
+    private Evidence evidence(QuorumState quorum) {
+        return new Evidence(
+                image,
+                inquiry.wallClockMs().getAsLong(),
+                new Evidence.Nodes(self, quorum, silent, nodes, stalled, gaps),
+                facts,
+                leaders,
+                lost,
+                full,
+                readers,
+                transactions);
+    }
+
+    private InspectionRequest firstQuestion(boolean asCoordinator) {
+        InspectionRequest question = InspectionRequest.groupFacts(
+                new GroupQuery(scope == Scope.GROUP ? name : null, scope == Scope.TOPIC ? name : null, asCoordinator));
+        return scope == Scope.OWN_GROUPS
+                ? question
+                : question.with(new NodeQuery(scope == Scope.CLUSTER, false, List.of()));
+    }
+
+    private Set<Integer> allBrokers() {
+        Set<Integer> ids = new TreeSet<>();
+        image.brokers().forEach(broker -> ids.add(broker.id()));
+        return ids;
+    }
+
+    private Set<Integer> others() {
+        Set<Integer> ids = scope == Scope.OWN_GROUPS && groups().isEmpty() ? new TreeSet<>() : allBrokers();
+        ids.remove(self);
+        return ids;
+    }
+
+    private List<GroupDetails> groups() {
+        return facts.values().stream().flatMap(known -> known.groups().stream()).toList();
+    }
+
+    private void onFacts(int broker, InspectionResponse answer) {
+        GroupFacts known = answer.groupFacts();
+        if (known == null) {
+            gap(broker, "runs an older release of Highwater, which cannot be asked about its groups");
+            return;
+        }
+        facts.put(broker, known);
+        stalled.put(broker, answer.stalledDisks());
+        if (!known.ready() && (image.broker(broker) != null || image.brokers().isEmpty())) {
+            gap(
+                    broker,
+                    answer.stalledDisks().isEmpty()
+                            ? "is still starting, or loading its groups"
+                            : "waits for its disk");
+        } else if (known.more()) {
+            gap(broker, "has more groups or offsets than it looks at for one answer");
+        }
+        NodeFacts node = answer.node();
+        if (node != null) {
+            nodes.put(broker, node);
+            node.troubled().forEach(replica -> onLeader(broker, replica));
+        }
+        if (scope == Scope.CLUSTER && node != null && node.more()) {
+            gap(broker, "has more partitions to report than fit into one answer");
+        } else if (scope == Scope.CLUSTER && node == null && image.broker(broker) != null) {
+            gap(broker, "runs an older release of Highwater, which does not list its partitions in trouble");
+        }
+    }
+
+    /** Leaders say how far their partitions are. Any replica may have a consumer. */
+    private CompletionStage<?> askReplicas() {
+        Map<Integer, List<PartitionName>> led = new HashMap<>();
+        for (PartitionName each : partitionsInQuestion()) {
+            PartitionView partition = image.partition(each.topic(), each.partition());
+            if (partition != null
+                    && partition.leader() != PartitionView.NO_LEADER
+                    && !add(led, partition.leader(), each)) {
+                gap(partition.leader(), "leads more of these partitions than it looks at for one answer");
+            }
+        }
+        Map<Integer, List<PartitionName>> watched = new HashMap<>();
+        groups().stream().flatMap(ProgressFindings::suspects).distinct().forEach(each -> {
+            PartitionView partition = image.partition(each.topic(), each.partition());
+            if (partition != null) {
+                partition.inSyncReplicas().forEach(broker -> add(watched, broker, each));
+            }
+        });
+        Set<Integer> brokers = new TreeSet<>(led.keySet());
+        brokers.addAll(watched.keySet());
+        return ask(
+                brokers,
+                id -> {
+                    InspectionRequest states = InspectionRequest.replicas(led.getOrDefault(id, List.of()));
+                    List<PartitionName> names = watched.get(id);
+                    return names == null ? states : states.with(new NodeQuery(false, false, names));
+                },
+                (id, answer) -> onReplicas(id, led.getOrDefault(id, List.of()), answer));
+    }
+
+    private Set<PartitionName> partitionsInQuestion() {
+        Set<PartitionName> names = new TreeSet<>();
+        if (scope == Scope.TOPIC && name != null) {
+            names.addAll(Evidence.partitions(image, name));
+        } else {
+            groups().forEach(group -> names.addAll(Evidence.partitions(image, group)));
+        }
+        PartitionView state = scope == Scope.GROUP && name != null ? Evidence.statePartition(image, name) : null;
+        if (state != null) {
+            names.add(Evidence.name(state));
+        }
+        return names;
+    }
+
+    private static boolean add(Map<Integer, List<PartitionName>> byBroker, int broker, PartitionName partition) {
+        List<PartitionName> names = byBroker.computeIfAbsent(broker, id -> new ArrayList<>());
+        return names.size() < InspectionRequest.MOST_REPLICAS && names.add(partition);
+    }
+
+    /** The replicas are in the order of the request. */
+    private void onReplicas(int broker, List<PartitionName> asked, InspectionResponse response) {
+        for (int i = 0; i < Math.min(asked.size(), response.replicas().size()); i++) {
+            ReplicaAnswer answer = response.replicas().get(i);
+            if (Errors.KAFKA_STORAGE_ERROR.name().equals(answer.error())) {
+                lost.put(asked.get(i), broker);
+            } else if (!onLeader(broker, answer)) {
+                gap(broker, "should lead " + asked.get(i) + ", but does not answer as its leader");
+            }
+        }
+        NodeFacts node = response.node();
+        for (PartitionReaders each : node == null ? List.<PartitionReaders>of() : node.readers()) {
+            readers.computeIfAbsent(new PartitionName(each.topic(), each.partition()), key -> new TreeMap<>())
+                    .put(broker, each);
+        }
+    }
+
+    /** False if the replica does not lead. */
+    private boolean onLeader(int broker, ReplicaAnswer answer) {
+        ReplicaState state = answer.state();
+        if (state == null || !state.leads()) {
+            return false;
+        }
+        PartitionName partition = new PartitionName(state.topic(), state.partition());
+        leaders.put(partition, state);
+        if (answer.diskFull()) {
+            full.put(partition, broker);
+        }
+        return true;
+    }
+
+    private boolean isTransactionOpen() {
+        return groups().stream().anyMatch(GroupDetails::pendingOffsets)
+                || leaders.values().stream().anyMatch(state -> state.lastStableOffset() < state.highWatermark());
+    }
+
+    /** A broker that was silent is not waited for again. */
+    private CompletionStage<?> ask(
+            Set<Integer> brokers,
+            Function<Integer, InspectionRequest> request,
+            BiConsumer<Integer, InspectionResponse> onAnswer) {
+        if (isAbandoned.getAsBoolean()) {
+            return CompletableFuture.failedFuture(new CancellationException("nobody waits for the answer"));
+        }
+        List<CompletableFuture<?>> asked = new ArrayList<>();
+        for (int id : brokers.stream().filter(each -> !silent.contains(each)).toList()) {
+            asked.add(ask(id, request.apply(id))
+                    .thenAcceptAsync(
+                            answer -> {
+                                if (answer == null) {
+                                    onSilence(id);
+                                } else {
+                                    onAnswer.accept(id, answer);
+                                }
+                            },
+                            inquiry.merging())
+                    .toCompletableFuture());
+        }
+        return CompletableFuture.allOf(asked.toArray(new CompletableFuture<?>[0]))
+                .thenRunAsync(() -> {}, inquiry.merging());
+    }
+
+    private CompletionStage<@Nullable InspectionResponse> ask(int id, InspectionRequest request) {
+        if (id == self) {
+            CompletableFuture<@Nullable InspectionResponse> own = new CompletableFuture<>();
+            var unused = inquiry.self().answer(request).thenAccept(own::complete);
+            return own.completeOnTimeout(null, OWN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        }
+        BrokerView broker = image.broker(id);
+        if (broker == null || !broker.endpoints().containsKey(BrokerConfig.HTTP_LISTENER)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return broker.fenced()
+                ? inquiry.peers().ask(broker, request)
+                : inquiry.peers().askPatiently(broker, request);
+    }
+
+    /** A fenced broker leads and coordinates nothing, and gets a finding instead of a gap. */
+    private void onSilence(int id) {
+        BrokerView broker = image.broker(id);
+        Endpoint http = broker == null ? null : broker.endpoints().get(BrokerConfig.HTTP_LISTENER);
+        if (id == self) {
+            gap(id, "has not listed its own groups within " + Phrases.duration(OWN_TIMEOUT_MS));
+        } else if (broker == null || http == null) {
+            gap(id, "cannot be asked: it is a Kafka broker, or its HTTP port is off");
+        } else {
+            silent.add(id);
+            if (!broker.fenced()) {
+                gap(id, "does not answer at " + Hosts.withPort(http.host(), http.port()));
+            }
+        }
+    }
+
+    private void gap(int broker, String predicate) {
+        gaps.putIfAbsent(broker, "This answer may be incomplete. Broker " + broker + " " + predicate + ".");
+    }
+}

@@ -1,0 +1,148 @@
+package io.highwater.broker.observe.why;
+
+import static io.highwater.broker.observe.why.Sentences.count;
+
+import io.highwater.broker.inspection.NodeFacts;
+import io.highwater.broker.observe.why.WhyReport.Finding;
+import io.highwater.controlplane.BrokerView;
+import io.highwater.controlplane.PartitionView;
+import io.highwater.controlplane.QuorumState;
+import io.highwater.coordination.history.Phrases;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What is wrong with controllers and brokers, the worst first. Each answer begins with these. Pure. */
+final class NodeFindings {
+    private final Evidence.Nodes nodes;
+    private final Collection<BrokerView> brokers;
+    private final List<PartitionView> partitions;
+    private final List<Finding> findings = new ArrayList<>();
+
+    private NodeFindings(Evidence evidence, List<PartitionView> partitions) {
+        this.nodes = evidence.nodes();
+        this.brokers = evidence.image().brokers();
+        this.partitions = partitions;
+    }
+
+    /** @param partitions those in question. A broker is only trouble if it has a replica of one */
+    static List<Finding> of(Evidence evidence, List<PartitionView> partitions) {
+        NodeFindings found = new NodeFindings(evidence, partitions);
+        found.addQuorum();
+        found.addFenced();
+        found.nodes.stalled().forEach(found::addStalledDisks);
+        found.nodes.facts().forEach(found::addFailures);
+        found.findings.sort(Comparator.comparing(finding -> !finding.trouble()));
+        return found.findings;
+    }
+
+    /** The answer about something that the metadata lack; null if they are current, so that it does not exist. */
+    static @Nullable WhyReport unlessCertain(Evidence evidence, String subject) {
+        if (evidence.nodes().quorum().hasActiveController() && evidence.image().offset() >= 0) {
+            return null;
+        }
+        return new WhyReport(
+                "Node " + evidence.nodes().self() + " knows no " + subject + ", but its metadata may be out of date.",
+                of(evidence, List.of()),
+                evidence.gaps(),
+                List.of());
+    }
+
+    private void addQuorum() {
+        QuorumState quorum = nodes.quorum();
+        List<Integer> silent = quorum.silentVoters();
+        int answering = quorum.voters().size() - silent.size();
+        String rollCall = answering + " of " + count(quorum.voters().size(), "voter")
+                + (answering == 1 ? " answers" : " answer") + " node " + nodes.self() + ", and " + quorum.majority()
+                + (quorum.majority() == 1 ? " is" : " are") + " needed";
+        String controllers = (silent.size() == 1 ? "controller " : "controllers ") + Sentences.names(silent);
+        String effect = " Until then no leader is elected, no ISR changes, and the metadata here may be out of date.";
+        if (quorum.hasActiveController()) {
+            if (!silent.isEmpty()) {
+                add(
+                        "CONTROLLER_SILENT",
+                        answering < quorum.majority(),
+                        Sentences.of(
+                                controllers + (silent.size() == 1 ? " does" : " do") + " not answer: " + rollCall));
+            }
+        } else if (!silent.isEmpty() && answering < quorum.majority()) {
+            add(
+                    "NO_ACTIVE_CONTROLLER",
+                    true,
+                    "No active controller: " + rollCall + ". Start " + controllers + ", or check the network."
+                            + effect);
+        } else {
+            add(
+                    "NO_ACTIVE_CONTROLLER",
+                    true,
+                    "No active controller answers node " + nodes.self()
+                            + (quorum.voters().isEmpty() ? "" : ", although " + rollCall)
+                            + ". If that lasts, read the logs of the controllers." + effect);
+        }
+    }
+
+    private void addFenced() {
+        for (BrokerView broker :
+                brokers.stream().sorted(Comparator.comparingInt(BrokerView::id)).toList()) {
+            int id = broker.id();
+            if (broker.fenced()) {
+                add(
+                        "BROKER_FENCED",
+                        hasReplica(id),
+                        nodes.silent().contains(id)
+                                ? "Broker " + id + " does not answer, and the controller has fenced it."
+                                : "Broker " + id + " is fenced, so it leads nothing. Its /readyz and its log say why.");
+            } else if (broker.inControlledShutdown()) {
+                add("BROKER_STOPPING", false, "Broker " + id + " is shutting down.");
+            }
+        }
+    }
+
+    /** A broker whose disk hangs holds back all partitions in whose ISR it is, on whichever disk. */
+    private void addStalledDisks(int broker, List<String> disks) {
+        if (!disks.isEmpty()) {
+            boolean holds =
+                    partitions.stream().anyMatch(each -> each.inSyncReplicas().contains(broker));
+            String effect =
+                    holds ? "; writes can wait for it." : hasReplica(broker) ? "; other brokers have taken over." : ".";
+            add("DISK_STALLED", holds, "On broker " + broker + ", " + String.join(", and ", disks) + effect);
+        }
+    }
+
+    private void addFailures(int broker, NodeFacts facts) {
+        List<String> failed = facts.directories().stream()
+                .filter(directory -> !directory.online())
+                .map(directory -> Phrases.quoted(directory.path()))
+                .toList();
+        if (!failed.isEmpty()) {
+            add(
+                    "DIRECTORY_OFFLINE",
+                    hasReplica(broker),
+                    "On broker " + broker + ", log directory " + Phrases.list(failed)
+                            + " has failed. The broker's log has the cause.");
+        } else if (facts.offlineReplicas() > 0) {
+            add(
+                    "REPLICAS_OFFLINE",
+                    false,
+                    "Broker " + broker + " has " + count(facts.offlineReplicas(), "offline replica")
+                            + ". Its log has the cause.");
+        }
+        if (!facts.refused().isEmpty()) {
+            add(
+                    "STATE_LIMIT",
+                    true,
+                    "Broker " + broker + " has no room for new " + String.join(", ", facts.refused())
+                            + ": it has reached highwater.state.max.bytes, or its heap is almost full.");
+        }
+    }
+
+    private boolean hasReplica(int broker) {
+        return partitions.stream().anyMatch(partition -> partition.assignedTo(broker));
+    }
+
+    private void add(String cause, boolean isTrouble, String text) {
+        findings.add(new Finding(cause, isTrouble, null, text, true));
+    }
+}

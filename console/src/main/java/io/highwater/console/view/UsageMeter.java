@@ -1,0 +1,77 @@
+package io.highwater.console.view;
+
+import io.highwater.broker.inspection.NodeFacts;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Adds up what brokers say about their topics, and makes rates of their counters. One thread. */
+final class UsageMeter {
+    /** Rates are measured over at least this time. */
+    private static final long MIN_WINDOW_MS = 1_000;
+
+    /** An older answer says nothing about the present. */
+    private static final long MAX_WINDOW_MS = 60_000;
+
+    private record Sample(long atMs, Map<Integer, NodeFacts> brokers) {}
+
+    private @Nullable Sample older;
+    private @Nullable Sample newer;
+
+    UsageReport report(Map<Integer, NodeFacts> brokers, boolean isComplete, long nowMs) {
+        if (newer == null || nowMs - newer.atMs >= MIN_WINDOW_MS || nowMs < newer.atMs) {
+            older = newer;
+            newer = new Sample(nowMs, brokers);
+        }
+        Sample before = older != null && nowMs > older.atMs && nowMs - older.atMs <= MAX_WINDOW_MS ? older : null;
+        Map<String, UsageReport.TopicUsage> topics = new TreeMap<>();
+        brokers.forEach((id, facts) -> {
+            NodeFacts then = before == null ? null : before.brokers.get(id);
+            Map<String, NodeFacts.TopicUsage> counted = new HashMap<>();
+            if (then != null) {
+                then.topics().forEach(each -> counted.put(each.topic(), each));
+            }
+            for (NodeFacts.TopicUsage each : facts.topics()) {
+                UsageReport.Rates rates =
+                        before == null ? null : rates(counted.get(each.topic()), each, nowMs - before.atMs);
+                topics.merge(
+                        each.topic(),
+                        new UsageReport.TopicUsage(each.topic(), each.leaderBytes(), each.bytes(), rates),
+                        UsageMeter::sum);
+            }
+        });
+        return new UsageReport(
+                isComplete && brokers.values().stream().noneMatch(NodeFacts::more),
+                brokers.entrySet().stream()
+                        .map(each -> new UsageReport.BrokerSpace(
+                                each.getKey(), each.getValue().directories()))
+                        .toList(),
+                topics.values().stream().limit(ClusterReport.MOST_TOPICS).toList());
+    }
+
+    /** Null if the counters are new, or have begun again. */
+    private static UsageReport.@Nullable Rates rates(
+            NodeFacts.@Nullable TopicUsage then, NodeFacts.TopicUsage now, long ms) {
+        if (then == null || now.bytesIn() < then.bytesIn() || now.bytesOut() < then.bytesOut()) {
+            return null;
+        }
+        return new UsageReport.Rates(
+                (now.recordsIn() - then.recordsIn()) * 1000.0 / ms,
+                (now.bytesIn() - then.bytesIn()) * 1000.0 / ms,
+                (now.bytesOut() - then.bytesOut()) * 1000.0 / ms);
+    }
+
+    private static UsageReport.TopicUsage sum(UsageReport.TopicUsage one, UsageReport.TopicUsage other) {
+        UsageReport.Rates a = one.rates();
+        UsageReport.Rates b = other.rates();
+        return new UsageReport.TopicUsage(
+                one.name(),
+                one.bytes() + other.bytes(),
+                one.replicatedBytes() + other.replicatedBytes(),
+                a == null || b == null
+                        ? null
+                        : new UsageReport.Rates(
+                                a.recordsIn() + b.recordsIn(), a.bytesIn() + b.bytesIn(), a.bytesOut() + b.bytesOut()));
+    }
+}

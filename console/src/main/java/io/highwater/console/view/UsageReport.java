@@ -1,0 +1,33 @@
+package io.highwater.console.view;
+
+import io.highwater.broker.inspection.NodeFacts;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sizes and rates of topics, and the space of brokers.
+ *
+ * @param complete false if a broker has not answered, or has more topics than it lists
+ * @param brokers those that have answered, by id
+ * @param topics by name
+ */
+public record UsageReport(boolean complete, List<BrokerSpace> brokers, List<TopicUsage> topics) {
+    /** The log directories of one broker. */
+    public record BrokerSpace(int id, List<NodeFacts.Directory> directories) {}
+
+    /**
+     * One topic.
+     *
+     * @param bytes on the disks of its leaders
+     * @param replicatedBytes on the disks of all its replicas
+     * @param rates null until there are two answers to compare
+     */
+    public record TopicUsage(
+            String name,
+            long bytes,
+            long replicatedBytes,
+            @Nullable Rates rates) {}
+
+    /** For each second, since an earlier answer. */
+    public record Rates(double recordsIn, double bytesIn, double bytesOut) {}
+}

@@ -1,0 +1,61 @@
+// What is wrong in the cluster, on top of the page: the answer of /api/why.
+
+import { byId, mark, say } from './dom.js';
+import { ask } from './stream.js';
+import { linesOf, showLines } from './why.js';
+
+const PERIOD_MS = 5000;
+/** After a change of brokers or topics. */
+const SOON_MS = 500;
+
+/** Asks while the page is visible, one question at a time. */
+export class Verdict {
+  #root = /** @type {HTMLElement} */ (byId('verdict'));
+  #list = /** @type {HTMLElement} */ (byId('verdict-lines'));
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #timer;
+  #isAsking = false;
+  #isDue = false;
+
+  /** The cluster has changed, so the verdict may be out of date. */
+  refresh() {
+    if (!this.#isDue) {
+      this.#isDue = true;
+      this.#askIn(SOON_MS);
+    }
+  }
+
+  /** @param {number} delayMs */
+  #askIn(delayMs) {
+    if (!this.#isAsking) {
+      clearTimeout(this.#timer);
+      this.#timer = setTimeout(() => this.#ask(), delayMs);
+    }
+  }
+
+  async #ask() {
+    this.#isDue = false;
+    if (!document.hidden) {
+      this.#isAsking = true;
+      await ask('/api/why').then((report) => this.#show(report), (failure) => this.#unknown(failure));
+      this.#isAsking = false;
+    }
+    this.#askIn(this.#isDue ? SOON_MS : PERIOD_MS);
+  }
+
+  /** @param {import('./why.js').Report} report */
+  #show(report) {
+    const lines = linesOf(report);
+    const level = lines.some((line) => line.trouble) ? 'trouble' : lines.length > 0 ? 'notes' : 'well';
+    mark(this.#root, 'data-level', level);
+    say(byId('verdict-summary'), report.summary);
+    showLines(this.#list, lines);
+  }
+
+  /** @param {Error} failure */
+  #unknown(failure) {
+    mark(this.#root, 'data-level', 'unknown');
+    say(byId('verdict-summary'), `The state of the cluster is not known: ${failure.message}`);
+    showLines(this.#list, []);
+  }
+}

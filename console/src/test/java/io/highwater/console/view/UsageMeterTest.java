@@ -1,0 +1,43 @@
+package io.highwater.console.view;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.highwater.broker.inspection.NodeFacts;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class UsageMeterTest {
+    private final UsageMeter meter = new UsageMeter();
+
+    @Test
+    void ratesAndSizesAreSumsOverBrokers() {
+        assertThat(rates(0, 100, 500)).isNull();
+
+        assertThat(meter.report(Map.of(1, facts(140), 2, facts(520)), true, 2_000)
+                        .topics())
+                .containsExactly(new UsageReport.TopicUsage("t", 6, 20, new UsageReport.Rates(30, 300, 600)));
+    }
+
+    @Test
+    void thereIsNoRateAfterARestartOrALongPause() {
+        var unused = rates(0, 100, 500);
+
+        assertThat(rates(2_000, 140, 3)).isNull();
+        assertThat(rates(4_000, 140, 3)).isEqualTo(new UsageReport.Rates(0, 0, 0));
+        assertThat(rates(100_000, 150, 9)).isNull();
+    }
+
+    private UsageReport.@Nullable Rates rates(long nowMs, long first, long second) {
+        return meter.report(Map.of(1, facts(first), 2, facts(second)), true, nowMs)
+                .topics()
+                .get(0)
+                .rates();
+    }
+
+    private static NodeFacts facts(long records) {
+        var topic = new NodeFacts.TopicUsage("t", 10, 3, records, 10 * records, 20 * records);
+        return new NodeFacts(List.of(), 0, List.of(), List.of(), List.of(topic), false, List.of());
+    }
+}

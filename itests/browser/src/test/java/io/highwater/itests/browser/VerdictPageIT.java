@@ -1,0 +1,163 @@
+package io.highwater.itests.browser;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Browser;
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import io.highwater.testkit.HighwaterCluster;
+import io.highwater.testkit.HighwaterTestCluster;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The verdict, members, sizes and records. {@code -Dhighwater.screenshots=DIRECTORY} saves pictures of them. */
+@ExtendWith(Chromium.class)
+class VerdictPageIT {
+    private static final String MARKUP = "<img src=x onerror=alert(1)>";
+
+    @Test
+    @HighwaterCluster(brokers = 3, config = "highwater.http.port=0")
+    void thePageSaysWhatIsWrongAndWhatItNoLongerKnows(HighwaterTestCluster cluster, Browser browser) {
+        cluster.createTopic("orders", List.of(List.of(1, 2, 3), List.of(2, 3, 1)), Map.of("min.insync.replicas", "2"));
+        try (LiveViewPage live = LiveViewPage.open(browser, cluster.broker(1), 1440, 1000);
+                Writer writer = new Writer(cluster)) {
+            Page page = live.page();
+            Writer.await(writer.send("orders", 0, 40));
+            Writer.await(writer.send("orders", 1, 25));
+            assertThat(page.locator("#verdict")).hasAttribute("data-level", "well");
+            assertThat(page.locator("[data-usage=orders]")).containsText("records/s");
+            assertThat(page.locator("[data-space='3']")).containsText("free");
+            assertThat(page.evaluate("(nav => nav.scrollHeight - nav.clientHeight)(document.querySelector('nav'))"))
+                    .isEqualTo(0);
+            picture(page, "healthy");
+
+            cluster.broker(3).kill();
+            assertThat(page.locator("#verdict-lines li").first())
+                    .containsText("Broker 3 does not answer, and the controller has fenced it");
+            assertThat(page.locator("[data-space='3']")).hasText("free space not known");
+            assertThat(page.locator("[data-usage=orders]")).containsText("at least");
+            Writer.await(writer.send("orders", 0, 12));
+            live.awaitMarks(live.card("orders", 0), 52, 52);
+            picture(page, "one-dead");
+
+            cluster.broker(2).kill();
+            assertThat(page.locator("#verdict-lines li").first()).containsText("No active controller: 1 of 3 voters");
+            assertThat(page.locator("#verdict-lines")).containsText("writes with acks=all wait");
+            assertThat(page.locator("#sum-controller")).hasText("none");
+            assertThat(page.locator("#sum-offline")).hasText("not known");
+            assertThat(live.card("orders", 1)).hasAttribute("data-state", "unknown");
+            picture(page, "quorum-lost");
+            assertThat(live.errors()).isEmpty();
+        }
+    }
+
+    @Test
+    @HighwaterCluster(config = "highwater.http.port=0")
+    void recordsAndMembersStayText(HighwaterTestCluster cluster, Browser browser) throws Exception {
+        cluster.createTopic("orders", 2);
+        try (LiveViewPage live = LiveViewPage.open(browser, cluster.broker(1), 1440, 1000);
+                var producer = new KafkaProducer<>(
+                        Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
+                        new ByteArraySerializer(),
+                        new ByteArraySerializer());
+                var consumer = new KafkaConsumer<>(
+                        Map.<String, Object>of(
+                                "bootstrap.servers",
+                                cluster.bootstrapServers(),
+                                "group.id",
+                                "billing",
+                                "client.id",
+                                MARKUP),
+                        new ByteArrayDeserializer(),
+                        new ByteArrayDeserializer())) {
+            Page page = live.page();
+            byte[] markup = MARKUP.getBytes(StandardCharsets.UTF_8);
+            for (byte[] value : List.of(
+                    markup,
+                    new byte[] {0, (byte) 0xfe, 'a'},
+                    "x".repeat(1_000_000).getBytes(StandardCharsets.UTF_8))) {
+                var record = new ProducerRecord<>("orders", 0, markup, value);
+                record.headers().add(MARKUP, markup);
+                producer.send(record).get();
+            }
+
+            live.card("orders", 0).locator("button.open").click();
+            page.locator("#records-read").click();
+
+            Locator values = page.locator("#records tbody td:nth-child(4)");
+            assertThat(values)
+                    .hasText(new String[] {"x".repeat(1_024) + "… (976.6 KiB in all)", "\\u0000\\xfea", MARKUP});
+            assertThat(page.locator("#records tbody td:nth-child(5)").first()).hasText(MARKUP + ": " + MARKUP);
+            picture(page, "records");
+
+            page.keyboard().press("Escape");
+            consumer.subscribe(List.of("orders"));
+            Instant deadline = Instant.now().plusSeconds(60);
+            while (consumer.assignment().isEmpty() && Instant.now().isBefore(deadline)) {
+                consumer.poll(Duration.ofMillis(100));
+            }
+            page.locator("nav a[data-view=groups]").click();
+            assertThat(page.locator("#groups .members tbody :is(th, td)"))
+                    .hasText(new String[] {MARKUP, "127.0.0.1", "orders 0, 1"});
+            picture(page, "members");
+            assertThat(page.locator("main img, dialog img")).hasCount(0);
+            assertThat(live.errors()).isEmpty();
+        }
+    }
+
+    @Test
+    @HighwaterCluster(
+            config = {
+                "highwater.http.port=0",
+                "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "allow.everyone.if.no.acl.found=true"
+            })
+    void aUserWithoutReadSeesNoRecords(HighwaterTestCluster cluster, Browser browser) throws Exception {
+        cluster.createTopic("orders", 1);
+        try (Writer writer = new Writer(cluster);
+                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+                LiveViewPage live = LiveViewPage.open(browser, cluster.broker(1))) {
+            Writer.await(writer.send("orders", 0, 3));
+            admin.createAcls(List.of(new AclBinding(
+                            new ResourcePattern(ResourceType.TOPIC, "orders", PatternType.LITERAL),
+                            new AccessControlEntry("User:*", "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW))))
+                    .all()
+                    .get();
+            cluster.awaitSameMetadata();
+
+            live.card("orders", 0).locator("button.open").click();
+            live.page().locator("#records-read").click();
+
+            assertThat(live.page().locator("#records-note")).containsText("the right to READ topic orders");
+            assertThat(live.page().locator("#records tr")).hasCount(0);
+            picture(live.page(), "no-read");
+        }
+    }
+
+    private static void picture(Page page, String name) {
+        String directory = System.getProperty("highwater.screenshots");
+        if (directory != null) {
+            page.screenshot(new Page.ScreenshotOptions().setPath(Path.of(directory, name + ".png")));
+        }
+    }
+}

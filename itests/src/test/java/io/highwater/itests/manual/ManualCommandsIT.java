@@ -1,0 +1,178 @@
+package io.highwater.itests.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the commands of the README and the operations page as they are printed, on their own ports. Needs Linux and kcat. */
+@Tag("long")
+class ManualCommandsIT {
+    private static final String DATA = "/var/lib/highwater/data";
+
+    /** These need a dynamic quorum or a second machine. */
+    private static final Set<String> NOT_RUN = Set.of("Add or remove a controller", "When the metadata log is damaged");
+
+    @TempDir
+    Path home;
+
+    private Terminal terminal;
+    private final Deque<ManualPage.Block> blocks = new ArrayDeque<>();
+    private final Map<Integer, Terminal.Job> nodes = new TreeMap<>();
+    private String variables = "";
+    private String clusterId = "";
+
+    @BeforeEach
+    void open() throws IOException {
+        terminal = new Terminal(home);
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        try (Terminal last = terminal) {
+            if (Files.exists(home.resolve("highwater-cluster"))) {
+                last.run(home, "highwater cluster down");
+            }
+        }
+    }
+
+    @Test
+    void theReadme() throws Exception {
+        read(ManualPage.of("README.md"));
+
+        List<String> first = next("Highwater").lines().toList();
+        assertThat(first).hasSize(2).last().asString().startsWith("./mvnw verify"); // which runs this test
+        Terminal.Job broker = terminal.start(home, first.get(0)).awaitLine("serves after");
+        assertThat(terminal.run(home, next("Highwater"))).contains("hello");
+        broker.stop();
+        assertThat(terminal.run(home, next("Start three brokers and kill one"))).contains("The cluster has 3 brokers");
+
+        assertThat(blocks).isEmpty();
+    }
+
+    @Test
+    void theOperationsPage() throws Exception {
+        ManualPage page = ManualPage.of("docs/operations.md");
+        read(page);
+        String settings = page.blocks().stream()
+                .filter(block -> block.language().equals("properties"))
+                .findFirst()
+                .orElseThrow()
+                .text();
+        variables = next("Operations");
+        clusterId = terminal.run(home, next("Run on several machines")).strip();
+        String firstStart = next("Run on several machines");
+        for (int id = 1; id <= 3; id++) {
+            nodes.put(id, terminal.start(machine(id, settings), filledIn(firstStart, id)));
+        }
+        nodes.values().forEach(node -> node.awaitLine("serves after"));
+        onNode(1, next("Run on several machines"));
+        onNode(1, "kafka-console-consumer.sh $cluster --topic orders --group billing --timeout-ms 3000");
+
+        restart(2);
+        awaitHealthy(next("Restart node by node"));
+        onNode(1, next("Restart node by node"));
+
+        String ofBroker = settings.replace("broker,controller", "broker").replaceAll(",CONTROLLER://.*", "");
+        nodes.put(
+                4, terminal.start(machine(4, ofBroker), filledIn(firstStart, 4)).awaitLine("serves after"));
+        onNode(1, next("Add a broker"));
+        awaitMoves(next("Add a broker"));
+        assertThat(onNode(1, "kafka-topics.sh $cluster --describe")).containsPattern("Replicas: [\\d,]*4");
+
+        onNode(1, next("Remove a broker"));
+        awaitMoves(next("Remove a broker"));
+        assertThat(onNode(1, next("Remove a broker"))).contains("\"partitions\":[]");
+        stop(4);
+        onNode(1, next("Remove a broker"));
+
+        stop(3);
+        onNode(3, "rm -r " + DATA + "; mkdir " + DATA + "\n" + next("Replace a disk"));
+        start(3);
+        awaitHealthy("highwater why $cluster");
+        onNode(1, next("When a disk is full"));
+
+        List.of(1, 2, 3).forEach(this::stop);
+        onNode(1, next("Back up and restore"));
+        assertThat(blocks).isEmpty();
+    }
+
+    private void read(ManualPage page) {
+        page.blocks().stream()
+                .filter(block -> block.language().equals("bash") && !NOT_RUN.contains(block.section()))
+                .forEach(blocks::add);
+    }
+
+    private String next(String section) {
+        ManualPage.Block block = blocks.remove();
+        assertThat(block.section()).isEqualTo(section);
+        return block.text();
+    }
+
+    private Path machine(int id, String settings) throws IOException {
+        Path directory = Files.createDirectories(machine(id));
+        String own = settings.replace("node.id=1", "node.id=" + id)
+                .replace("//node1", "//node" + id)
+                .replace("host=node1", "host=node" + id)
+                .replace("rack1", "rack" + id);
+        Files.writeString(
+                directory.resolve("server.properties"),
+                own.replace(DATA, directory.resolve("data").toString()));
+        return directory;
+    }
+
+    private Path machine(int id) {
+        return home.resolve("node" + id);
+    }
+
+    private String filledIn(String script, int id) {
+        return variables
+                + script.replace("CLUSTER_ID", clusterId)
+                        .replace(DATA, machine(id).resolve("data").toString());
+    }
+
+    private String onNode(int id, String script) throws IOException, InterruptedException {
+        return terminal.run(machine(id), filledIn(script, id));
+    }
+
+    private void stop(int id) {
+        Objects.requireNonNull(nodes.remove(id)).stop();
+    }
+
+    private void start(int id) throws IOException {
+        nodes.put(
+                id,
+                terminal.start(machine(id), "highwater start -c server.properties")
+                        .awaitLine("serves after"));
+    }
+
+    private void restart(int id) throws IOException {
+        stop(id);
+        start(id);
+    }
+
+    private void awaitHealthy(String script) {
+        await().atMost(Duration.ofMinutes(3))
+                .untilAsserted(() -> assertThat(onNode(1, script)).contains("No trouble was found"));
+    }
+
+    private void awaitMoves(String verify) {
+        await().atMost(Duration.ofMinutes(3))
+                .untilAsserted(() -> assertThat(onNode(1, verify)).contains("Clearing broker-level throttles"));
+    }
+}

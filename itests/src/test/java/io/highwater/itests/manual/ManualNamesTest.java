@@ -1,0 +1,116 @@
+package io.highwater.itests.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.highwater.broker.cli.CommandRun;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.coordinator.group.GroupConfig;
+import org.apache.kafka.storage.internals.log.LogConfig;
+import org.junit.jupiter.api.Test;
+
+/** Whatever a page names must exist. */
+class ManualNamesTest {
+    private static final String DOTTED = "[a-z][a-z0-9]*(?:\\.[a-z0-9]+)+";
+
+    /** Files, hosts, packages and loggers. */
+    private static final Pattern NO_SETTING = Pattern.compile(
+            "(io|org|com|java|jdk|javax|networkaddress|vm|errors\\.__dlq)\\..*|.*\\.(properties|json|txt|md|js|ya?ml|xml|pem|p12|sh"
+                    + "|jar|log|metadata|logger|service|version|tmp|internal|mjs|jsa|com|kafka)");
+
+    /** Settings of stores, of libraries, and of Kafka before 4.0. */
+    private static final Set<String> OTHER_NAMES = Set.of("OTHERS");
+
+    @Test
+    void eachSettingExists() throws IOException {
+        Set<String> known = new HashSet<>();
+        Files.readAllLines(
+                        Path.of("../broker-server/src/main/resources/io/highwater/broker/config/broker-settings.txt"))
+                .forEach(line -> known.add(line.split(" ", 2)[0]));
+        known.addAll(LogConfig.configNames());
+        known.addAll(GroupConfig.configNames());
+        known.addAll(ProducerConfig.configNames());
+        known.addAll(ConsumerConfig.configNames());
+        known.addAll(OTHER_NAMES);
+
+        for (ManualPage page : ManualPage.all()) {
+            assertThat(page.names("(?:`|--add-config '?|--config |--set |(?m:^))(" + DOTTED
+                            + ")(?:=|(?<=`[a-z0-9.]{1,99})`)"))
+                    .as("%s", page.path())
+                    .filteredOn(name -> !NO_SETTING.matcher(name).matches() && !name.startsWith("listener.name."))
+                    .isSubsetOf(known);
+        }
+    }
+
+    @Test
+    void eachToolIsOneOfKafkas() throws IOException {
+        String launcher = Files.readString(Path.of("../packaging/kafka-tool"));
+        for (ManualPage page : ManualPage.all()) {
+            assertThat(page.names("\\b(kafka-[a-z-]+)\\.sh\\b"))
+                    .as("%s", page.path())
+                    .allMatch(tool -> launcher.contains(" " + tool + ")")
+                            || Set.of("kafka-server-start", "kafka-storage").contains(tool));
+        }
+    }
+
+    @Test
+    void eachCommandOfHighwaterIsInItsHelp() throws IOException {
+        String help = CommandRun.of("--help").out();
+        for (ManualPage page : ManualPage.all()) {
+            assertThat(page.names("(?m)(?:^|`|\\$ )(?:bin/)?highwater ([a-z][a-z-]+)"))
+                    .as("%s", page.path())
+                    .allMatch(command -> help.contains("\n  " + command + " "));
+        }
+    }
+
+    @Test
+    void theTableOfAlertsHasExactlyThoseOfTheRules() {
+        Set<String> alerts = ManualPage.of("grafana/alerts/highwater.rules.yml").names("- alert: (\\w+)");
+        String operations = ManualPage.of("docs/operations.md").text();
+        ManualPage table = new ManualPage(
+                Path.of("alerts"), operations.substring(operations.indexOf("| Alert | First step |") + 9));
+
+        assertThat(table.names("(?m)(?:^\\| |\\G, )([A-Z][a-z]+[A-Z]\\w+)"))
+                .containsExactlyInAnyOrderElementsOf(alerts);
+    }
+
+    @Test
+    void eachAlertThatAPageNamesExists() throws IOException {
+        Set<String> alerts = ManualPage.of("grafana/alerts/highwater.rules.yml").names("- alert: (\\w+)");
+        for (ManualPage page : ManualPage.all()) {
+            assertThat(page.names("alert\\s+`(\\w+)`")).as("%s", page.path()).isSubsetOf(alerts);
+        }
+    }
+
+    @Test
+    void eachTestThatThePageOnDurabilityNamesExists() throws IOException {
+        Set<String> tests;
+        try (Stream<Path> files = Stream.of("storage", "replication", "broker-server", "itests", "testkit")
+                .map(module -> Path.of("..", module, "src/test/java"))
+                .flatMap(ManualNamesTest::walk)) {
+            tests = files.map(file -> file.getFileName().toString().replace(".java", ""))
+                    .collect(Collectors.toSet());
+        }
+
+        assertThat(ManualPage.of("docs/durability.md").names("`(\\w+(?:Test|IT))`"))
+                .isNotEmpty()
+                .isSubsetOf(tests);
+    }
+
+    private static Stream<Path> walk(Path directory) {
+        try {
+            return Files.walk(directory);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

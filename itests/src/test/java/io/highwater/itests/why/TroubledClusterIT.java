@@ -1,0 +1,97 @@
+package io.highwater.itests.why;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.highwater.broker.cli.CommandRun;
+import io.highwater.itests.Ports;
+import io.highwater.testkit.HighwaterCluster;
+import io.highwater.testkit.HighwaterTestCluster;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What {@code highwater why} says while nodes are missing. */
+@Tag("long")
+class TroubledClusterIT {
+    private static final String[] REASSURANCE = {
+        "writes go on", "nothing keeps it", "Nothing in the cluster", "No trouble"
+    };
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void eachAnswerBeginsWithTheClusterAndNeverReassuresWrongly() throws Exception {
+        int httpPort = Ports.free(1).get(0);
+        try (HighwaterTestCluster cluster = HighwaterTestCluster.builder()
+                        .brokers(3)
+                        .config("highwater.http.port", "0")
+                        .config(1, "highwater.http.port", Integer.toString(httpPort))
+                        .config("offsets.topic.num.partitions", "3")
+                        .start();
+                Stage stage = new Stage(cluster, directory, "orders")) {
+            cluster.createTopic(
+                    "orders", List.of(List.of(1, 2, 3), List.of(2, 3, 1)), Map.of("min.insync.replicas", "2"));
+            stage.write(stage.producer(Map.of()), "first");
+            JavaMember member = stage.java("classic", "a").awaitPartitions(2);
+            stage.awaitSummary("has no lag");
+            member.close();
+            awaitCluster(stage, "^The cluster has 3 brokers, 5 partitions and 1 group. No trouble was found.\n$");
+
+            cluster.broker(3).kill();
+            awaitCluster(
+                    stage,
+                    "(?s)^! Broker 3 does not answer, and the controller has fenced it.\n"
+                            + "- Controller 3 does not answer: 2 of 3 voters answer node 1, and 2 are needed.\n"
+                            + ".*It is in trouble.*In orders-0, orders-1, .* the replicas on broker 3 are out of sync");
+            cluster.awaitSameMetadata();
+
+            cluster.broker(2).kill();
+            String lost =
+                    "(?s)^! No active controller: 1 of 3 voters answers node 1, and 2 are needed. Start controllers 2 and 3.*"
+                            + "\n\\? This answer may be incomplete. Broker 2 does not answer at .*";
+            String stranded = "orders-1 .*led by broker 2, from which no answer comes.*";
+            String waiting =
+                    "In orders-0.* writes with acks=all wait for the replicas on broker 2.* without an active controller";
+            awaitCluster(stage, lost + stranded + waiting);
+            assertThat(stage.why("topic").out())
+                    .containsPattern(lost + stranded + waiting)
+                    .doesNotContain(REASSURANCE);
+            assertThat(stage.why("group").out())
+                    .containsPattern(lost + "Its commits and rebalances are stored in __consumer_offsets")
+                    .doesNotContain(REASSURANCE)
+                    .doesNotContain("Broker 1 does not answer");
+            assertThat(CommandRun.of(
+                                    "why",
+                                    "topic",
+                                    "new",
+                                    "--bootstrap-server",
+                                    cluster.broker(1).address())
+                            .out())
+                    .containsPattern(lost + "knows no topic \"new\", but its metadata may be out of date");
+
+            cluster.startAll();
+            awaitCluster(stage, "No trouble was found");
+        }
+    }
+
+    @Test
+    @HighwaterCluster(config = "highwater.http.port=0")
+    void anAddressForClientsGetsAHintIfTheHttpPortCannotBeFound(HighwaterTestCluster cluster) {
+        CommandRun run = CommandRun.of("why", "--bootstrap-server", cluster.bootstrapServers());
+
+        assertThat(run.exitCode()).isEqualTo(1);
+        assertThat(run.err()).contains("--url", "broker 1: highwater.http.port is 0");
+    }
+
+    private static void awaitCluster(Stage stage, String pattern) {
+        Stage.eventually().untilAsserted(() -> {
+            String printed = stage.whyCluster();
+            assertThat(printed).containsPattern(pattern);
+            System.out.print("$ highwater why\n" + printed);
+        });
+    }
+}

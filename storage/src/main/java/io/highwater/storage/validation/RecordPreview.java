@@ -1,0 +1,27 @@
+package io.highwater.storage.validation;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The beginning of each part of a record.
+ *
+ * @param key null if the record has none, as {@code value}
+ * @param headers the first ones
+ * @param headerCount how many the record has
+ */
+public record RecordPreview(
+        long offset,
+        long timestampMs,
+        boolean isTransactional,
+        @Nullable Part key,
+        @Nullable Part value,
+        List<Header> headers,
+        int headerCount) {
+    /** The first bytes of a part that has {@code sizeBytes}. */
+    public record Part(ByteBuffer start, int sizeBytes) {}
+
+    /** A header, whose value may be null. */
+    public record Header(@Nullable Part key, @Nullable Part value) {}
+}
