@@ -20,8 +20,11 @@ public final class DiskHealth {
     private static final long DOUBTFUL_WAIT_MS = 300;
     private static final int DOUBTFUL_PROBES = 2;
     private static final int WEIGHT_OF_FAST_TIME = 3;
-    private static final long BUSY_BYTES = 4 << 20;
-    private static final long BUSY_WINDOW_MS = 500;
+
+    /** The window is long, because a slow device can end several large writes within half a second. */
+    private static final long BUSY_BYTES = 12 << 20;
+
+    private static final long BUSY_WINDOW_MS = 1_500;
 
     /** From best to worst. */
     public enum State {
@@ -75,11 +78,12 @@ public final class DiskHealth {
                 : Math.max(0, slowForMs - WEIGHT_OF_FAST_TIME * ms);
         windowMs += ms;
         windowBytes += movedBytes;
-        if (windowMs >= BUSY_WINDOW_MS) {
-            if (windowBytes >= BUSY_BYTES) {
-                onWorking();
-                slowForMs = 0;
-            }
+        boolean isBusy = windowBytes >= BUSY_BYTES;
+        if (isBusy) {
+            onWorking();
+            slowForMs = 0;
+        }
+        if (isBusy || windowMs >= BUSY_WINDOW_MS) {
             windowMs = 0;
             windowBytes = 0;
         }

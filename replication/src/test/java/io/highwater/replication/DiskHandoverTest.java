@@ -79,6 +79,21 @@ class DiskHandoverTest {
         assertThat(first.leftAtMs).isEmpty();
     }
 
+    /** A device counts a write when it ends, and those of one sync can end close together. */
+    @Test
+    void aSlowDiskWhoseWritesEndInBurstsIsNotBusy() {
+        first.syncMs = SLOW_MS;
+        for (int round = 0; round < 20; round++) {
+            first.bytesPerTick = 1 << 20;
+            cluster.run(1_000);
+            first.bytesPerTick = 0;
+            cluster.run(1_000);
+        }
+
+        assertThat(first.leftAtMs).hasSize(1);
+        assertThat(first.health.state().isStalled()).isTrue();
+    }
+
     @Test
     void aFastSyncNowAndThenDoesNotHideThatADiskCrawls() {
         for (int i = 0; i < 6; i++) {

@@ -2,6 +2,7 @@ package io.highwater.broker.diskwatch;
 
 import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.observe.journal.JournalEntry;
+import io.highwater.replication.DiskHealth;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -44,10 +45,12 @@ final class DiskReports {
     /** Reports the disk if it has begun or ceased to hang or crawl. */
     void look(DirectoryDisk disk) {
         String now = disk.trouble();
-        String before = now == null ? troubles.remove(disk.path()) : troubles.put(disk.path(), now);
-        if (Objects.equals(now, before)) {
+        String before = troubles.get(disk.path());
+        // A disk that hangs now and then is reported once, until it works again.
+        if (Objects.equals(now, before) || (before != null && disk.state() == DiskHealth.State.CRAWLS)) {
             return;
         }
+        troubles.compute(disk.path(), (path, old) -> now);
         String text = now == null ? "the disk of log directory " + disk.path() + " works again" : now;
         events.add(disk, now == null ? JournalEntry.Kind.DISK_RECOVERED : JournalEntry.Kind.DISK_STALLED, text);
         warn(text);

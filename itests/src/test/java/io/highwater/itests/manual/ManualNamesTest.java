@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -22,13 +23,22 @@ import org.junit.jupiter.api.Test;
 class ManualNamesTest {
     private static final String DOTTED = "[a-z][a-z0-9]*(?:\\.[a-z0-9]+)+";
 
-    /** Files, hosts, packages and loggers. */
+    private static final Pattern PACKAGE =
+            Pattern.compile("(broker|controlplane|coordination|storage|tiering|wire)\\..*");
+
+    /** Files, loggers, and the properties of Java and of frameworks. */
     private static final Pattern NO_SETTING = Pattern.compile(
-            "(io|org|com|java|jdk|javax|networkaddress|vm|errors\\.__dlq)\\..*|.*\\.(properties|json|txt|md|js|ya?ml|xml|pem|p12|sh"
+            "(io|org|java|networkaddress|quarkus|spring)\\..*|.*\\.(properties|json|txt|md|js|ya?ml|xml|pem|p12|sh"
                     + "|jar|log|metadata|logger|service|version|tmp|internal|mjs|jsa|com|kafka)");
 
-    /** Settings of stores, of libraries, and of Kafka before 4.0. */
-    private static final Set<String> OTHER_NAMES = Set.of("OTHERS");
+    /** Settings of S3 and of plugins, of Kafka's libraries, and of Kafka before 4.0. */
+    private static final List<String> OTHER_NAMES =
+            List.of(("aws.access.key.id aws.secret.access.key aws.secret.session.token"
+                            + " s3.api.call.timeout s3.path.style.access.enabled s3.sse.kms.key.id s3.storage.class key.prefix"
+                            + " rsm.config.address rlmm.config.remote.log.metadata.topic.replication.factor super.users"
+                            + " allow.everyone.if.no.acl.found metrics.jmx.include kafka.bootstrap.servers message.format.version"
+                            + " message.downconversion.enable message.timestamp.difference.max.ms")
+                    .split(" ", -1));
 
     @Test
     void eachSettingExists() throws IOException {
@@ -46,6 +56,8 @@ class ManualNamesTest {
             assertThat(page.names("(?:`|--add-config '?|--config |--set |(?m:^))(" + DOTTED
                             + ")(?:=|(?<=`[a-z0-9.]{1,99})`)"))
                     .as("%s", page.path())
+                    .filteredOn(name -> !page.path().endsWith("ARCHITECTURE.md")
+                            || !PACKAGE.matcher(name).matches())
                     .filteredOn(name -> !NO_SETTING.matcher(name).matches() && !name.startsWith("listener.name."))
                     .isSubsetOf(known);
         }
