@@ -51,7 +51,7 @@ class RecordsIT {
                     new ByteArraySerializer(),
                     new ByteArraySerializer())) {
                 for (int i = 0; i < 30; i++) {
-                    producer.send(new ProducerRecord<>(codec.name, ("v" + i).getBytes(UTF_8)));
+                    var unused = producer.send(new ProducerRecord<>(codec.name, ("v" + i).getBytes(UTF_8)));
                 }
                 var last = new ProducerRecord<>(
                         codec.name,

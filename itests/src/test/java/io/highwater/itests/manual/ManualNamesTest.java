@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.cli.CommandRun;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -105,24 +103,15 @@ class ManualNamesTest {
 
     @Test
     void eachTestThatThePageOnDurabilityNamesExists() throws IOException {
-        Set<String> tests;
-        try (Stream<Path> files = Stream.of("storage", "replication", "broker-server", "itests", "testkit")
-                .map(module -> Path.of("..", module, "src/test/java"))
-                .flatMap(ManualNamesTest::walk)) {
-            tests = files.map(file -> file.getFileName().toString().replace(".java", ""))
-                    .collect(Collectors.toSet());
+        Set<String> tests = new HashSet<>();
+        for (String module : List.of("storage", "replication", "broker-server", "itests", "testkit")) {
+            try (Stream<Path> files = Files.walk(Path.of("..", module, "src/test/java"))) {
+                files.forEach(file -> tests.add(file.getFileName().toString().replace(".java", "")));
+            }
         }
 
         assertThat(ManualPage.of("docs/durability.md").names("`(\\w+(?:Test|IT))`"))
                 .isNotEmpty()
                 .isSubsetOf(tests);
-    }
-
-    private static Stream<Path> walk(Path directory) {
-        try {
-            return Files.walk(directory);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

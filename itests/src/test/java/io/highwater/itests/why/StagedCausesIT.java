@@ -302,7 +302,9 @@ class StagedCausesIT {
     private static void aMemberIsSlow(Stage stage, int written) throws Exception {
         stage.createTopic();
         KafkaProducer<String, String> producer = stage.producer(Map.of());
-        Runnable write = () -> producer.send(new ProducerRecord<>(stage.name, 0, "key", "value"));
+        Runnable write = () -> {
+            var unused = producer.send(new ProducerRecord<>(stage.name, 0, "key", "value"));
+        };
         IntStream.range(0, 5_000).forEach(record -> write.run());
         stage.java("classic", "slow", NO_AUTO_COMMIT).awaitPartitions(2).afterEachPoll(consumer -> {
             consumer.commitSync();

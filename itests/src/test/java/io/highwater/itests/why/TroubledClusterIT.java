@@ -42,11 +42,10 @@ class TroubledClusterIT {
             awaitCluster(stage, "^The cluster has 3 brokers, 5 partitions and 1 group. No trouble was found.\n$");
 
             cluster.broker(3).kill();
-            awaitCluster(
-                    stage,
-                    "(?s)^! Broker 3 does not answer, and the controller has fenced it.\n"
-                            + "- Controller 3 does not answer: 2 of 3 voters answer node 1, and 2 are needed.\n"
-                            + ".*It is in trouble.*In orders-0, orders-1, .* the replicas on broker 3 are out of sync");
+            awaitCluster(stage, """
+                    (?s)^! Broker 3 does not answer, and the controller has fenced it.
+                    - Controller 3 does not answer: 2 of 3 voters answer node 1, and 2 are needed.
+                    .*It is in trouble.*In orders-0, orders-1, .* the replicas on broker 3 are out of sync""");
             cluster.awaitSameMetadata();
 
             cluster.broker(2).kill();

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** One group with one member and one partition, which is checked every 15 s for two minutes. */
 class ProgressFindingsTest {
     private static final PartitionName ORDERS = new PartitionName("orders", 0);
+    private static final InetSocketAddress CONNECTION = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
     private static final GroupMember MEMBER = new GroupMember("m", "app", "127.0.0.1");
 
     /** What the consumer does each second, with 10 records a second behind 1,000 that were there before. */
@@ -82,8 +83,7 @@ class ProgressFindingsTest {
             long position = consumer.position(second, end);
             committed = consumer.commits(second) ? position : committed;
             if (consumer != Behaviour.SLEEPS) {
-                watch.onFetch(
-                        ORDERS.asKafkas(), new InetSocketAddress("127.0.0.1", 1), "app", position, position < end);
+                watch.onFetch(ORDERS.asKafkas(), CONNECTION, "app", position, position < end);
             }
             if (second % 15 == phase) {
                 var unused = findings(committed, end);
