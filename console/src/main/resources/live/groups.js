@@ -49,7 +49,8 @@ class Group {
   update(group) {
     const members = group.members < 0 ? '' : ` · ${count(group.members, 'member')}`;
     say(this.#state, `${group.type} · ${group.state}${members} · coordinator ${number(group.coordinator)}`);
-    say(this.#lag, `${group.partitions.some((each) => each.lag === null) ? 'at least ' : ''}${number(group.lag)} behind`);
+    const lag = `${group.partitions.some((each) => each.lag === null) ? 'at least ' : ''}${number(group.lag)} behind`;
+    say(this.#lag, group.partitions.length === 0 ? 'no offsets known' : lag);
     say(this.#position, group.type.toLowerCase() === 'share' ? 'Start offset' : 'Committed');
     rows(this.#members, 'Members', ['Member', 'Host', 'Partitions'],
       group.assigned.slice(0, MOST_PARTITIONS).map((each) => [each.member.clientId, each.member.host, assignment(each.partitions)]),

@@ -33,7 +33,8 @@ export class PartitionDialog {
     byId('partition-close').addEventListener('click', () => this.#dialog.close());
     this.#dialog.addEventListener('click', (event) => event.target === this.#dialog && this.#dialog.close());
     this.#dialog.addEventListener('close', () => this.#closed());
-    this.#body.append(this.#trouble, this.#facts, h('h3', {}, 'Replicas'), this.#replicas, this.#tiered, this.#records.element, h('h3', {}, 'Waiting produces'), this.#waiting,
+    this.#body.append(this.#trouble, this.#facts, h('h3', {}, 'Replicas'), this.#replicas, this.#tiered, this.#records.element,
+      h('h3', {}, 'Waiting produces'), this.#waiting,
       h('h3', {}, 'Who was out of the ISR'), this.#changes, h('h3', {}, 'Events'), this.#events);
   }
 

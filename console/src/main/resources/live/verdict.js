@@ -49,6 +49,7 @@ export class Verdict {
     const level = lines.some((line) => line.trouble) ? 'trouble' : lines.length > 0 ? 'notes' : 'well';
     mark(this.#root, 'data-level', level);
     say(byId('verdict-summary'), report.summary);
+    say(byId('verdict-details'), lines.length > 2 ? `All ${lines.length} findings` : 'Details');
     showLines(this.#list, lines);
   }
 

@@ -6,6 +6,7 @@ import io.highwater.broker.inspection.GroupFacts;
 import io.highwater.broker.inspection.InspectionResponse;
 import io.highwater.broker.inspection.InspectionResponse.ReplicaAnswer;
 import io.highwater.broker.inspection.LeaderState;
+import io.highwater.broker.inspection.NodeFacts;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.observe.journal.IsrHistory;
 import io.highwater.broker.observe.journal.Journal;
@@ -30,13 +31,23 @@ class WhyDisksTest {
 
     @Test
     void aLeaderWhoseReplicaIsOfflineIsTrouble() throws Exception {
-        WhyReport report = whyWith(new ReplicaAnswer(null, "KAFKA_STORAGE_ERROR"));
+        ReplicaAnswer failed = new ReplicaAnswer(null, "KAFKA_STORAGE_ERROR");
+        WhyReport report = whyWith(failed);
 
+        assertThat(inquiry(failed)
+                        .cluster()
+                        .toCompletableFuture()
+                        .get(30, TimeUnit.SECONDS)
+                        .summary())
+                .endsWith("It is in trouble.");
         assertThat(report.summary()).doesNotContain("nothing keeps it");
-        assertThat(report.findings()).singleElement().satisfies(finding -> {
-            assertThat(finding.cause()).isEqualTo("PARTITION_OFFLINE");
-            assertThat(finding.text()).contains("orders-0 cannot be read or written", "broker 3");
-        });
+        assertThat(report.findings())
+                .filteredOn(WhyReport.Finding::trouble)
+                .singleElement()
+                .satisfies(finding -> {
+                    assertThat(finding.cause()).isEqualTo("PARTITION_OFFLINE");
+                    assertThat(finding.text()).contains("orders-0 cannot be read or written", "broker 3");
+                });
     }
 
     @Test
@@ -55,18 +66,31 @@ class WhyDisksTest {
     }
 
     private WhyReport whyWith(ReplicaAnswer replica) throws Exception {
+        return Objects.requireNonNull(inquiry(replica)
+                .topic("orders", () -> false)
+                .toCompletableFuture()
+                .get(30, TimeUnit.SECONDS));
+    }
+
+    private Inquiry inquiry(ReplicaAnswer replica) {
         CompletableFuture<@Nullable InspectionResponse> answer = new CompletableFuture<>();
         answer.complete(
                 new InspectionResponse(List.of(replica), List.of(), null, List.of(), List.of(), List.of(), List.of())
-                        .with(new GroupFacts(true, false, List.of(), List.of(), List.of(), List.of())));
-        Inquiry why = new Inquiry(
+                        .with(new GroupFacts(true, false, List.of(), List.of(), List.of(), List.of()))
+                        .withNode(new NodeFacts(
+                                List.of(),
+                                replica.state() == null ? 1 : 0,
+                                List.of(),
+                                List.of(),
+                                List.of(),
+                                false,
+                                List.of())));
+        return new Inquiry(
                 new BrokerStatus(1, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5)),
                 (broker, request) -> answer,
                 () -> image,
                 () -> CompletableFuture.completedFuture(new QuorumState(1, List.of())),
                 () -> 5,
                 Runnable::run);
-        return Objects.requireNonNull(
-                why.topic("orders", () -> false).toCompletableFuture().get(30, TimeUnit.SECONDS));
     }
 }

@@ -291,7 +291,7 @@ final class BrokerAssembly {
                 node.network()::follow,
                 telemetry);
         steps.done("following the metadata", feed::stop);
-        status.serves(partitions, groups, transactions, shares.partitions(), limits.limit());
+        status.serves(partitions, groups, transactions, shares.partitions(), limits.limit(), disk);
         status.showRecords(peers, disk, steps);
     }
 

@@ -184,7 +184,8 @@ final class StatusAssembly {
             GroupCoordination groups,
             TransactionCoordination transactions,
             SharePartitions shares,
-            StateLimit limit) {
+            StateLimit limit,
+            DiskWorkers workers) {
         CommitMarks marks = new CommitMarks(Clock.SYSTEM::monotonicMs);
         ReaderWatch readers = node.metrics().traffic().readers();
         status.serves(
@@ -194,7 +195,7 @@ final class StatusAssembly {
                 node.metrics().traffic().missedReads(),
                 new UnfinishedRecords(shares::views, Clock.SYSTEM::monotonicMs),
                 marks,
-                new NodeFactSource(partitions, readers, limit));
+                new NodeFactSource(partitions, readers, limit, task -> workers.run(task::run)));
         var unused = thread.every(LintWatch.PERIOD_MS, lint::look);
         node.metrics().add(new RebalanceSeries(groups));
         SetbackWatch setbacks = new SetbackWatch(why, groups, marks);

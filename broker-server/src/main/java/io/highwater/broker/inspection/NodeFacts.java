@@ -19,7 +19,7 @@ public record NodeFacts(
         List<TopicUsage> topics,
         boolean more,
         List<PartitionReaders> readers) {
-    /** A log directory. The sizes are those of its disk, and -1 if they cannot be read. */
+    /** A log directory. The sizes are those of its disk, from the question before, and -1 if they are not known. */
     public record Directory(String path, boolean online, long freeBytes, long totalBytes) {}
 
     /**

@@ -420,6 +420,12 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
                 failure -> OffsetFetchResponse.groupError(request, Errors.forException(failure), caller.apiVersion()));
     }
 
+    /** The offsets as of the high watermark. Unlike {@link #fetchOffsets}, it waits for no write. Fails with its error. */
+    public CompletableFuture<OffsetFetchResponseGroup> readOffsets(
+            GroupRequestContext caller, OffsetFetchRequestGroup request) {
+        return ask(service -> service.fetchOffsets(caller.asContext(), request, false));
+    }
+
     /** Whether an open transaction is about to change one of these offsets, which were required to be stable. */
     public static boolean hasUnstable(OffsetFetchResponseGroup group) {
         return group.topics().stream()

@@ -1,8 +1,8 @@
 package io.highwater.coordination.history;
 
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 
 /** How sentences about groups write durations, lists and the text of clients. */
 public final class Phrases {
@@ -25,7 +25,7 @@ public final class Phrases {
             char each = text.charAt(i);
             switch (Character.getType(each)) {
                 case Character.CONTROL, Character.FORMAT, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR ->
-                    safe.append(String.format(Locale.ROOT, "\\u%04x", (int) each));
+                    safe.append("\\u").append(HexFormat.of().toHexDigits(each));
                 default -> safe.append(each);
             }
         }

@@ -20,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -102,6 +103,10 @@ class StagedCausesIT {
         scripts.put("partitions-added-streams", stage -> partitionsAreAdded(stage, () -> streamsJoins(stage)));
         scripts.put("falling-behind", stage -> aMemberIsSlow(stage, 3));
         scripts.put("catching-up", stage -> aMemberIsSlow(stage, 0));
+        scripts.put("long-fetches", StagedCausesIT::aMemberWaitsForManyBytes);
+        scripts.put("commit-ahead", StagedCausesIT::aCommitIsAheadOfTheLog);
+        scripts.put("no-partitions", StagedCausesIT::aPatternMatchesNothing);
+        scripts.put("never-committed", StagedCausesIT::aGroupHasNeverCommitted);
         scripts.put("no-commits", StagedCausesIT::aMemberReadsWithoutCommits);
         for (String protocol : List.of("classic", "consumer")) {
             scripts.put("poison-" + protocol, stage -> aMemberRepeatsARecord(stage, protocol));
@@ -331,6 +336,60 @@ class StagedCausesIT {
         stage.java("classic", "rare", NO_AUTO_COMMIT).awaitPartitions(2);
 
         stage.awaitCause("COMMIT_STALLED", "stood at offset 0 .* member \"rare\"" + HERE + ".* fetched on to offset 5");
+    }
+
+    private static void aMemberWaitsForManyBytes(Stage stage) throws Exception {
+        stage.createTopic();
+        stage.write(stage.producer(Map.of()), "1", "2", "3", "4", "5");
+        stage.java(
+                        "classic",
+                        "patient",
+                        Map.of(
+                                "fetch.min.bytes",
+                                "1000000",
+                                "fetch.max.wait.ms",
+                                "200000",
+                                "request.timeout.ms",
+                                "300000"))
+                .awaitPartitions(2);
+
+        stage.awaitCause("COMMIT_STALLED", "member \"patient\"" + HERE + ", which waits for fetch.min.bytes");
+    }
+
+    private static void aCommitIsAheadOfTheLog(Stage stage) throws Exception {
+        stage.createTopic();
+        stage.cluster.awaitSameMetadata();
+        get(Clients.admin(stage.cluster)
+                .alterConsumerGroupOffsets(
+                        stage.name, Map.of(new TopicPartition(stage.name, 0), new OffsetAndMetadata(500)))
+                .all());
+
+        stage.awaitCause("COMMIT_AHEAD", "committed offset 500 in " + stage.name + "-0, but the log ends at offset 0");
+    }
+
+    private static void aPatternMatchesNothing(Stage stage) {
+        KafkaConsumer<String, String> consumer =
+                Clients.consumer(stage.cluster.bootstrapServers(), Map.of("group.id", stage.name));
+        stage.atEnd(consumer::close);
+        consumer.subscribe(Pattern.compile("typo.*"));
+
+        Stage.eventually().pollInSameThread().untilAsserted(() -> {
+            consumer.poll(Duration.ofMillis(200));
+            assertThat(stage.why("group").out())
+                    .contains("No member is assigned any partition")
+                    .doesNotContain("Nothing in the cluster");
+        });
+    }
+
+    private static void aGroupHasNeverCommitted(Stage stage) throws Exception {
+        stage.createTopic();
+        stage.write(stage.producer(Map.of()), "1", "2", "3", "4", "5");
+        stage.write(inTransaction(stage), "within");
+        stage.java("classic", "silent", NO_AUTO_COMMIT).awaitPartitions(2);
+
+        stage.awaitCause("NO_COMMITS", "not known how far the group has read");
+        stage.awaitCause("OPEN_TRANSACTION", "A transaction is open in " + stage.name + "-0");
+        assertThat(stage.why("group").out()).doesNotContain("Nothing in the cluster");
     }
 
     private static void kcatFlaps(Stage stage) {

@@ -3,12 +3,17 @@ package io.highwater.itests.why;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.cli.CommandRun;
+import io.highwater.itests.Clients;
 import io.highwater.itests.Ports;
 import io.highwater.testkit.HighwaterCluster;
 import io.highwater.testkit.HighwaterTestCluster;
+import io.highwater.testkit.TestBroker;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,6 +79,34 @@ class TroubledClusterIT {
 
             cluster.startAll();
             awaitCluster(stage, "No trouble was found");
+        }
+    }
+
+    @Test
+    @HighwaterCluster(
+            brokers = 3,
+            config = {"highwater.http.port=0", "offsets.topic.num.partitions=1"})
+    void aCommitThatWaitsForReplicasDoesNotHideTheEarlierOnes(HighwaterTestCluster cluster) {
+        try (Stage stage = new Stage(cluster, directory, "manual");
+                KafkaConsumer<String, String> consumer =
+                        Clients.consumer(cluster.bootstrapServers(), Map.of("group.id", "manual"))) {
+            stage.createTopic();
+            TopicPartition first = new TopicPartition("manual", 0);
+            consumer.assign(List.of(first));
+            consumer.commitSync(Map.of(first, new OffsetAndMetadata(0)));
+            TestBroker coordinator = cluster.leaderOf("__consumer_offsets", 0);
+            coordinator.requests("FETCH").fromBroker(coordinator.id() % 3 + 1).hold();
+
+            Stage.eventually().pollInSameThread().untilAsserted(() -> {
+                consumer.commitAsync(Map.of(first, new OffsetAndMetadata(0)), (offsets, failure) -> {});
+                assertThat(stage.why("group").out())
+                        .contains(
+                                "is empty, and has no lag",
+                                "are stored in __consumer_offsets-0",
+                                "writes with acks=all wait")
+                        .doesNotContain("? ");
+            });
+            cluster.endFaults();
         }
     }
 

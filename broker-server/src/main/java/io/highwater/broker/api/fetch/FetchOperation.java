@@ -4,6 +4,7 @@ import io.highwater.broker.api.AbortSearches;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.disk.FatalErrors;
 import io.highwater.broker.observe.journal.MissedRead;
+import io.highwater.broker.observe.journal.ReaderWatch;
 import io.highwater.broker.partition.DelayedFetch;
 import io.highwater.broker.partition.FetchOutcome;
 import io.highwater.broker.partition.FetchSpec;
@@ -326,6 +327,11 @@ final class FetchOperation {
 
     private void park(int minBytes) {
         services.waits().fetch().parked();
+        if (body.maxWaitMs() > ReaderWatch.LONG_FETCH_MS && minBytes > 1 && FetchRequest.isConsumer(replicaId)) {
+            services.traffic()
+                    .readers()
+                    .onLongFetch(Objects.requireNonNullElse(request.clientId(), ""), body.maxWaitMs());
+        }
         DelayedFetch delayed = new DelayedFetch(outcomes.length, minBytes, services.deadlines(), expired -> {
             services.waits().fetch().answered();
             waiting.remove(lookups.length);

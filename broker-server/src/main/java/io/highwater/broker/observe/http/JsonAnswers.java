@@ -44,7 +44,7 @@ public final class JsonAnswers {
      */
     public void answer(HttpServerRequest request, Supplier<? extends @Nullable CompletionStage<?>> question) {
         Turn turn = new Turn(request, question);
-        if (!queue.add(turn)) {
+        if (!queue.add(turn, request.remoteAddress().hostAddress())) {
             Answers.error(request, UNAVAILABLE, AnswerQueue.FULL);
             return;
         }

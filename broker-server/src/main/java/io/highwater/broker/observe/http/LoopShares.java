@@ -8,8 +8,6 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.ReferenceCountUtil;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +15,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Limits each address to a share of the event loop that serves HTTP, which also accepts Kafka's clients and serves a
- * controller. What counts is the processor time for what an address has sent: handshakes, parsing, and answers that are
+ * controller. What counts is the loop's time for what an address has sent: connections, handshakes, parsing, and answers that are
  * ready at once. An address that has used up its share loses connections until it has time again. Only that loop.
  */
 final class LoopShares extends ChannelInboundHandlerAdapter {
@@ -27,14 +25,16 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
     /** After that, it gets one part in so many of the loop. */
     static final int PARTS = 4;
 
-    /** One read counts as no more, because the first of a kind loads classes. */
+    /** One read counts as no more, because the first of a kind loads classes, and any may meet a pause. */
     static final long MAX_READ_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** For the setup and the end of a connection, which happen outside of its reads. */
+    private static final long CONNECTION_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
     private static final int MAX_ADDRESSES = 10_000;
     private static final String REASON = "its address has used more than a quarter of the thread that serves HTTP";
 
     private final LongSupplier monotonicNanos;
-    private final LongSupplier cpuNanos;
     private final RefusedClientLog closings;
     private boolean isInstalled;
 
@@ -45,18 +45,12 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
             .build();
 
     LoopShares(RefusedClientLog closings) {
-        this(closings, System::nanoTime, LoopShares::threadCpuNanos);
+        this(closings, System::nanoTime);
     }
 
-    LoopShares(RefusedClientLog closings, LongSupplier monotonicNanos, LongSupplier cpuNanos) {
+    LoopShares(RefusedClientLog closings, LongSupplier monotonicNanos) {
         this.closings = closings;
         this.monotonicNanos = monotonicNanos;
-        this.cpuNanos = cpuNanos;
-    }
-
-    private static long threadCpuNanos() {
-        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-        return threads.isCurrentThreadCpuTimeSupported() ? threads.getCurrentThreadCpuTime() : 0;
     }
 
     /** Vert.x shows the accepting socket only as the parent of a connection, so the limit begins with the first one. */
@@ -82,6 +76,7 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
 
     private void meter(Channel connection) {
         if (connection.remoteAddress() instanceof InetSocketAddress from) {
+            charge(from.getAddress(), CONNECTION_NANOS);
             connection.pipeline().addFirst(new Meter(from.getAddress()));
         }
     }
@@ -117,9 +112,9 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
                 ChannelFuture unused = context.close();
                 return;
             }
-            long startNanos = cpuNanos.getAsLong();
+            long startNanos = monotonicNanos.getAsLong();
             context.fireChannelRead(bytes);
-            charge(address, cpuNanos.getAsLong() - startNanos);
+            charge(address, monotonicNanos.getAsLong() - startNanos);
         }
     }
 }

@@ -7,8 +7,8 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,7 +73,7 @@ public record RecordsReport(List<Shown> records, @Nullable String error) {
         CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
         // A character that the cut has split is left out.
         while (decoder.decode(bytes, text, !isCut).isError()) {
-            text.put(String.format(Locale.ROOT, "\\x%02x", bytes.get()));
+            text.put("\\x").put(HexFormat.of().toHexDigits(bytes.get()));
         }
         return new Text(Phrases.printable(text.flip().toString()), part.sizeBytes(), isCut);
     }

@@ -6,8 +6,10 @@ import java.util.List;
  * The consumers that have fetched a partition from one broker in the last {@code watchedMs}.
  *
  * @param complete false if there were too many to list
+ * @param waiting the ids of clients that may be in a long fetch of any partition, because they ask for many bytes
  */
-public record PartitionReaders(String topic, int partition, long watchedMs, boolean complete, List<Reader> readers) {
+public record PartitionReaders(
+        String topic, int partition, long watchedMs, boolean complete, List<Reader> readers, List<String> waiting) {
     /**
      * One connection.
      *

@@ -2,7 +2,9 @@ package io.highwater.broker.observe.journal;
 
 import io.highwater.coordination.history.Phrases;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,14 +16,27 @@ import org.apache.kafka.common.TopicPartition;
  * {@link #isActive}.
  */
 public final class ReaderWatch {
-    /** A partition is watched for so long after a question, and a silent reader or an old repeat is kept as long. */
+    /** A partition is watched for so long after a question, and a silent reader is kept as long. */
     static final long KEEP_MS = 60_000;
 
     static final int MAX_PARTITIONS = 2_000;
     static final int MAX_READERS = 8;
 
+    /** A consumer that waits for longer in a fetch could be taken for one that has stopped. */
+    public static final int LONG_FETCH_MS = 5_000;
+
+    private static final int MAX_WAITING_CLIENTS = 16;
+
+    /** A reader repeats until it has paused for so long, and for twice as long as between its last repeats. */
+    private static final long REPEAT_HOLDS_MS = 10_000;
+
     private final LongSupplier monotonicMs;
     private final Map<TopicPartition, Watched> watched = new ConcurrentHashMap<>();
+
+    /** When the long fetches of each client id end. Guarded by this, as is the end of those that did not fit. */
+    private final Map<String, Long> waitsUntilMs = new HashMap<>();
+
+    private long othersWaitUntilMs = Long.MIN_VALUE;
 
     /** Watches nothing yet. */
     public ReaderWatch(LongSupplier monotonicMs) {
@@ -42,18 +57,32 @@ public final class ReaderWatch {
         }
     }
 
+    /** A consumer's fetch waits for more bytes than there are, and may do so for over {@link #LONG_FETCH_MS}. */
+    public synchronized void onLongFetch(String clientId, int maxWaitMs) {
+        long untilMs = monotonicMs.getAsLong() + maxWaitMs;
+        String id = Phrases.cut(clientId);
+        if (waitsUntilMs.size() < MAX_WAITING_CLIENTS || waitsUntilMs.containsKey(id)) {
+            waitsUntilMs.merge(id, untilMs, Math::max);
+        } else {
+            othersWaitUntilMs = Math.max(othersWaitUntilMs, untilMs);
+        }
+    }
+
     /** What was seen so far, and watches on. Empty if too many partitions are watched. */
     public synchronized Optional<PartitionReaders> ask(TopicPartition partition) {
         long nowMs = monotonicMs.getAsLong();
         if (watched.size() < MAX_PARTITIONS) {
             watched.computeIfAbsent(partition, absent -> new Watched(nowMs));
         }
-        return Optional.ofNullable(watched.get(partition)).map(found -> found.report(partition, nowMs));
+        return Optional.ofNullable(watched.get(partition))
+                .map(found ->
+                        found.report(partition, nowMs, nowMs > othersWaitUntilMs, List.copyOf(waitsUntilMs.keySet())));
     }
 
     /** Called regularly: ends the watch of partitions that nobody asks about. */
-    public void expire() {
+    public synchronized void expire() {
         long nowMs = monotonicMs.getAsLong();
+        waitsUntilMs.values().removeIf(untilMs -> untilMs < nowMs);
         watched.values().removeIf(each -> nowMs - each.askedAtMs > KEEP_MS);
     }
 
@@ -82,17 +111,19 @@ public final class ReaderWatch {
             reader.onFetch(offset, hasRecords, nowMs);
         }
 
-        synchronized PartitionReaders report(TopicPartition partition, long nowMs) {
+        synchronized PartitionReaders report(
+                TopicPartition partition, long nowMs, boolean knowsAllWaits, List<String> waiting) {
             askedAtMs = nowMs;
             readers.values().removeIf(reader -> nowMs - reader.fetchedAtMs > KEEP_MS);
             return new PartitionReaders(
                     partition.topic(),
                     partition.partition(),
                     Math.min(KEEP_MS, nowMs - sinceMs),
-                    nowMs > incompleteUntilMs,
+                    knowsAllWaits && nowMs > incompleteUntilMs,
                     readers.entrySet().stream()
                             .map(each -> each.getValue().report(each.getKey(), nowMs))
-                            .toList());
+                            .toList(),
+                    waiting);
         }
     }
 
@@ -103,6 +134,7 @@ public final class ReaderWatch {
         private boolean hadRecords;
         private long repeatedOffset = -1;
         private long repeatedAtMs;
+        private long repeatsEveryMs;
         private int repeats;
 
         Connection(String clientId) {
@@ -112,6 +144,7 @@ public final class ReaderWatch {
         void onFetch(long from, boolean hasRecords, long nowMs) {
             if (from < offset || (from == offset && hadRecords)) {
                 repeats = from == repeatedOffset ? Math.min(repeats, Integer.MAX_VALUE - 1) + 1 : 1;
+                repeatsEveryMs = repeats > 1 ? nowMs - repeatedAtMs : 0;
                 repeatedOffset = from;
                 repeatedAtMs = nowMs;
             }
@@ -121,7 +154,7 @@ public final class ReaderWatch {
         }
 
         PartitionReaders.Reader report(InetSocketAddress from, long nowMs) {
-            boolean isRepeating = repeats > 0 && nowMs - repeatedAtMs <= KEEP_MS;
+            boolean isRepeating = repeats > 0 && nowMs - repeatedAtMs <= Math.max(REPEAT_HOLDS_MS, 2 * repeatsEveryMs);
             return new PartitionReaders.Reader(
                     clientId,
                     from.getAddress().getHostAddress(),

@@ -71,12 +71,7 @@ public final class CoordinatedGroups {
 
     /** All of them; those that cannot be asked are missing. Never fails. */
     CompletionStage<List<CoordinatedGroup>> all() {
-        if (!groups.isInUse()) {
-            return CompletableFuture.completedFuture(List.of());
-        }
-        return groups.listGroups(caller(ApiKeys.LIST_GROUPS, LIST_VERSION), new ListGroupsRequestData())
-                .thenCompose(listed -> describe(listed.groups(), ConcurrentHashMap.newKeySet()))
-                .exceptionally(failure -> List.of());
+        return matching(id -> true).thenApply(Listing::groups).exceptionally(failure -> List.of());
     }
 
     /**
@@ -208,7 +203,7 @@ public final class CoordinatedGroups {
                     } else if (stable.errorCode() == Errors.NONE.code()) {
                         return CompletableFuture.completedFuture(stable);
                     }
-                    return groups.fetchOffsets(caller, all, false);
+                    return groups.readOffsets(caller, all);
                 })
                 .exceptionally(failure -> new OffsetFetchResponseGroup().setGroupId(group.groupId()));
     }

@@ -84,7 +84,8 @@ final class GroupFactSource {
     private GroupDetails details(CoordinatedGroup group, boolean hasPendingOffsets) {
         GroupProgress now = history.progress(group.id());
         if (now == null) {
-            return new GroupDetails(group, List.of(), List.of(), null, List.of(), null, hasPendingOffsets);
+            return new GroupDetails(
+                    group, List.of(), List.of(), null, List.of(), null, hasPendingOffsets, marks.of(group.id()));
         }
         GroupEvent rebalance = now.rebalance();
         return new GroupDetails(

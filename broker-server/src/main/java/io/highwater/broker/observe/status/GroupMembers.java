@@ -7,7 +7,9 @@ import io.highwater.broker.inspection.GroupMember;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.history.Phrases;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
@@ -100,17 +103,28 @@ final class GroupMembers {
                         isOfConsumers ? decoded(each.memberAssignment()) : Stream.of()));
     }
 
-    /** The leader of the group has written these bytes, so they may be anything. */
-    private static Stream<PartitionName> decoded(byte[] assignment) {
+    /**
+     * The leader of the group has written these bytes, so they may be anything. Kafka's reader would put all topics into
+     * a hash table, which takes seconds for some.
+     */
+    static Stream<PartitionName> decoded(byte[] assignment) {
+        List<PartitionName> names = new ArrayList<>();
         try {
-            return ConsumerProtocol.deserializeConsumerProtocolAssignment(ByteBuffer.wrap(assignment))
-                    .assignedPartitions()
-                    .stream()
-                    .filter(topic -> topic.topic().length() <= MAX_TOPIC_CHARS)
-                    .flatMap(topic -> names(topic.topic(), topic.partitions()));
-        } catch (RuntimeException e) {
-            return Stream.of();
+            ByteBuffer bytes = ByteBuffer.wrap(assignment).position(Short.BYTES); // after the version
+            for (int topics = bytes.getInt(); topics > 0 && names.size() < CoordinatedGroups.MOST_OFFSETS; topics--) {
+                int nameBytes = Short.toUnsignedInt(bytes.getShort());
+                int nameAt = bytes.position();
+                int count = Math.min(bytes.position(nameAt + nameBytes).getInt(), CoordinatedGroups.MOST_OFFSETS);
+                if (count > 0) {
+                    String topic = new String(
+                            assignment, nameAt, Math.min(nameBytes, MAX_TOPIC_CHARS), StandardCharsets.UTF_8);
+                    IntStream.range(0, count).forEach(each -> names.add(new PartitionName(topic, bytes.getInt())));
+                }
+            }
+        } catch (BufferUnderflowException | IllegalArgumentException endsEarly) {
+            // What was read so far counts, so that it uses up the room of the answer.
         }
+        return names.stream();
     }
 
     private static Members consumer(ConsumerGroupDescribeResponseData.DescribedGroup group) {

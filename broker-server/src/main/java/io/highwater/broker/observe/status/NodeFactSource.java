@@ -1,5 +1,7 @@
 package io.highwater.broker.observe.status;
 
+import com.github.benmanes.caffeine.cache.AsyncLoadingCache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.highwater.broker.inspection.InspectionRequest;
 import io.highwater.broker.inspection.InspectionResponse.ReplicaAnswer;
 import io.highwater.broker.inspection.LeaderState;
@@ -15,13 +17,15 @@ import io.highwater.broker.observe.journal.ReaderWatch;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.DirectoryView;
 import io.highwater.broker.replicas.Partitions;
-import io.highwater.replication.DiskHealth;
 import io.highwater.storage.dir.DiskSpace;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,13 +39,22 @@ public final class NodeFactSource {
     public static final long SILENT_FOLLOWER_MS = 5_000;
 
     private static final int MAX_TOPICS = 2_000;
+    private static final Duration SPACE_HOLDS = Duration.ofSeconds(2);
+    private static final DiskSpace UNKNOWN = new DiskSpace(-1, -1);
 
     private final Partitions partitions;
     private final ReaderWatch readers;
     private final StateLimit limit;
 
+    /** A worker reads each disk's space, one read at a time, because that can hang. */
+    private final AsyncLoadingCache<Path, DiskSpace> spaces;
+
     /** Reads nothing yet. */
-    public NodeFactSource(Partitions partitions, ReaderWatch readers, StateLimit limit) {
+    public NodeFactSource(Partitions partitions, ReaderWatch readers, StateLimit limit, Executor diskWorkers) {
+        this.spaces = Caffeine.newBuilder()
+                .executor(diskWorkers)
+                .refreshAfterWrite(SPACE_HOLDS)
+                .buildAsync(NodeFactSource::spaceOf);
         this.partitions = partitions;
         this.readers = readers;
         this.limit = limit;
@@ -92,14 +105,16 @@ public final class NodeFactSource {
     }
 
     private NodeFacts.Directory directory(DirectoryView directory) {
-        String path = directory.path().toString();
-        boolean hangs = partitions.disks().stream()
-                .anyMatch(disk -> disk.path().equals(directory.path()) && disk.state() == DiskHealth.State.HANGS);
+        DiskSpace space = directory.online() ? spaces.get(directory.path()).getNow(UNKNOWN) : UNKNOWN;
+        return new NodeFacts.Directory(
+                directory.path().toString(), directory.online(), space.usableBytes(), space.totalBytes());
+    }
+
+    private static DiskSpace spaceOf(Path directory) {
         try {
-            DiskSpace space = hangs || !directory.online() ? new DiskSpace(-1, -1) : DiskSpace.of(directory.path());
-            return new NodeFacts.Directory(path, directory.online(), space.usableBytes(), space.totalBytes());
+            return DiskSpace.of(directory);
         } catch (IOException e) {
-            return new NodeFacts.Directory(path, directory.online(), -1, -1);
+            return UNKNOWN;
         }
     }
 

@@ -31,7 +31,7 @@ final class ClusterDiagnosis {
         List<Finding> findings = new ArrayList<>(NodeFindings.of(evidence, partitions));
         findings.addAll(rest);
         String size = count(evidence.image().brokers().size(), "broker") + ", " + count(partitions.size(), "partition")
-                + " and " + (evidence.gaps().isEmpty() ? "" : "at least ") + count(groups.size(), "group");
+                + " and " + count(groups.size(), evidence.gaps().isEmpty() ? "group" : "known group");
         String more = ofGroups.size() > MAX_GROUPS
                 ? " Of " + ofGroups.size() + " groups in trouble, " + MAX_GROUPS + " are listed."
                 : "";

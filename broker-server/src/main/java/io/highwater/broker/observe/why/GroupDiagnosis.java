@@ -47,7 +47,9 @@ final class GroupDiagnosis {
         this.details = found.details();
         this.group = details.group();
         this.setbacks = Setbacks.of(evidence, details);
-        this.progress = ProgressFindings.of(evidence, details);
+        // An older release notes no progress, and has a gap instead.
+        this.progress =
+                evidence.nodes().facts().containsKey(coordinator) ? ProgressFindings.of(evidence, details) : List.of();
         List<GroupEventReport> events = new ArrayList<>(evidence.events(group.id()));
         setbacks.stream().filter(each -> each.sentence() == null).forEach(each -> events.add(each.event()));
         this.recent = RecentEvents.of(events, evidence.wallMs());
@@ -138,10 +140,10 @@ final class GroupDiagnosis {
         return present().stream()
                 .filter(Finding::trouble)
                 .findFirst()
-                .or(() -> progress.stream().findFirst())
                 .or(() -> recent.findings(Set.of()).stream()
                         .filter(each -> each.cause().equals(GroupCause.RECORDS_DELETED.name()))
                         .findFirst())
+                .or(() -> progress.stream().findFirst())
                 .map(each -> new Finding(each.cause(), each.trouble(), each.member(), state + " " + brief(each)))
                 .orElseGet(() -> new Finding("READER", false, null, state));
     }
@@ -161,7 +163,7 @@ final class GroupDiagnosis {
             return state
                     + (group.type().equalsIgnoreCase("share")
                             ? ", and its lag is not known"
-                            : ", and has committed no offset");
+                            : ", and no committed offset is known");
         }
         boolean isKnown = group.committed().stream().allMatch(each -> leader(each) != null);
         long lag = lag();
@@ -180,6 +182,7 @@ final class GroupDiagnosis {
             findings.add(flapping);
         }
         addSetbacks(findings);
+        addCommitsAhead(findings);
         findings.addAll(progress);
         addMembership(findings);
         return findings;
@@ -213,6 +216,23 @@ final class GroupDiagnosis {
                         + (all.size() == 1 ? "" : " The same holds in " + count(all.size() - 1, "more place") + "."))));
     }
 
+    /** The leaders were asked after the coordinator, so a commit of records that exist is never ahead. */
+    private void addCommitsAhead(List<Finding> findings) {
+        for (Committed each : group.committed()) {
+            ReplicaState leader = leader(each);
+            if (leader != null && each.offset() > leader.logEndOffset()) {
+                findings.add(new Finding(
+                        "COMMIT_AHEAD",
+                        true,
+                        null,
+                        "It has committed offset " + each.offset() + " in " + each.topic() + "-" + each.partition()
+                                + ", but the log ends at offset " + leader.logEndOffset()
+                                + ". A member that begins there follows its auto.offset.reset, or fails."));
+                return;
+            }
+        }
+    }
+
     private void addMembership(List<Finding> findings) {
         List<String> missing = details.topics().stream()
                 .filter(topic -> evidence.image().topic(topic) == null)
@@ -231,11 +251,15 @@ final class GroupDiagnosis {
                     "It subscribes " + Phrases.list(missing) + ", which " + (missing.size() == 1 ? "does" : "do")
                             + " not exist."));
         } else if (group.members() == 0) {
-            findings.add(new Finding(
-                    "NO_MEMBERS",
-                    lag() > 0,
-                    null,
-                    "It has no members, so nothing reads for it, unless a client assigns itself partitions."));
+            boolean moves = ProgressFindings.moves(evidence, details);
+            findings.add(
+                    new Finding(
+                            "NO_MEMBERS",
+                            !moves && lag() > 0,
+                            null,
+                            moves
+                                    ? "It has no members, but its commits have moved in the last minute. A client may assign itself partitions."
+                                    : "It has no members, so nothing reads for it, unless a client assigns itself partitions."));
         } else if (partitions > 0 && group.members() > partitions && hasExclusivePartitions()) {
             findings.add(new Finding(
                     "IDLE_MEMBERS",

@@ -18,6 +18,7 @@ import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.Hosts;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.QuorumState;
+import io.highwater.controlplane.TopicView;
 import io.highwater.coordination.history.Phrases;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -158,8 +159,10 @@ final class InquiryRun {
         }
         if (scope == Scope.CLUSTER && node != null && node.more()) {
             gap(broker, "has more partitions to report than fit into one answer");
-        } else if (scope == Scope.CLUSTER && node == null && image.broker(broker) != null) {
-            gap(broker, "runs an older release of Highwater, which does not list its partitions in trouble");
+        } else if (scope != Scope.OWN_GROUPS && node == null && image.broker(broker) != null) {
+            gap(
+                    broker,
+                    "runs an older release of Highwater, which does not report its disks, its limits and the progress of its groups");
         }
     }
 
@@ -200,9 +203,26 @@ final class InquiryRun {
         } else {
             groups().forEach(group -> names.addAll(Evidence.partitions(image, group)));
         }
+        if (scope == Scope.CLUSTER) {
+            names.addAll(ledByBrokersWithOfflineReplicas());
+        }
         PartitionView state = scope == Scope.GROUP && name != null ? Evidence.statePartition(image, name) : null;
         if (state != null) {
             names.add(Evidence.name(state));
+        }
+        return names;
+    }
+
+    /** A broker does not list a replica that has failed among its partitions in trouble. */
+    private List<PartitionName> ledByBrokersWithOfflineReplicas() {
+        List<PartitionName> names = new ArrayList<>();
+        for (TopicView topic : image.topics()) {
+            for (PartitionView partition : topic.partitions()) {
+                NodeFacts leader = nodes.get(partition.leader());
+                if (leader != null && leader.offlineReplicas() > 0) {
+                    names.add(Evidence.name(partition));
+                }
+            }
         }
         return names;
     }

@@ -10,6 +10,7 @@ import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.observe.journal.PartitionReaders;
 import io.highwater.broker.observe.status.CommitMarks;
 import io.highwater.broker.observe.why.WhyReport.Finding;
+import io.highwater.coordination.history.GroupCause;
 import io.highwater.coordination.history.Phrases;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -108,6 +110,11 @@ final class ProgressFindings {
                 : new ProgressFindings(evidence, details).all();
     }
 
+    /** Whether a commit has moved lately. */
+    static boolean moves(Evidence evidence, GroupDetails details) {
+        return new ProgressFindings(evidence, details).places.stream().anyMatch(Place::moves);
+    }
+
     /** The partitions whose consumers should be watched. */
     static Stream<PartitionName> suspects(GroupDetails details) {
         if (details.group().members() <= 0 || details.group().type().equalsIgnoreCase("share")) {
@@ -142,28 +149,46 @@ final class ProgressFindings {
         places.removeAll(new HashSet<>(orphans));
         List<Finding> findings = stalls();
         addRates(findings);
-        List<PartitionName> unread =
-                orphans.stream().filter(Place::isBehind).map(Place::name).toList();
-        if (!unread.isEmpty()) {
+        if (knowsOwners && owners.isEmpty()) {
             findings.add(new Finding(
+                    "NOT_ASSIGNED", false, null, "No member is assigned any partition, so none reads records for it."));
+        } else {
+            note(
+                    findings,
                     "NOT_ASSIGNED",
-                    false,
-                    null,
-                    "The group is behind in " + Sentences.names(unread) + ", which no member is assigned."));
+                    orphans,
+                    Place::isBehind,
+                    "The group is behind in %s, which no member is assigned.");
         }
-        List<PartitionName> unknown = places.stream()
-                .filter(place -> place.isBehind() && !place.moves() && !isStalledBehindRecords(place))
-                .map(Place::name)
-                .toList();
-        if (!unknown.isEmpty()) {
-            findings.add(new Finding(
-                    "PROGRESS_UNKNOWN",
-                    false,
-                    null,
-                    "It is too early to say whether its commits move in " + Sentences.names(unknown)
-                            + ". Ask again in half a minute."));
-        }
+        note(
+                findings,
+                "PROGRESS_UNKNOWN",
+                places,
+                place -> place.isBehind() && !place.moves() && !isStalledBehindRecords(place),
+                "It is too early to say whether its commits move in %s. Ask again in half a minute.");
+        note(
+                findings,
+                "NO_COMMITS",
+                places,
+                place -> place.offset < 0 && place.lag() > 0,
+                "No commit is known in %s, so it is not known how far the group has read there.");
+        note(
+                findings,
+                GroupCause.OPEN_TRANSACTION.name(),
+                places,
+                place -> place.offset < 0 && evidence.longTransaction(place.name) != null,
+                "A transaction is open in %s. If the group uses read_committed, it gets no later records there.");
         return findings;
+    }
+
+    /** @param sentence with %s for the partitions */
+    private static void note(
+            List<Finding> findings, String cause, List<Place> all, Predicate<Place> concerns, String sentence) {
+        List<PartitionName> names =
+                all.stream().filter(concerns).map(Place::name).toList();
+        if (!names.isEmpty()) {
+            findings.add(new Finding(cause, false, null, sentence.replace("%s", Sentences.names(names))));
+        }
     }
 
     private static boolean isStalledBehindRecords(Place place) {
@@ -223,6 +248,14 @@ final class ProgressFindings {
                                 + " " + standing);
             }
         }
+        if (watches.stream().anyMatch(watch -> watch.waiting().contains(owner.clientId()))) {
+            return new Finding(
+                    "COMMIT_STALLED",
+                    since.ageMs() >= RARE_COMMIT_MS,
+                    owner,
+                    standing + " The partition belongs to " + who
+                            + ", which waits for fetch.min.bytes in long fetches.");
+        }
         long silentMs = silentMs(place, watches, readers);
         if (silentMs >= SILENT_MS) {
             return new Finding(
@@ -236,10 +269,12 @@ final class ProgressFindings {
         if (!isStalledBehindRecords(place)) {
             return null;
         }
+        // What follows the last commit of a quiet log may be only markers and aborted records.
+        boolean hasGrown = place.leader.highWatermark() > since.highWatermark();
         boolean readsOn = !readers.isEmpty() && readers.stream().allMatch(reader -> reader.offset() > place.offset);
         return new Finding(
                 "COMMIT_STALLED",
-                !readsOn || since.ageMs() >= RARE_COMMIT_MS,
+                !readsOn || (hasGrown && since.ageMs() >= RARE_COMMIT_MS),
                 owner,
                 standing + " The partition belongs to " + who
                         + (readsOn

@@ -12,6 +12,7 @@ import io.highwater.coordination.history.GroupCause;
 import io.highwater.coordination.history.GroupEvent;
 import io.highwater.coordination.history.MemberName;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -67,16 +68,16 @@ public final class SetbackWatch {
     private void onEvidence(Evidence evidence) {
         news(evidence).forEach(groups.history().events()::add);
         List<CommitMarks.Seen> seen = new ArrayList<>();
-        for (Coordinated group : evidence.groups()) {
-            if (group.details().group().members() > 0) {
-                Evidence.offsets(evidence.image(), group.details()).forEach((name, offset) -> {
-                    ReplicaState leader = evidence.leaders().get(name);
-                    if (leader != null && seen.size() < CoordinatedGroups.MOST_OFFSETS) {
-                        seen.add(new CommitMarks.Seen(
-                                group.id(), name, offset, leader.logStartOffset(), leader.highWatermark()));
-                    }
-                });
-            }
+        List<Coordinated> activeFirst = new ArrayList<>(evidence.groups());
+        activeFirst.sort(Comparator.comparing(group -> group.details().group().members() <= 0));
+        for (Coordinated group : activeFirst) {
+            Evidence.offsets(evidence.image(), group.details()).forEach((name, offset) -> {
+                ReplicaState leader = evidence.leaders().get(name);
+                if (leader != null && seen.size() < CoordinatedGroups.MOST_OFFSETS) {
+                    seen.add(new CommitMarks.Seen(
+                            group.id(), name, offset, leader.logStartOffset(), leader.highWatermark()));
+                }
+            });
         }
         marks.onChecked(seen);
     }

@@ -32,20 +32,31 @@ class AnswerQueueTest {
     void eachQueueHasALimitAndAllTogetherHaveOne() {
         AnswerQueue other = new AnswerQueue(Runnable::run, places);
         List<Runnable> work = fill(queue, MOST_RUNNING + MOST_WAITING);
-        assertThat(queue.add(() -> {})).isFalse();
+        assertThat(queue.add(() -> {}, "a")).isFalse();
 
         fill(other, MOST_RUNNING + 1);
-        assertThat(other.add(() -> {})).isFalse();
+        assertThat(other.add(() -> {}, "a")).isFalse();
 
         work.forEach(queue::end);
         assertThat(places.availablePermits()).isEqualTo(MOST_WAITING);
+    }
+
+    @Test
+    void anotherAddressGetsIntoAFullQueueAndGoesNext() {
+        List<Runnable> work = fill(queue, MOST_RUNNING + AnswerQueue.MOST_WAITING);
+
+        assertThat(queue.add(() -> started.add(-1), "b")).isTrue();
+        assertThat(queue.add(() -> {}, "b")).isFalse();
+        queue.end(work.get(0));
+
+        assertThat(started).endsWith(-1);
     }
 
     private List<Runnable> fill(AnswerQueue filled, int count) {
         List<Runnable> work = IntStream.range(0, count)
                 .<Runnable>mapToObj(number -> () -> started.add(number))
                 .toList();
-        work.forEach(each -> assertThat(filled.add(each)).isTrue());
+        work.forEach(each -> assertThat(filled.add(each, "a")).isTrue());
         return work;
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class LoopSharesTest {
     private final AtomicLong nowNanos = new AtomicLong(Long.MAX_VALUE - 5); // it wraps around
-    private final LoopShares shares = new LoopShares(new RefusedClientLog("closed"), nowNanos::get, () -> 0);
+    private final LoopShares shares = new LoopShares(new RefusedClientLog("closed"), nowNanos::get);
     private final InetAddress greedy = InetAddress.getByName("192.0.2.1");
     private final InetAddress other = InetAddress.getByName("192.0.2.2");
 

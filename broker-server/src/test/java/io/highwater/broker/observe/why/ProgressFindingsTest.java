@@ -14,6 +14,7 @@ import io.highwater.broker.observe.journal.ReaderWatch;
 import io.highwater.broker.observe.status.CommitMarks;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.QuorumState;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;

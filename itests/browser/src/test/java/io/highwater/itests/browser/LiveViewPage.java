@@ -32,8 +32,16 @@ final class LiveViewPage implements AutoCloseable {
     }
 
     static LiveViewPage open(Browser browser, TestBroker broker, int width, int height) {
-        LiveViewPage live =
-                new LiveViewPage(browser.newContext(new Browser.NewContextOptions().setViewportSize(width, height)));
+        return open(browser, broker, new Browser.NewContextOptions().setViewportSize(width, height));
+    }
+
+    /** The browser logs in when it is asked to. */
+    static LiveViewPage openAs(Browser browser, TestBroker broker, String user, String password) {
+        return open(browser, broker, new Browser.NewContextOptions().setHttpCredentials(user, password));
+    }
+
+    private static LiveViewPage open(Browser browser, TestBroker broker, Browser.NewContextOptions options) {
+        LiveViewPage live = new LiveViewPage(browser.newContext(options));
         live.page.navigate("http://127.0.0.1:" + broker.httpPort() + "/");
         assertThat(live.page.locator("#connection")).hasText("Live");
         return live;

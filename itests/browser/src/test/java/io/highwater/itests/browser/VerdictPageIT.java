@@ -14,25 +14,20 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.acl.AccessControlEntry;
-import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The verdict, members, sizes and records. {@code -Dhighwater.screenshots=DIRECTORY} saves pictures of them. */
 @ExtendWith(Chromium.class)
 class VerdictPageIT {
+    private static final String LOGIN =
+            "org.apache.kafka.common.security.plain.PlainLoginModule required username=broker password=hidden";
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
 
     @Test
@@ -58,6 +53,7 @@ class VerdictPageIT {
             assertThat(page.locator("[data-usage=orders]")).containsText("at least");
             Writer.await(writer.send("orders", 0, 12));
             live.awaitMarks(live.card("orders", 0), 52, 52);
+            assertThat(page.locator("#events li[data-loss]").first()).containsText("ISR shr");
             picture(page, "one-dead");
 
             cluster.broker(2).kill();
@@ -130,26 +126,31 @@ class VerdictPageIT {
             config = {
                 "highwater.http.port=0",
                 "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-                "allow.everyone.if.no.acl.found=true"
+                "super.users=User:ANONYMOUS;User:broker",
+                "listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
+                "sasl.enabled.mechanisms=PLAIN",
+                "sasl.mechanism.inter.broker.protocol=PLAIN",
+                "listener.name.plaintext.plain.sasl.jaas.config=" + LOGIN + " user_broker=hidden user_guest=open;"
             })
     void aUserWithoutReadSeesNoRecords(HighwaterTestCluster cluster, Browser browser) throws Exception {
-        cluster.createTopic("orders", 1);
-        try (Writer writer = new Writer(cluster);
-                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
-                LiveViewPage live = LiveViewPage.open(browser, cluster.broker(1))) {
-            Writer.await(writer.send("orders", 0, 3));
-            admin.createAcls(List.of(new AclBinding(
-                            new ResourcePattern(ResourceType.TOPIC, "orders", PatternType.LITERAL),
-                            new AccessControlEntry("User:*", "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW))))
-                    .all()
-                    .get();
-            cluster.awaitSameMetadata();
-
+        Map<String, Object> settings = Map.of(
+                "bootstrap.servers",
+                cluster.bootstrapServers(),
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "PLAIN",
+                "sasl.jaas.config",
+                LOGIN + ";");
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>("orders", "secret")).get();
+        }
+        try (LiveViewPage live = LiveViewPage.openAs(browser, cluster.broker(1), "guest", "open")) {
             live.card("orders", 0).locator("button.open").click();
             live.page().locator("#records-read").click();
 
-            assertThat(live.page().locator("#records-note")).containsText("the right to READ topic orders");
-            assertThat(live.page().locator("#records tr")).hasCount(0);
+            assertThat(live.page().locator("#records-note")).containsText("User:guest lacks a right");
+            assertThat(live.page().locator("body")).not().containsText("secret");
             picture(live.page(), "no-read");
         }
     }
