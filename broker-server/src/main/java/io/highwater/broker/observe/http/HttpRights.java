@@ -44,7 +44,6 @@ public final class HttpRights {
     private static final String STEP_MODE = "/api/step";
     static final int UNAUTHORIZED = 401;
     private static final int FORBIDDEN = 403;
-    private static final int NOT_FOUND = 404;
     private static final int UNAVAILABLE = 503;
     private static final Refusal WRONG_PASSWORD = new Refusal(UNAUTHORIZED, "nobody has this name and password");
     private static final Refusal NOT_LOADED =
@@ -122,7 +121,8 @@ public final class HttpRights {
     }
 
     private static Access neededFor(HttpServerRequest request) {
-        if (readsRecords(request)) {
+        // No topic has another name, and the audit log would repeat it.
+        if (readsRecords(request) && Topic.isValid(Route.part(request, 2))) {
             return Access.toTopic(AclOperation.READ, Route.part(request, 2));
         }
         boolean commands =
@@ -175,9 +175,6 @@ public final class HttpRights {
     private @Nullable Refusal mayDo(Caller caller, Access access) {
         boolean isAnonymous = caller.principal().equals(KafkaPrincipal.ANONYMOUS);
         boolean isOfTopic = access.type() == ResourceType.TOPIC;
-        if (isOfTopic && !Topic.isValid(access.name())) {
-            return new Refusal(NOT_FOUND, "records are at " + RECORDS + "TOPIC/NUMBER");
-        }
         if (!(isOfTopic && isAnonymous && clientsLogIn) && new Question(caller, authorizer).allows(access)) {
             return null;
         }

@@ -7,6 +7,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,12 +32,16 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
     /** For the setup and the end of a connection, which happen outside of its reads. */
     private static final long CONNECTION_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
+    /** The same with its handshake. */
+    private static final long TLS_CONNECTION_NANOS = TimeUnit.MILLISECONDS.toNanos(8);
+
     private static final int MAX_ADDRESSES = 10_000;
     private static final String REASON = "its address has used more than a quarter of the thread that serves HTTP";
 
     private final LongSupplier monotonicNanos;
     private final RefusedClientLog closings;
     private boolean isInstalled;
+    private boolean isEncrypted;
 
     /** For each address, when all that it has used will be paid back. */
     private final Cache<InetAddress, Long> paidAtNanos = Caffeine.newBuilder()
@@ -57,6 +62,7 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
     void onConnected(Channel connection) {
         if (!isInstalled) {
             isInstalled = true;
+            isEncrypted = connection.pipeline().get(SslHandler.class) != null;
             connection.parent().pipeline().addFirst(this);
             meter(connection);
         }
@@ -76,7 +82,7 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
 
     private void meter(Channel connection) {
         if (connection.remoteAddress() instanceof InetSocketAddress from) {
-            charge(from.getAddress(), CONNECTION_NANOS);
+            charge(from.getAddress(), isEncrypted ? TLS_CONNECTION_NANOS : CONNECTION_NANOS);
             connection.pipeline().addFirst(new Meter(from.getAddress()));
         }
     }
@@ -97,7 +103,7 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
         paidAtNanos.put(address, fromNanos + Math.min(usedNanos, MAX_READ_NANOS) * PARTS);
     }
 
-    /** The first handler of a connection. */
+    /** Before the handlers that parse HTTP. */
     private final class Meter extends ChannelInboundHandlerAdapter {
         private final InetAddress address;
 

@@ -43,16 +43,13 @@ public final class CoordinatedGroups {
     /** Less than other brokers wait for this one, so that a silent share coordinator hides only its own offsets. */
     private static final long SHARE_TIMEOUT_MS = 300;
 
-    /** A read of stable offsets waits until the coordinator's writes are committed, which they may never be. */
-    private static final long STABLE_TIMEOUT_MS = 250;
-
     /** In the limit of an answer, a member counts as so many partitions. */
     private static final int MEMBER_WEIGHT = 10;
 
     private final GroupCoordination groups;
     private final int mostGroups;
     private final int mostOffsets;
-    private final long shareTimeoutMs;
+    private final long offsetsTimeoutMs;
     private final int maxAssigned;
 
     /** Tells of so many as a page may show. */
@@ -61,12 +58,13 @@ public final class CoordinatedGroups {
     }
 
     /** @param maxAssigned how many partitions of members an answer lists */
-    CoordinatedGroups(GroupCoordination groups, int mostGroups, int mostOffsets, long shareTimeoutMs, int maxAssigned) {
+    CoordinatedGroups(
+            GroupCoordination groups, int mostGroups, int mostOffsets, long offsetsTimeoutMs, int maxAssigned) {
         this.maxAssigned = maxAssigned;
         this.groups = groups;
         this.mostGroups = mostGroups;
         this.mostOffsets = mostOffsets;
-        this.shareTimeoutMs = shareTimeoutMs;
+        this.offsetsTimeoutMs = offsetsTimeoutMs;
     }
 
     /** All of them; those that cannot be asked are missing. Never fails. */
@@ -193,10 +191,11 @@ public final class CoordinatedGroups {
         OffsetFetchRequestGroup all =
                 new OffsetFetchRequestGroup().setGroupId(group.groupId()).setTopics(null);
         GroupRequestContext caller = caller(ApiKeys.OFFSET_FETCH, OFFSETS_BY_NAME_VERSION);
+        // A read of stable offsets waits until the coordinator's writes are committed, which they may never be.
         var late = new OffsetFetchResponseGroup().setErrorCode(Errors.REQUEST_TIMED_OUT.code());
         return groups.fetchOffsets(caller, all, true)
                 .copy()
-                .completeOnTimeout(late, STABLE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .completeOnTimeout(late, offsetsTimeoutMs, TimeUnit.MILLISECONDS)
                 .thenCompose(stable -> {
                     if (GroupCoordination.hasUnstable(stable)) {
                         pending.add(group.groupId());
@@ -224,7 +223,7 @@ public final class CoordinatedGroups {
                                         partition.startOffset(),
                                         partition.lag() < 0 ? null : partition.lag())))
                         .toList())
-                .completeOnTimeout(List.of(), shareTimeoutMs, TimeUnit.MILLISECONDS)
+                .completeOnTimeout(List.of(), offsetsTimeoutMs, TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> List.of());
     }
 
