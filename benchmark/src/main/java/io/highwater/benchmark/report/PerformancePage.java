@@ -10,7 +10,7 @@ public final class PerformancePage {
     public static final String PAGE = "docs/performance.md";
     static final String CHART = "docs/images/performance.svg";
 
-    /** A row for the chart. Its scenario is a pattern, and may appear as {@code $0} in the title. Less is better. */
+    /** A row for the chart. Its scenario is a pattern, and may appear as {@code $0} in the detail. Less is better. */
     private record Headline(String section, String scenario, String figure, String title, String detail) {}
 
     private static final List<Headline> HEADLINES = List.of(
@@ -19,7 +19,7 @@ public final class PerformancePage {
             new Headline("one-node", "produce", "CPU, s/GB", "Produce", "CPU of the broker"),
             new Headline("one-node", "1,000 records/s", "p99, ms", "Latency", "p99 at 1,000 records/s"),
             new Headline("failover", "leader killed", "wait, s", "Failover", "longest write when a leader is killed"),
-            new Headline("growth", ".+ groups", "p99, ms", "Growth to $0", "p99 of a producer"));
+            new Headline("disk", ".+ records/s", "p99, ms", "Disk", "p99 of writes at $0"));
 
     private final Path home;
 
@@ -54,7 +54,7 @@ public final class PerformancePage {
                         && each.figure().equals(headline.figure))
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException(PAGE + " has no row for the chart's " + headline));
-        return new BarChart.Panel(headline.title.replace("$0", row.scenario()), headline.detail, row, table);
+        return new BarChart.Panel(headline.title, headline.detail.replace("$0", row.scenario()), row, table);
     }
 
     private MarkedBlock block(String section) {

@@ -28,7 +28,7 @@ class PerformancePageTest {
         Files.writeString(home.resolve("README.md"), block("chart"));
         Files.writeString(
                 home.resolve(PerformancePage.PAGE),
-                block("one-node") + block("start") + block("failover") + block("growth"));
+                block("one-node") + block("start") + block("failover") + block("disk"));
     }
 
     @Test
@@ -40,14 +40,14 @@ class PerformancePageTest {
 
         assertThat(Files.readString(home.resolve(PerformancePage.PAGE)))
                 .startsWith(block("one-node"))
-                .endsWith(block("growth"))
+                .endsWith(block("disk"))
                 .contains("| time, s | 4.00† | 2.00 | 0.50 (0.50–0.50) |", "| 10.0† | 0.500 |")
                 .doesNotContain("9.00");
     }
 
     @Test
     void theChartShowsTheTablesOfEarlierRunsToo() throws Exception {
-        page.write("growth", table("50,000 groups", "p99, ms", 400, 1200));
+        page.write("disk", table("100,000 records/s", "p99, ms", 400, 1200));
 
         new PerformancePage(home).write("start", table("first record", "time, s", 4, 2));
 
@@ -57,7 +57,7 @@ class PerformancePageTest {
                         .parse(chart.toFile())
                         .getDocumentElement()
                         .getTextContent())
-                .contains("Kafka 4.4.0", "Growth to 50,000 groups", "1,200 ms", "4.00 s†", "R&D <1>");
+                .contains("Kafka 4.4.0", "p99 of writes at 100,000 records/s", "1,200 ms", "4.00 s†", "R&D <1>");
         assertThat(Files.readString(chart))
                 .containsPattern("'highwater' .* width='105'")
                 .containsPattern("'baseline' .* width='70'");
