@@ -4,7 +4,7 @@ import io.highwater.broker.observe.http.AnswerThread;
 import io.highwater.broker.observe.http.ClientAccount;
 import io.highwater.console.view.ClusterView;
 import io.vertx.core.http.HttpServerRequest;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -14,9 +14,14 @@ public final class LiveStreams {
     /** More are refused. */
     static final int MOST = 16;
 
+    /** So many more are for addresses that have none. */
+    private static final int RESERVED = 4;
+
     private final ClusterView view;
     private final AnswerThread thread;
-    private final Set<LiveStream> open = ConcurrentHashMap.newKeySet();
+
+    /** With the address of each. */
+    private final Map<LiveStream, String> open = new ConcurrentHashMap<>();
 
     /** None yet. */
     public LiveStreams(ClusterView view, AnswerThread thread) {
@@ -26,7 +31,8 @@ public final class LiveStreams {
 
     /** Opens one, on the request's event loop; false if there are too many. */
     boolean open(HttpServerRequest request, LiveStream.Wanted wanted) {
-        if (open.size() >= MOST) {
+        String address = request.remoteAddress().hostAddress();
+        if (open.size() >= (open.containsValue(address) ? MOST : MOST + RESERVED)) {
             return false;
         }
         ClientAccount client = ClientAccount.of(request);
@@ -35,7 +41,7 @@ public final class LiveStreams {
                 wanted,
                 new EventStream(request.response(), client),
                 () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-        open.add(stream);
+        open.put(stream, address);
         Future<?> ticking = thread.every(stream.periodMs(), stream::tick);
         client.whenGone(() -> {
             open.remove(stream);

@@ -301,19 +301,30 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
      */
     public CompletableFuture<JoinGroupResponseData> joinGroup(
             GroupRequestContext caller, JoinGroupRequestData request) {
-        return unrecorded.join(
-                request,
-                caller.clientId(),
-                () -> joins.send(
-                        request.groupId(),
-                        request.memberId(),
-                        () -> ask(service -> history.join(
-                                request,
-                                caller.apiVersion(),
-                                caller.clientId(),
-                                caller.clientAddress(),
-                                caller.correlationId(),
-                                () -> service.joinGroup(caller.asContext(), request, BufferSupplier.NO_CACHING)))));
+        return unrecorded
+                .join(
+                        request,
+                        caller.clientId(),
+                        () -> joins.send(
+                                request.groupId(),
+                                request.memberId(),
+                                () -> ask(service -> history.join(
+                                        request,
+                                        caller.apiVersion(),
+                                        caller.clientId(),
+                                        caller.clientAddress(),
+                                        caller.correlationId(),
+                                        () -> service.joinGroup(
+                                                caller.asContext(), request, BufferSupplier.NO_CACHING)))))
+                .thenApply(response -> noted(caller, request.groupId(), response.errorCode(), response));
+    }
+
+    /** Shows the history the error of a response, and returns the response. */
+    private <T> T noted(GroupRequestContext caller, String groupId, short errorCode, T response) {
+        if (errorCode != Errors.NONE.code()) {
+            history.onError(groupId, caller.clientId(), caller.clientAddress(), errorCode);
+        }
+        return response;
     }
 
     /** Completes when the group's leader has brought the assignment. */
@@ -334,7 +345,8 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     public CompletableFuture<HeartbeatResponseData> heartbeat(
             GroupRequestContext caller, HeartbeatRequestData request) {
         unrecorded.onContact(request.groupId(), request.memberId());
-        return ask(service -> history.heartbeat(request, () -> service.heartbeat(caller.asContext(), request)));
+        return ask(service -> history.heartbeat(request, () -> service.heartbeat(caller.asContext(), request)))
+                .thenApply(response -> noted(caller, request.groupId(), response.errorCode(), response));
     }
 
     /** Removes members of the classic protocol, or static ones of either. */
@@ -360,7 +372,8 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
                     .setErrorMessage("The pattern of the subscription is too large: " + excess + "."));
         }
         history.onEpochHeartbeat(request.groupId(), request.memberId(), request.memberEpoch());
-        return ask(service -> service.consumerGroupHeartbeat(caller.asContext(), request));
+        return ask(service -> service.consumerGroupHeartbeat(caller.asContext(), request))
+                .thenApply(response -> noted(caller, request.groupId(), response.errorCode(), response));
     }
 
     /**
@@ -369,7 +382,16 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     public CompletableFuture<OffsetCommitResponseData> commitOffsets(
             GroupRequestContext caller, OffsetCommitRequestData request) {
         unrecorded.onContact(request.groupId(), request.memberId());
-        return ask(service -> service.commitOffsets(caller.asContext(), request, BufferSupplier.NO_CACHING));
+        return ask(service -> service.commitOffsets(caller.asContext(), request, BufferSupplier.NO_CACHING))
+                .thenApply(response -> noted(caller, request.groupId(), firstError(response), response));
+    }
+
+    /** A refusal of the member is the error of each partition. */
+    private static short firstError(OffsetCommitResponseData response) {
+        return response.topics().isEmpty()
+                        || response.topics().get(0).partitions().isEmpty()
+                ? Errors.NONE.code()
+                : response.topics().get(0).partitions().get(0).errorCode();
     }
 
     /** Commits offsets that become valid when the producer's transaction is committed. Completes as the other. */
@@ -409,7 +431,12 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
         CompletableFuture<OffsetFetchResponseGroup> stable =
                 ask(service -> service.fetchOffsets(caller.asContext(), request, true));
         CompletableFuture<OffsetFetchResponseGroup> answer = requireStable
-                ? stable
+                ? stable.thenApply(found -> {
+                    if (hasUnstable(found)) {
+                        history.onUnstableOffsets(request.groupId());
+                    }
+                    return found;
+                })
                 : stable.exceptionally(failure -> null)
                         .thenCompose(found -> found == null || hasUnstable(found)
                                 ? ask(service -> service.fetchOffsets(caller.asContext(), request, false))
@@ -467,6 +494,11 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
                         unrecorded.onHeartbeat(request, settings.coordinator().streamsGroupMaxSessionTimeoutMs());
                     }
                     history.onStreamsResponse(request.groupId(), result.data());
+                    history.onError(
+                            request.groupId(),
+                            caller.clientId(),
+                            caller.clientAddress(),
+                            result.data().errorCode());
                     return new StreamsHeartbeat(
                             result.data(), List.copyOf(result.creatableTopics().values()));
                 });
@@ -488,7 +520,8 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     public CompletableFuture<ShareGroupHeartbeatResponseData> shareGroupHeartbeat(
             GroupRequestContext caller, ShareGroupHeartbeatRequestData request) {
         history.onEpochHeartbeat(request.groupId(), request.memberId(), request.memberEpoch());
-        return ask(service -> service.shareGroupHeartbeat(caller.asContext(), request));
+        return ask(service -> service.shareGroupHeartbeat(caller.asContext(), request))
+                .thenApply(response -> noted(caller, request.groupId(), response.errorCode(), response));
     }
 
     /** Describes share groups; one entry per id asked for. */

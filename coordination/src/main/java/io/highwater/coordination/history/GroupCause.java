@@ -19,7 +19,15 @@ public enum GroupCause {
     RECORDS_DELETED,
 
     /** Never an event: the member comes back, or its session times out. */
-    MEMBER_SILENT;
+    MEMBER_SILENT,
+
+    /** Never an event, because clients repeat what is refused. */
+    MEMBER_REFUSED;
+
+    /** Whether the history keeps events with this cause. */
+    public boolean hasEvents() {
+        return compareTo(MEMBER_SILENT) < 0;
+    }
 
     /** Whether a rebalance can have this cause. */
     public boolean startsRebalance() {

@@ -76,6 +76,13 @@ public final class GroupHistory {
         }
     }
 
+    /** Whether a client has just been told to wait for offsets that an open transaction is about to change. */
+    public boolean hasUnstableOffsets(String groupId) {
+        AtomicBoolean found = new AtomicBoolean();
+        with(groupId, group -> found.set(group.hasUnstableOffsets()));
+        return found.get();
+    }
+
     /** How long the oldest running rebalance has taken; 0 if none runs. */
     public long oldestRebalanceMs() {
         long oldestMs = 0;
@@ -230,6 +237,19 @@ public final class GroupHistory {
                 streams.onStatus(status);
             }
         });
+    }
+
+    /** The error of a response to a member, or to a client that wants to become one. */
+    public void onError(String groupId, String clientId, InetAddress address, short errorCode) {
+        Errors error = Errors.forCode(errorCode);
+        if (Refusals.reason(error) != null) {
+            with(groupId, group -> group.onRefused(new MemberName("", clientId, address.getHostAddress()), error));
+        }
+    }
+
+    /** A fetch of offsets was refused because of an open transaction. */
+    public void onUnstableOffsets(String groupId) {
+        with(groupId, TrackedGroup::onUnstableOffsets);
     }
 
     // -- steps

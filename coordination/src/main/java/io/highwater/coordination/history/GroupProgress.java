@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param topics what its members subscribe
  * @param rebalance the one that is running, with its duration so far; null if there is none
- * @param holdUps the members that hold that rebalance up, or are silent
+ * @param holdUps the members that were refused, hold that rebalance up, or are silent
  * @param status what the coordinator tells the members of a streams group that cannot work; null if nothing
  */
 public record GroupProgress(

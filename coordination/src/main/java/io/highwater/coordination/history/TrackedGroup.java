@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,12 @@ abstract sealed class TrackedGroup permits TrackedClassicGroup, TrackedEpochGrou
 
     /** The same for one that does not know, because it sends no heartbeat: longer than usual heartbeat intervals. */
     static final long SILENT_HOLD_UP_MS = 15_000;
+
+    /** A refusal counts for so long, because a client that fails may take a while to be started again. */
+    private static final long REFUSAL_MS = 60_000;
+
+    /** A client asks for unstable offsets again within this time. */
+    private static final long UNSTABLE_MS = 3_000;
 
     private static final int MAX_LEAVERS = 8;
 
@@ -48,6 +55,10 @@ abstract sealed class TrackedGroup permits TrackedClassicGroup, TrackedEpochGrou
     private @Nullable Trigger trigger;
 
     private long beganAtMs;
+    private @Nullable Refusal refusal;
+    private @Nullable Long unstableAtMs;
+
+    private record Refusal(MemberName client, Errors error, long atMs) {}
 
     /** @param mayHaveTimedOut whether it gave no reason, and had been a member for its whole poll interval */
     private record Leaver(MemberName name, int correlationId, boolean mayHaveTimedOut) {}
@@ -88,6 +99,18 @@ abstract sealed class TrackedGroup permits TrackedClassicGroup, TrackedEpochGrou
             member.lastSeenMs = nowMs();
             member.leaveReason = null;
         }
+    }
+
+    final void onRefused(MemberName client, Errors error) {
+        refusal = new Refusal(client, error, nowMs());
+    }
+
+    final void onUnstableOffsets() {
+        unstableAtMs = nowMs();
+    }
+
+    final boolean hasUnstableOffsets() {
+        return unstableAtMs != null && nowMs() - unstableAtMs < UNSTABLE_MS;
     }
 
     final @Nullable TrackedMember find(String memberId, @Nullable String instanceId) {
@@ -245,6 +268,11 @@ abstract sealed class TrackedGroup permits TrackedClassicGroup, TrackedEpochGrou
 
     final GroupProgress progress() {
         List<GroupEvent> holdUps = new ArrayList<>();
+        if (refusal != null && nowMs() - refusal.atMs < REFUSAL_MS) {
+            String text = refusal.client.phrase() + " was refused " + Phrases.duration(nowMs() - refusal.atMs)
+                    + " ago with " + refusal.error + ": " + Refusals.reason(refusal.error);
+            holdUps.add(event(false, new Trigger(GroupCause.MEMBER_REFUSED, null, text), refusal.atMs, -1));
+        }
         for (TrackedMember member : members.values()) {
             GroupEvent holdUp = trigger != null && member.isAwaited ? holdUp(member, false) : silence(member);
             if (holdUp != null) {

@@ -1,6 +1,7 @@
 package io.highwater.itests.why;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.highwater.itests.Clients;
@@ -11,6 +12,7 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +34,11 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.RangeAssignor;
+import org.apache.kafka.clients.consumer.RoundRobinAssignor;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -108,7 +113,26 @@ class StagedCausesIT {
         scripts.put("no-partitions", StagedCausesIT::aPatternMatchesNothing);
         scripts.put("never-committed", StagedCausesIT::aGroupHasNeverCommitted);
         scripts.put("no-commits", StagedCausesIT::aMemberReadsWithoutCommits);
+        scripts.put("first-offsets-pending", StagedCausesIT::theFirstOffsetsAreInAnOpenTransaction);
+        scripts.put("partition-unnoticed", StagedCausesIT::aNewPartitionIsNotNoticed);
+        scripts.put("partition-abandoned", StagedCausesIT::aPartitionWithoutMembersIsAbandoned);
+        scripts.put(
+                "other-assignor",
+                stage -> aMemberIsRefused(
+                        stage,
+                        "classic",
+                        "INCONSISTENT_GROUP_PROTOCOL",
+                        "partition.assignment.strategy",
+                        RangeAssignor.class.getName(),
+                        RoundRobinAssignor.class.getName()));
+        scripts.put(
+                "unknown-assignor",
+                stage -> aMemberIsRefused(
+                        stage, "consumer", "UNSUPPORTED_ASSIGNOR", "group.remote.assignor", "range", "none"));
         for (String protocol : List.of("classic", "consumer")) {
+            scripts.put(
+                    "same-instance-" + protocol,
+                    stage -> aMemberIsRefused(stage, protocol, "_INSTANCE_ID", "group.instance.id", "pod", "pod"));
             scripts.put("poison-" + protocol, stage -> aMemberRepeatsARecord(stage, protocol));
             scripts.put("not-polling-" + protocol, stage -> aMemberStopsPolling(stage, protocol));
             scripts.put("join-and-leave-" + protocol, stage -> javaJoinsAndLeaves(stage, protocol));
@@ -157,7 +181,7 @@ class StagedCausesIT {
         assertThat(left.getBoolean("rebalance")).isTrue();
         assertThat(left.getLong("durationMs")).isNotNegative();
         assertThat(left.getJsonObject("member").getString("host")).isEqualTo("127.0.0.1");
-        stage.awaitSummary("is stable with 1 member.* Nothing in the cluster holds it back");
+        stage.awaitSummary("is stable with 1 member.* No check finds anything");
     }
 
     private static void kcatJoinsAndLeaves(Stage stage) {
@@ -281,7 +305,7 @@ class StagedCausesIT {
         stage.awaitCause(
                 "MEMBER_REPEATS",
                 "Member \"stuck\"" + HERE + " fetches offset 5 of " + first + " again and again.* stood at offset 5");
-        assertThat(stage.why("group").out()).doesNotContain("Nothing in the cluster holds it back");
+        assertThat(stage.why("group").out()).doesNotContain("No check finds anything");
         assertThat(stage.whyCluster()).contains("Group \"" + stage.name + "\"", "fetches offset 5 of " + first);
     }
 
@@ -300,7 +324,7 @@ class StagedCausesIT {
                 "MEMBER_NOT_FETCHING",
                 "Member \"asleep\"" + HERE + " has not fetched " + stage.name + "-0 .* stood at offset 1");
         member.resume();
-        stage.awaitSummary("has no lag.* Nothing in the cluster holds it back");
+        stage.awaitSummary("has no lag.* No check finds anything");
     }
 
     /** It commits one record at a time, and so many are written for each. */
@@ -377,7 +401,7 @@ class StagedCausesIT {
             consumer.poll(Duration.ofMillis(200));
             assertThat(stage.why("group").out())
                     .contains("No member is assigned any partition")
-                    .doesNotContain("Nothing in the cluster");
+                    .doesNotContain("No check finds");
         });
     }
 
@@ -389,7 +413,7 @@ class StagedCausesIT {
 
         stage.awaitCause("NO_COMMITS", "not known how far the group has read");
         stage.awaitCause("OPEN_TRANSACTION", "A transaction is open in " + stage.name + "-0");
-        assertThat(stage.why("group").out()).doesNotContain("Nothing in the cluster");
+        assertThat(stage.why("group").out()).doesNotContain("No check finds");
     }
 
     private static void kcatFlaps(Stage stage) {
@@ -435,6 +459,87 @@ class StagedCausesIT {
         inTransaction(stage).sendOffsetsToTransaction(offsets, group);
 
         stage.awaitCause("OPEN_TRANSACTION", "has been open for .* with offsets of the group");
+    }
+
+    private static void theFirstOffsetsAreInAnOpenTransaction(Stage stage) {
+        stage.createTopic();
+        stage.cluster.awaitSameMetadata();
+        try (KafkaConsumer<String, String> consumer = consumer(stage, Map.of())) {
+            inTransaction(stage)
+                    .sendOffsetsToTransaction(
+                            Map.of(new TopicPartition(stage.name, 0), new OffsetAndMetadata(0)),
+                            consumer.groupMetadata());
+        }
+
+        stage.java("classic", "waiting", NO_AUTO_COMMIT);
+
+        stage.awaitCause("OPEN_TRANSACTION", "has been open for .* with offsets of the group");
+    }
+
+    private static void aMemberIsRefused(
+            Stage stage, String protocol, String error, String setting, String first, String second) {
+        stage.createTopic();
+        stage.cluster.awaitSameMetadata();
+        try (KafkaConsumer<String, String> one = consumer(stage, Map.of("group.protocol", protocol, setting, first));
+                KafkaConsumer<String, String> other =
+                        consumer(stage, Map.of("group.protocol", protocol, setting, second))) {
+            Duration poll = Duration.ofMillis(200);
+            one.subscribe(List.of(stage.name));
+            Stage.eventually()
+                    .pollInSameThread()
+                    .until(() -> one.poll(poll).isEmpty() && !one.assignment().isEmpty());
+            other.subscribe(List.of(stage.name));
+            Stage.eventually()
+                    .pollInSameThread()
+                    .untilAsserted(() -> assertThatThrownBy(() -> {
+                                other.poll(poll);
+                                one.poll(poll);
+                            })
+                            .isInstanceOf(KafkaException.class));
+
+            stage.awaitCause("MEMBER_REFUSED", HERE + " was refused .* ago with \\w*" + error);
+        }
+    }
+
+    private static void aNewPartitionIsNotNoticed(Stage stage) throws Exception {
+        stage.createTopic();
+        stage.write(stage.producer(Map.of()), "read");
+        stage.java("classic", "a", Map.of("metadata.max.age.ms", "600000")).awaitPartitions(2);
+        stage.awaitSummary("has no lag");
+
+        Clients.admin(stage.cluster)
+                .createPartitions(Map.of(stage.name, NewPartitions.increaseTo(3)))
+                .all()
+                .get();
+        stage.producer(Map.of())
+                .send(new ProducerRecord<>(stage.name, 2, "key", "unread"))
+                .get();
+
+        stage.awaitCause("NOT_ASSIGNED", "There are records in " + stage.name + "-2, which no member is assigned");
+        stage.awaitSummary("has no lag where it has committed\\.$");
+    }
+
+    private static void aPartitionWithoutMembersIsAbandoned(Stage stage) throws Exception {
+        stage.createTopic();
+        KafkaProducer<String, String> producer = stage.producer(Map.of());
+        stage.write(producer, "1", "2", "3", "4", "5", "6", "7", "8");
+        try (KafkaConsumer<String, String> consumer = consumer(stage, Map.of())) {
+            consumer.commitSync(Map.of(new TopicPartition(stage.name, 0), new OffsetAndMetadata(0)));
+            Stage.eventually().pollInSameThread().untilAsserted(() -> {
+                long offset = producer.send(new ProducerRecord<>(stage.name, 1, "key", "read"))
+                        .get()
+                        .offset();
+                consumer.commitSync(Map.of(new TopicPartition(stage.name, 1), new OffsetAndMetadata(offset)));
+                assertThat(stage.why("group").out())
+                        .containsPattern("! It has no members, but .* stand still in " + stage.name + "-0,");
+            });
+        }
+    }
+
+    private static KafkaConsumer<String, String> consumer(Stage stage, Map<String, String> more) {
+        Map<String, String> settings = new HashMap<>(more);
+        settings.put("group.id", stage.name);
+        return Clients.consumer(stage.cluster.bootstrapServers(), settings);
     }
 
     private static KafkaProducer<String, String> inTransaction(Stage stage) {
@@ -531,7 +636,7 @@ class StagedCausesIT {
         stage.awaitEvent("UNACKNOWLEDGED_RECORD");
         holder.acknowledge(records.get(0));
         holder.commitSync(Duration.ofMinutes(1));
-        stage.awaitSummary("has no lag.* Nothing in the cluster holds it back");
+        stage.awaitSummary("has no lag.* No check finds anything");
     }
 
     private static void configure(Stage stage, String setting, String value) throws Exception {

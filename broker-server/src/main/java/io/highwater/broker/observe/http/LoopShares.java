@@ -3,21 +3,28 @@ package io.highwater.broker.observe.http;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.highwater.broker.security.RefusedClientLog;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.EventExecutor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Limits each address to a share of the event loop that serves HTTP, which also accepts Kafka's clients and serves a
- * controller. What counts is the loop's time for what an address has sent: connections, handshakes, parsing, and answers that are
- * ready at once. An address that has used up its share loses connections until it has time again. Only that loop.
+ * Limits each address to a share of the event loop that serves HTTP, which also serves a controller. What counts is the
+ * loop's time for what an address has sent: connections, handshakes, parsing, and answers that are ready at once. When
+ * an address has used up its share, what it sends waits. It loses connections only if it goes on without waiting.
  */
 final class LoopShares extends ChannelInboundHandlerAdapter {
     /** An address may use so much at once. */
@@ -28,6 +35,14 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
 
     /** One read counts as no more, because the first of a kind loads classes, and any may meet a pause. */
     static final long MAX_READ_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** New connections are refused when their address has used so much more than it may. */
+    private static final long MAX_EXCESS_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** For the waiting reads of all addresses. */
+    static final int MAX_WAITING_BYTES = 4 << 20;
+
+    private static final int MIN_READ_BYTES = 2048;
 
     /** For the setup and the end of a connection, which happen outside of its reads. */
     private static final long CONNECTION_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
@@ -48,6 +63,13 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
             .maximumSize(MAX_ADDRESSES)
             .executor(Runnable::run)
             .build();
+
+    /** The reads of the addresses that have used up their share, in order. Only the loop uses these two. */
+    private final Map<InetAddress, Queue<WaitingRead>> waiting = new HashMap<>();
+
+    private long waitingBytes;
+
+    private record WaitingRead(ChannelHandlerContext context, ByteBuf bytes, int cost) {}
 
     LoopShares(RefusedClientLog closings) {
         this(closings, System::nanoTime);
@@ -83,17 +105,27 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
     private void meter(Channel connection) {
         if (connection.remoteAddress() instanceof InetSocketAddress from) {
             charge(from.getAddress(), isEncrypted ? TLS_CONNECTION_NANOS : CONNECTION_NANOS);
-            connection.pipeline().addFirst(new Meter(from.getAddress()));
+            connection.pipeline().addFirst(meter(from.getAddress()));
         }
     }
 
+    ChannelHandler meter(InetAddress address) {
+        return new Meter(address);
+    }
+
+    /** Whether a new connection is. */
     boolean isRefused(InetAddress address) {
-        Long paidAt = paidAtNanos.getIfPresent(address);
-        boolean isRefused = paidAt != null && paidAt - monotonicNanos.getAsLong() > BURST_NANOS * PARTS;
+        boolean isRefused = waitNanos(address) > MAX_EXCESS_NANOS * PARTS;
         if (isRefused) {
             closings.add(address, address.getHostAddress(), REASON);
         }
         return isRefused;
+    }
+
+    /** Until the address may use the loop again. */
+    long waitNanos(InetAddress address) {
+        Long paidAt = paidAtNanos.getIfPresent(address);
+        return paidAt == null ? 0 : Math.max(0, paidAt - monotonicNanos.getAsLong() - BURST_NANOS * PARTS);
     }
 
     void charge(InetAddress address, long usedNanos) {
@@ -112,14 +144,58 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
         }
 
         @Override
-        public void channelRead(ChannelHandlerContext context, Object bytes) {
-            if (isRefused(address)) {
-                ReferenceCountUtil.release(bytes);
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            ByteBuf bytes = (ByteBuf) message;
+            int cost = Math.max(MIN_READ_BYTES, bytes.capacity());
+            if (!waiting.containsKey(address) && waitNanos(address) == 0) {
+                timed(() -> context.fireChannelRead(bytes));
+            } else if (waitingBytes + cost > MAX_WAITING_BYTES) {
+                closings.add(address, address.getHostAddress(), REASON);
+                bytes.release();
                 ChannelFuture unused = context.close();
-                return;
+            } else {
+                if (!waiting.containsKey(address)) {
+                    waiting.put(address, new ArrayDeque<>());
+                    resumeLater(context.executor());
+                }
+                Objects.requireNonNull(waiting.get(address)).add(new WaitingRead(context, bytes, cost));
+                waitingBytes += cost;
             }
+        }
+
+        private void resumeLater(EventExecutor loop) {
+            var unused = loop.schedule(() -> resume(loop), waitNanos(address), TimeUnit.NANOSECONDS);
+        }
+
+        /** One read for each turn of the loop. Those of closed connections cost nothing. */
+        private void resume(EventExecutor loop) {
+            Queue<WaitingRead> reads = Objects.requireNonNull(waiting.get(address));
+            while (!reads.isEmpty() && !reads.element().context.channel().isActive()) {
+                take(reads).bytes.release();
+            }
+            if (!reads.isEmpty() && waitNanos(address) == 0) {
+                WaitingRead read = take(reads);
+                timed(() -> {
+                    read.context.fireChannelRead(read.bytes);
+                    read.context.fireChannelReadComplete();
+                });
+            }
+            if (reads.isEmpty()) {
+                waiting.remove(address);
+            } else {
+                resumeLater(loop);
+            }
+        }
+
+        private WaitingRead take(Queue<WaitingRead> reads) {
+            WaitingRead read = reads.remove();
+            waitingBytes -= read.cost;
+            return read;
+        }
+
+        private void timed(Runnable work) {
             long startNanos = monotonicNanos.getAsLong();
-            context.fireChannelRead(bytes);
+            work.run();
             charge(address, monotonicNanos.getAsLong() - startNanos);
         }
     }

@@ -98,7 +98,8 @@ final class GroupFactSource {
                 rebalance == null ? null : report(rebalance),
                 reports(now.holdUps().stream().limit(MAX_HOLD_UPS).toList()),
                 now.status(),
-                hasPendingOffsets,
+                // A partition's first commit is not among the offsets of the group while it is pending.
+                hasPendingOffsets || history.hasUnstableOffsets(group.id()),
                 marks.of(group.id()));
     }
 

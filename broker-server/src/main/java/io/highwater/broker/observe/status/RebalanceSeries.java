@@ -34,7 +34,7 @@ public record RebalanceSeries(GroupCoordination groups) implements SeriesSource 
                 .sample(groups.history().oldestRebalanceMs() / MS_PER_SECOND);
         out.counter("highwater_group_setbacks_total", "Times that something else held a group back");
         for (GroupCause cause : GroupCause.values()) {
-            if (!cause.startsRebalance() && cause != GroupCause.MEMBER_SILENT) {
+            if (!cause.startsRebalance() && cause.hasEvents()) {
                 out.sample(events.others(cause), "cause", label(cause));
             }
         }

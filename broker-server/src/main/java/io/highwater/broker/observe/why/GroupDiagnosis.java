@@ -122,8 +122,14 @@ final class GroupDiagnosis {
         String summary = "Group " + quoted(group.id()) + " (" + group.type().toLowerCase(Locale.ROOT) + ", on broker "
                 + coordinator + ") " + state() + "."
                 + (rebalances > 1 ? " It rebalanced at least " + rebalances + " times in the last hour." : "")
-                + (isWell && group.members() > 0 ? " Nothing in the cluster holds it back now." : "");
+                + (isWell && group.members() > 0 ? " No check finds anything that holds it back." + unseen() : "");
         return new WhyReport(summary, findings, evidence.gaps(), newest(recent));
+    }
+
+    private String unseen() {
+        return group.type().equalsIgnoreCase("share")
+                ? " It is not known whether its members accept the records: those that they reject, or that reach the delivery limit, also count as done."
+                : "";
     }
 
     private static List<GroupEventReport> newest(RecentEvents recent) {
@@ -168,7 +174,12 @@ final class GroupDiagnosis {
         boolean isKnown = group.committed().stream().allMatch(each -> leader(each) != null);
         long lag = lag();
         if (lag == 0) {
-            return state + (isKnown ? ", and has no lag" : ", and its lag is not known");
+            boolean isPartial = Evidence.partitions(evidence.image(), details).size()
+                    > group.committed().size();
+            return state
+                    + (isKnown
+                            ? ", and has no lag" + (isPartial ? " where it has committed" : "")
+                            : ", and its lag is not known");
         }
         return state + ", and " + (isKnown ? "" : "at least ") + count(lag, "record") + " behind";
     }
@@ -251,15 +262,7 @@ final class GroupDiagnosis {
                     "It subscribes " + Phrases.list(missing) + ", which " + (missing.size() == 1 ? "does" : "do")
                             + " not exist."));
         } else if (group.members() == 0) {
-            boolean moves = ProgressFindings.moves(evidence, details);
-            findings.add(
-                    new Finding(
-                            "NO_MEMBERS",
-                            !moves && lag() > 0,
-                            null,
-                            moves
-                                    ? "It has no members, but its commits have moved in the last minute. A client may assign itself partitions."
-                                    : "It has no members, so nothing reads for it, unless a client assigns itself partitions."));
+            findings.add(withoutMembers());
         } else if (partitions > 0 && group.members() > partitions && hasExclusivePartitions()) {
             findings.add(new Finding(
                     "IDLE_MEMBERS",
@@ -267,6 +270,25 @@ final class GroupDiagnosis {
                     null,
                     "Its topics have only " + count(partitions, "partition") + ", so some members get none."));
         }
+    }
+
+    private Finding withoutMembers() {
+        if (!ProgressFindings.moves(evidence, details)) {
+            return new Finding(
+                    "NO_MEMBERS",
+                    lag() > 0,
+                    null,
+                    "It has no members, so nothing reads for it, unless a client assigns itself partitions.");
+        }
+        List<PartitionName> stalled = ProgressFindings.stalled(evidence, details);
+        return new Finding(
+                "NO_MEMBERS",
+                !stalled.isEmpty(),
+                null,
+                "It has no members, but commits have moved in the last minute. A client may assign itself partitions."
+                        + (stalled.isEmpty()
+                                ? ""
+                                : " Commits stand still in " + Sentences.names(stalled) + ", although records wait."));
     }
 
     private boolean hasExclusivePartitions() {

@@ -115,6 +115,15 @@ final class ProgressFindings {
         return new ProgressFindings(evidence, details).places.stream().anyMatch(Place::moves);
     }
 
+    /** Where records have waited for long behind a commit. */
+    static List<PartitionName> stalled(Evidence evidence, GroupDetails details) {
+        return new ProgressFindings(evidence, details)
+                .places.stream()
+                        .filter(ProgressFindings::isStalledBehindRecords)
+                        .map(Place::name)
+                        .toList();
+    }
+
     /** The partitions whose consumers should be watched. */
     static Stream<PartitionName> suspects(GroupDetails details) {
         if (details.group().members() <= 0 || details.group().type().equalsIgnoreCase("share")) {
@@ -159,6 +168,12 @@ final class ProgressFindings {
                     orphans,
                     Place::isBehind,
                     "The group is behind in %s, which no member is assigned.");
+            note(
+                    findings,
+                    "NOT_ASSIGNED",
+                    orphans,
+                    place -> place.offset < 0 && place.lag() > 0,
+                    "There are records in %s, which no member is assigned. Classic consumers notice a new partition only when they next refresh their metadata.");
         }
         note(
                 findings,

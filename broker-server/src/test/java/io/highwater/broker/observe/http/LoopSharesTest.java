@@ -3,6 +3,10 @@ package io.highwater.broker.observe.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.security.RefusedClientLog;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.concurrent.TimeUnit;
@@ -22,12 +26,12 @@ class LoopSharesTest {
         long readNanos = TimeUnit.MILLISECONDS.toNanos(10);
         long usedNanos = 0;
         for (int turn = 0; turn < 10_000; turn++) {
-            if (!shares.isRefused(greedy)) {
+            if (shares.waitNanos(greedy) == 0) {
                 shares.charge(greedy, readNanos);
                 usedNanos += readNanos;
             }
             nowNanos.addAndGet(readNanos);
-            assertThat(shares.isRefused(other)).isFalse();
+            assertThat(shares.waitNanos(other)).isZero();
         }
 
         assertThat(TimeUnit.NANOSECONDS.toSeconds(usedNanos)).isBetween(25L, 26L);
@@ -39,17 +43,64 @@ class LoopSharesTest {
             shares.charge(other, TimeUnit.SECONDS.toNanos(3));
         }
 
-        assertThat(shares.isRefused(other)).isFalse();
+        assertThat(shares.waitNanos(other)).isZero();
     }
 
     @Test
     void aLongRestDoesNotAllowALongerBurst() {
         shares.charge(greedy, 1);
         nowNanos.addAndGet(TimeUnit.DAYS.toNanos(1));
-        for (int read = 0; read < 11; read++) {
+        use(11);
+
+        assertThat(shares.waitNanos(greedy)).isPositive();
+    }
+
+    @Test
+    void whatAnAddressSendsBeyondItsShareWaitsAndArrivesInOrder() {
+        EmbeddedChannel connection = new EmbeddedChannel(shares.meter(greedy));
+        EmbeddedChannel ofOther = new EmbeddedChannel(shares.meter(other));
+        use(11);
+
+        connection.writeInbound(Unpooled.copyInt(1), Unpooled.copyInt(2));
+        ofOther.writeInbound(Unpooled.copyInt(9));
+
+        assertThat(ofOther.inboundMessages()).hasSize(1);
+        assertThat(connection.inboundMessages()).isEmpty();
+        assertThat(shares.isRefused(greedy)).isFalse();
+        nowNanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
+        connection.writeInbound(Unpooled.copyInt(3));
+        for (int turn = 0; turn < 3; turn++) {
+            connection.advanceTimeBy(1, TimeUnit.SECONDS);
+            connection.runScheduledPendingTasks();
+        }
+        assertThat(connection.inboundMessages())
+                .map(bytes -> ((ByteBuf) bytes).getInt(0))
+                .containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void anAddressThatGoesOnWithoutWaitingLosesConnectionsAndItsBytesAreFreed() {
+        EmbeddedChannel connection = new EmbeddedChannel(shares.meter(greedy));
+        ByteBuf first = Unpooled.buffer(LoopShares.MAX_WAITING_BYTES).writeInt(1);
+        use(16);
+
+        connection.writeInbound(first);
+        assertThat(connection.isActive()).isTrue();
+        EmbeddedChannel second = new EmbeddedChannel(shares.meter(greedy));
+        second.writeInbound(Unpooled.copyInt(2));
+
+        assertThat(second.isActive()).isFalse();
+        assertThat(shares.isRefused(greedy)).isTrue();
+        // Unlike the channel's own close, this leaves the tasks of its loop.
+        ChannelFuture unused = connection.pipeline().close();
+        connection.advanceTimeBy(1, TimeUnit.MINUTES);
+        connection.runScheduledPendingTasks();
+        assertThat(first.refCnt()).isZero();
+    }
+
+    private void use(int longestReads) {
+        for (int read = 0; read < longestReads; read++) {
             shares.charge(greedy, LoopShares.MAX_READ_NANOS);
         }
-
-        assertThat(shares.isRefused(greedy)).isTrue();
     }
 }
