@@ -84,7 +84,8 @@ class HttpCostIT {
                 assertThat(log.length()).isLessThan(20_000 + (user.equals(NOBODY) ? sent * LOG_BYTES_OF_DENIAL : 0));
             }
 
-            floodUntilRefused(node);
+            floodUntilLimited(node);
+            holdAllStreams();
 
             await().atMost(TIMEOUT).until(() -> memory.heapBytes() < idleHeapBytes + 20 * MIB);
             for (String path : List.of("/api/groups", "/api/why?topic=" + TOPIC, "/api/live", "/metrics")) {
@@ -154,7 +155,7 @@ class HttpCostIT {
     }
 
     /** Ever new connections, each with thousands of requests that need no login. */
-    private void floodUntilRefused(NodeProcess node) throws Exception {
+    private void floodUntilLimited(NodeProcess node) throws Exception {
         byte[] requests =
                 "GET /healthz HTTP/1.1\r\nHost: a\r\n\r\n".repeat(1_000).getBytes(ISO_8859_1);
         await().atMost(TIMEOUT)
@@ -170,6 +171,17 @@ class HttpCostIT {
                     return node.console().contains("127.0.0.3: its address has used more than a quarter");
                 });
         assertBystanderIsServed();
+    }
+
+    private void holdAllStreams() throws IOException {
+        byte[] stream = new HttpAsk("GET", "/api/live", "").bytes(ADMIN);
+        try (HttpCrowd crowd = new HttpCrowd(http, "127.0.0.4")) {
+            await().atMost(TIMEOUT)
+                    .pollInSameThread()
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() -> HttpCrowd.head(crowd.send(stream)).status() == 503);
+            awaitServed("/api/live");
+        }
     }
 
     private void send(HttpCrowd crowd, List<HttpAsk> asks, String user, int size) throws IOException {

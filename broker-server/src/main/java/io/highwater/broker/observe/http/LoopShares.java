@@ -55,6 +55,7 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
 
     private final LongSupplier monotonicNanos;
     private final RefusedClientLog closings;
+    private final RefusedClientLog delays = new RefusedClientLog("delayed requests over HTTP from");
     private boolean isInstalled;
     private boolean isEncrypted;
 
@@ -155,6 +156,7 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
                 ChannelFuture unused = context.close();
             } else {
                 if (!waiting.containsKey(address)) {
+                    delays.add(address, address.getHostAddress(), REASON);
                     waiting.put(address, new ArrayDeque<>());
                     resumeLater(context.executor());
                 }
