@@ -79,8 +79,8 @@ final class HttpSearch {
                 problems.add("broker " + next.broker.id() + ": " + cause.getMessage());
             }
         }
-        throw new StartRefusedException("no broker's HTTP port was found, so name one with --url. Finding it needs"
-                + " DescribeConfigs on the cluster. " + Phrases.printable(Phrases.list(problems)));
+        throw new StartRefusedException("no broker's HTTP port was found (" + Phrases.printable(Phrases.list(problems))
+                + "). If a Highwater broker has one, name it with --url, or allow DescribeConfigs on the cluster");
     }
 
     private static String url(Node broker, Config settings) throws IOException {

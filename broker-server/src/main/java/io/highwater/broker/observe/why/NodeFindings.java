@@ -93,7 +93,8 @@ final class NodeFindings {
                         hasReplica(id),
                         nodes.silent().contains(id)
                                 ? "Broker " + id + " does not answer, and the controller has fenced it."
-                                : "Broker " + id + " is fenced, so it leads nothing. Its /readyz and its log say why.");
+                                : "Broker " + id
+                                        + " is fenced, so it leads nothing. It may be stopped or starting; its log says more.");
             } else if (broker.inControlledShutdown()) {
                 add("BROKER_STOPPING", false, "Broker " + id + " is shutting down.");
             }
