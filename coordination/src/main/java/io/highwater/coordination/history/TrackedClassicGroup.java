@@ -156,7 +156,7 @@ final class TrackedClassicGroup extends TrackedGroup {
         }
         for (TrackedMember member : List.copyOf(members.values())) {
             if (member.waitingJoins == 0 && !recorded.contains(member.id)) {
-                removeTimedOut(member);
+                removeAbsent(member);
             }
         }
         // The record of a new group is written while its first member joins.
@@ -197,7 +197,7 @@ final class TrackedClassicGroup extends TrackedGroup {
         for (TrackedMember member : List.copyOf(members.values())) {
             boolean isAbsent = member.waitingJoins == 0 && member.epoch != newGeneration;
             if (isAbsent && (member.instanceId == null || member.hasSessionEnded(nowMs()))) {
-                removeTimedOut(member);
+                removeAbsent(member);
             } else {
                 release(member);
             }
@@ -226,19 +226,25 @@ final class TrackedClassicGroup extends TrackedGroup {
         List<TrackedMember> silent = members.values().stream()
                 .filter(member -> member.hasSessionEnded(nowMs))
                 .toList();
-        silent.forEach(this::removeTimedOut);
+        silent.forEach(this::removeAbsent);
         return !silent.isEmpty();
     }
 
-    private void removeTimedOut(TrackedMember member) {
+    /**
+     * The coordinator does not say why it has removed a member. Its timers may begin earlier than those here, so a
+     * timeout is blamed once half of it has passed. A static member may also have been fenced.
+     */
+    private void removeAbsent(TrackedMember member) {
         long nowMs = nowMs();
         remove(member);
-        if (member.hasSessionEnded(nowMs) || !isRebalancing()) {
+        if (isRebalancing() && !member.hasSessionEnded(nowMs) && rebalancingMs() >= member.rebalanceTimeoutMs / 2) {
+            beginJoining(Trigger.rebalanceTimedOut(member));
+        } else if (nowMs - member.lastSeenMs >= member.sessionTimeoutMs / 2) {
             beginJoining(
                     Trigger.sessionTimedOut(member, nowMs),
                     Math.min(nowMs, member.lastSeenMs + member.sessionTimeoutMs));
         } else {
-            beginJoining(Trigger.rebalanceTimedOut(member));
+            beginJoining(Trigger.removed(member));
         }
     }
 

@@ -52,6 +52,10 @@ record Trigger(GroupCause cause, @Nullable TrackedMember member, String text) {
                 "was removed: it did not follow the rebalance within " + pollInterval(member));
     }
 
+    static Trigger removed(TrackedMember member) {
+        return by(GroupCause.OTHER, member, "was removed, for a reason that is not known");
+    }
+
     static Trigger rejoined(TrackedMember member, String reason) {
         return by(GroupCause.MEMBER_REJOINED, member, "asked for a new assignment" + saying(reason));
     }

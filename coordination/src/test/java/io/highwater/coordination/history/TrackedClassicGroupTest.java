@@ -45,6 +45,15 @@ class TrackedClassicGroupTest {
     }
 
     @Test
+    void aTimeoutThatCannotHavePassedIsNotBlamed() {
+        nowMs = 1_000;
+        complete(2, join("a"));
+        group.onRecord(record(3), false);
+
+        assertThat(events()).map(GroupEvent::cause).containsExactly(GroupCause.MEMBER_REJOINED, GroupCause.OTHER);
+    }
+
+    @Test
     void aRefusedJoinIsNoRebalance() {
         TrackedMember c = join("c");
 

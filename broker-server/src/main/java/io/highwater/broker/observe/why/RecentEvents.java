@@ -75,10 +75,13 @@ record RecentEvents(List<GroupEventReport> events, long nowWallMs) {
                 .count();
     }
 
-    /** A member gets a new id with each start, so members count as one if client id and host are the same. */
+    /**
+     * A member gets a new id with each start, so one that joins continues one with its client id and host that has
+     * gone. Only a line of such successors flaps: members that restart once each do not.
+     */
     @Nullable
     Finding flapping() {
-        Set<GroupMember> gone = new HashSet<>();
+        Map<GroupMember, Integer> gone = new HashMap<>();
         Map<GroupMember, Integer> returns = new HashMap<>();
         for (int i = events.size() - 1; i >= 0; i--) {
             GroupEventReport event = events.get(i);
@@ -89,10 +92,12 @@ record RecentEvents(List<GroupEventReport> events, long nowWallMs) {
             GroupMember client = new GroupMember("", member.clientId(), member.host());
             boolean mayBeReturn = event.cause().equals(GroupCause.MEMBER_JOINED.name())
                     || event.cause().equals(GroupCause.POLL_INTERVAL_EXCEEDED.name());
-            if (mayBeReturn && gone.remove(client)) {
-                returns.merge(client, 1, Integer::sum);
+            Integer before = mayBeReturn ? gone.remove(client) : null;
+            if (before != null) {
+                returns.put(member, before + 1);
             } else if (DEPARTURES.contains(event.cause())) {
-                gone.add(client);
+                // A member may have had no id yet when it joined.
+                gone.merge(client, returns.getOrDefault(member, returns.getOrDefault(client, 0)), Math::max);
             }
         }
         return returns.entrySet().stream()
