@@ -23,12 +23,13 @@ final class QuorumCallers implements RequestInterceptor {
     private static final long LISTEN_MS = 3_000;
 
     private final CompletableFuture<Optional<String>> caller = new CompletableFuture<>();
+    private final CompletableFuture<Long> firstResponseAtNanos = new CompletableFuture<>();
 
     @Override
     public Future<@Nullable ApiMessage> intercept(
             ApiRequest request, Executor loop, Supplier<Future<@Nullable ApiMessage>> onward) {
         if (request.api() == ApiKeys.API_VERSIONS) {
-            return onward.get();
+            return onward.get().onComplete(done -> firstResponseAtNanos.complete(System.nanoTime()));
         }
         if (request.api() == ApiKeys.BEGIN_QUORUM_EPOCH
                 || request.api() == ApiKeys.VOTE
@@ -38,9 +39,19 @@ final class QuorumCallers implements RequestInterceptor {
         return Promise.<@Nullable ApiMessage>promise().future(); // the connection is closed soon
     }
 
-    /** The address of the first such caller. Blocks. */
+    /**
+     * The address of the first such caller. Blocks. The time counts anew from the first response, because a node that
+     * has just started on a busy machine may need longer for it than its caller waits.
+     */
     Optional<String> await() {
-        return caller.completeOnTimeout(Optional.empty(), LISTEN_MS, TimeUnit.MILLISECONDS)
+        long startNanos = System.nanoTime();
+        return listenFrom(startNanos).or(() -> listenFrom(firstResponseAtNanos.getNow(startNanos)));
+    }
+
+    private Optional<String> listenFrom(long startNanos) {
+        long leftNanos = TimeUnit.MILLISECONDS.toNanos(LISTEN_MS) - (System.nanoTime() - startNanos);
+        return caller.copy()
+                .completeOnTimeout(Optional.empty(), Math.max(0, leftNanos), TimeUnit.NANOSECONDS)
                 .join();
     }
 
