@@ -242,7 +242,7 @@ public final class GroupHistory {
     /** The error of a response to a member, or to a client that wants to become one. */
     public void onError(String groupId, String clientId, InetAddress address, short errorCode) {
         Errors error = Errors.forCode(errorCode);
-        if (Refusals.reason(error) != null) {
+        if (MemberErrors.reason(error) != null) {
             with(groupId, group -> group.onRefused(new MemberName("", clientId, address.getHostAddress()), error));
         }
     }

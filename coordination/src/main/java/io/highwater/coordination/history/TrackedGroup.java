@@ -270,7 +270,7 @@ abstract sealed class TrackedGroup permits TrackedClassicGroup, TrackedEpochGrou
         List<GroupEvent> holdUps = new ArrayList<>();
         if (refusal != null && nowMs() - refusal.atMs < REFUSAL_MS) {
             String text = refusal.client.phrase() + " was refused " + Phrases.duration(nowMs() - refusal.atMs)
-                    + " ago with " + refusal.error + ": " + Refusals.reason(refusal.error);
+                    + " ago with " + refusal.error + ": " + MemberErrors.reason(refusal.error);
             holdUps.add(event(false, new Trigger(GroupCause.MEMBER_REFUSED, null, text), refusal.atMs, -1));
         }
         for (TrackedMember member : members.values()) {

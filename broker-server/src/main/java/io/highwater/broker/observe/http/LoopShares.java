@@ -114,7 +114,7 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
         return new Meter(address);
     }
 
-    /** Whether a new connection is. */
+    /** Whether a new connection of this address is refused. */
     boolean isRefused(InetAddress address) {
         boolean isRefused = waitNanos(address) > MAX_EXCESS_NANOS * PARTS;
         if (isRefused) {

@@ -76,8 +76,8 @@ record RecentEvents(List<GroupEventReport> events, long nowWallMs) {
     }
 
     /**
-     * A member gets a new id with each start, so one that joins continues one with its client id and host that has
-     * gone. Only a line of such successors flaps: members that restart once each do not.
+     * A member gets a new id with each start, so a joining member counts as the return of one that left with the same
+     * client id and host. Returns add up only along such a chain, so a rolling restart is no flapping.
      */
     @Nullable
     Finding flapping() {

@@ -4,8 +4,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /** The errors that keep a client out of a group until somebody changes a setting or stops a process. */
-final class Refusals {
-    private Refusals() {}
+final class MemberErrors {
+    private MemberErrors() {}
 
     /** As a clause; null for an error that is part of ordinary rebalances. */
     static @Nullable String reason(Errors error) {
