@@ -467,7 +467,7 @@ public final class Broker {
 
     private void startHttp(StatusAssembly status, ReservedPorts held) throws IOException {
         if (config.http().port() >= 0) {
-            HttpEndpoint http = status.http(readiness::reasonNotReady);
+            HttpEndpoint http = status.http(() -> stopRequest.fault() == null ? readiness.reasonNotReady() : "it is stopping");
             http.failHealthWhile(stopRequest::fault);
             if (isDryRun) {
                 http.dryRun();

@@ -1,5 +1,6 @@
 package io.highwater.broker.boot;
 
+import io.highwater.broker.observe.http.InSyncRoute;
 import io.highwater.broker.api.RequestInterceptor;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
@@ -125,7 +126,7 @@ final class StatusAssembly {
 
     /** The HTTP side of this node. */
     HttpEndpoint http(Supplier<@Nullable String> notReadyBecause) {
-        HttpEndpoint http = new HttpEndpoint(node.vertx(), node.metrics(), notReadyBecause, security, rights, routes());
+        HttpEndpoint http = new HttpEndpoint(node.vertx(), node.metrics(), notReadyBecause, security, rights, routes(notReadyBecause));
         onNewCertificates(http::renewCertificates);
         return http;
     }
@@ -158,10 +159,11 @@ final class StatusAssembly {
     }
 
     /** The HTTP routes of these parts. */
-    private List<HttpRoutes> routes() {
+    private List<HttpRoutes> routes(Supplier<@Nullable String> notReadyBecause) {
         List<HttpRoutes> routes = new ArrayList<>();
         routes.add(new WrongNode(status.clusterId(), status.nodeId()));
         routes.add(new LocalRoute(status, rights == null ? console.steps() : StepCommands.REFUSED, thread));
+        routes.add(new InSyncRoute(status.nodeId(), node.controlPlane()::image, notReadyBecause));
         routes.addAll(console.routes());
         return routes;
     }

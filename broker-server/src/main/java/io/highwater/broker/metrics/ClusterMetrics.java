@@ -94,7 +94,7 @@ public final class ClusterMetrics implements SeriesSource {
         }
         out.gauge("kafka_brokers", "Brokers that are registered and not fenced; told by the active controller")
                 .sample(alive(now));
-        out.gauge("kafka_broker_info", "1 for each of them; told by the active controller");
+        out.gauge("kafka_broker_info", "1 for each broker that is not fenced; told by the active controller");
         for (BrokerView broker : now.brokers()) {
             Endpoint endpoint = broker.firstEndpointBut(BrokerConfig.HTTP_LISTENER);
             if (!broker.fenced() && endpoint != null) {

@@ -33,7 +33,7 @@ final class MetadataMeasurements {
         all.add(gauge(
                 "last_applied_record_lag_ms",
                 appliedMs < 0 ? 0 : Math.max(0, Time.SYSTEM.milliseconds() - appliedMs),
-                "Age of that record; the controller writes one every metadata.max.idle.interval.ms at least"));
+                "Age of the last applied record; the controller writes one every metadata.max.idle.interval.ms at least"));
         all.add(gauge(
                 "last_applied_record_offset",
                 images.image().offset(),

@@ -298,7 +298,11 @@ public final class HttpEndpoint {
     }
 
     private void ready(HttpServerRequest request) {
-        String reason = fault.get() == null ? notReadyBecause.get() : "it is stopping";
+        answerReadiness(request, fault.get() == null ? notReadyBecause.get() : "it is stopping");
+    }
+
+    /** The reason is null if the node is ready. */
+    static void answerReadiness(HttpServerRequest request, @Nullable String reason) {
         if (reason == null) {
             answer(request, OK, "ready\n");
         } else {

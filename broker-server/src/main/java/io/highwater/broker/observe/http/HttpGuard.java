@@ -13,13 +13,13 @@ import java.util.Set;
  */
 final class HttpGuard {
     private static final String COOKIE = "highwater-token";
-    private static final Set<String> OPEN = Set.of("/healthz", "/readyz");
+    private static final Set<String> OPEN = Set.of("/healthz", "/readyz", InSyncRoute.PATH);
     private static final int SEE_OTHER = 303;
     private static final int UNAUTHORIZED = 401;
     private static final int FORBIDDEN = 403;
 
     /** Answered under any name in the Host header: scrapes and probes use names that only their own network knows. */
-    private static final Set<String> OPEN_TO_ANY_NAME = Set.of("/metrics", "/healthz", "/readyz");
+    private static final Set<String> OPEN_TO_ANY_NAME = Set.of("/metrics", "/healthz", "/readyz", InSyncRoute.PATH);
 
     private final HttpSecurity security;
     private final HostNames names;

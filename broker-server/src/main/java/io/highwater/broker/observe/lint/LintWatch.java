@@ -93,7 +93,7 @@ public final class LintWatch implements SeriesSource {
         status.notLoaded().forEach(sentence -> found.add(LintFinding.notLoaded(status.nodeId(), sentence)));
         writeCounts(out.gauge(NAME, "What makes records less safe, see /api/lint"), found);
         writeCounts(
-                out.gauge("highwater_durability_lint_warnings", "Those that need action"),
+                out.gauge("highwater_durability_lint_warnings", "Findings of /api/lint that need action"),
                 found.stream().filter(LintWatch::isWarning).toList());
     }
 

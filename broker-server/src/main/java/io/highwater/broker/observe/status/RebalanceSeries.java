@@ -26,13 +26,13 @@ public record RebalanceSeries(GroupCoordination groups) implements SeriesSource 
                 }
             }
         }
-        out.counter("highwater_group_rebalance_seconds_total", "Time that these rebalances took");
+        out.counter("highwater_group_rebalance_seconds_total", "Time that the ended rebalances took");
         for (GroupProtocol protocol : GroupProtocol.values()) {
             out.sample(events.rebalanceMs(protocol) / MS_PER_SECOND, "protocol", label(protocol));
         }
         out.gauge("highwater_group_oldest_rebalance_seconds", "Age of the oldest running rebalance, 0 if none runs")
                 .sample(groups.history().oldestRebalanceMs() / MS_PER_SECOND);
-        out.counter("highwater_group_setbacks_total", "Times that something else held a group back");
+        out.counter("highwater_group_setbacks_total", "Times that something other than a rebalance held a group back");
         for (GroupCause cause : GroupCause.values()) {
             if (!cause.startsRebalance() && cause.hasEvents()) {
                 out.sample(events.others(cause), "cause", label(cause));
