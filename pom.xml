@@ -6,7 +6,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.highwater</groupId>
   <artifactId>highwater</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Highwater</name>
   <description>A Kafka-compatible broker on Vert.x: versions and plugins for all its modules.</description>
@@ -141,6 +141,13 @@
             </executions>
           </plugin>
           <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>flatten-maven-plugin</artifactId>
+            <executions>
+              <execution><id>pom</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+          <plugin>
             <artifactId>maven-enforcer-plugin</artifactId>
             <executions>
               <execution><id>toolchain</id><phase>none</phase></execution>
@@ -232,6 +239,9 @@
   </profiles>
 
   <properties>
+    <!-- The version of Highwater. ManualNamesTest names the snippets that must follow it. -->
+    <revision>0.4.0</revision>
+
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Only what other projects use is published: the modules with `false`. -->
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -540,12 +550,14 @@
           <version>3.12.0</version>
         </plugin>
         <plugin>
-          <!-- Published poms have no parent, so that their users load only what they need. -->
+          <!-- Writes the version into installed poms. Published ones also lose their parent, so that their users load less. -->
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
           <version>1.7.3</version>
           <configuration>
             <outputDirectory>${project.build.directory}</outputDirectory>
+            <flattenMode>resolveCiFriendliesOnly</flattenMode>
+            <updatePomFile>true</updatePomFile>
           </configuration>
           <executions>
             <execution>
@@ -566,6 +578,10 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+      </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>3.6.2</version>

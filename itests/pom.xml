@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.highwater</groupId>
     <artifactId>highwater</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>itests</artifactId>
   <name>Highwater itests</name>
@@ -73,7 +73,7 @@
     <dependency>
       <groupId>io.highwater.itests</groupId>
       <artifactId>old-client</artifactId>
-      <version>${project.version}</version>
+      <version>1</version>
       <type>pom</type>
       <scope>test</scope>
       <exclusions>
@@ -83,7 +83,7 @@
     <dependency>
       <groupId>io.highwater.itests</groupId>
       <artifactId>kafka-reference</artifactId>
-      <version>${project.version}</version>
+      <version>1</version>
       <type>pom</type>
       <scope>test</scope>
       <exclusions>
@@ -168,7 +168,7 @@
         <dependency>
           <groupId>io.highwater.itests</groupId>
           <artifactId>kafka-reference-3.8</artifactId>
-          <version>${project.version}</version>
+          <version>1</version>
           <type>pom</type>
           <scope>test</scope>
           <exclusions>
@@ -178,7 +178,7 @@
         <dependency>
           <groupId>io.highwater.itests</groupId>
           <artifactId>kafka-reference-3.9</artifactId>
-          <version>${project.version}</version>
+          <version>1</version>
           <type>pom</type>
           <scope>test</scope>
           <exclusions>
@@ -188,7 +188,7 @@
         <dependency>
           <groupId>io.highwater.itests</groupId>
           <artifactId>kafka-reference-4.1</artifactId>
-          <version>${project.version}</version>
+          <version>1</version>
           <type>pom</type>
           <scope>test</scope>
           <exclusions>

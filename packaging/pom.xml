@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.highwater</groupId>
     <artifactId>highwater</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>packaging</artifactId>
   <packaging>pom</packaging>
@@ -78,6 +78,27 @@
             <configuration>
               <outputDirectory>${jars.directory}</outputDirectory>
               <includeScope>runtime</includeScope>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
+        <version>2.9.3</version>
+        <executions>
+          <execution>
+            <id>list-of-libraries</id>
+            <phase>package</phase>
+            <goals><goal>makeBom</goal></goals>
+            <configuration>
+              <projectType>application</projectType>
+              <includeProvidedScope>false</includeProvidedScope>
+              <outputFormat>json</outputFormat>
+              <outputDirectory>${jars.directory}/..</outputDirectory>
+              <outputName>libraries.cdx</outputName>
+              <skipNotDeployed>false</skipNotDeployed>
+              <skipAttach>true</skipAttach>
             </configuration>
           </execution>
         </executions>

@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.highwater.itests</groupId>
   <artifactId>foreign</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1</version>
   <packaging>pom</packaging>
   <name>Highwater itests foreign</name>
   <description>Runs programs that others wrote against Kafka and Highwater. Only with -Pforeign.</description>

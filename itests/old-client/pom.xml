@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.highwater.itests</groupId>
   <artifactId>old-client</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1</version>
   <packaging>pom</packaging>
   <name>Highwater itests old-client</name>
   <description>Collects the jars of an old Kafka client for tests. Has no parent, so that our dependency versions do not apply.</description>

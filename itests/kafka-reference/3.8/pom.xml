@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.highwater.itests</groupId>
     <artifactId>kafka-reference</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1</version>
   </parent>
   <artifactId>kafka-reference-3.8</artifactId>
   <packaging>pom</packaging>

@@ -467,7 +467,8 @@ public final class Broker {
 
     private void startHttp(StatusAssembly status, ReservedPorts held) throws IOException {
         if (config.http().port() >= 0) {
-            HttpEndpoint http = status.http(() -> stopRequest.fault() == null ? readiness.reasonNotReady() : "it is stopping");
+            HttpEndpoint http =
+                    status.http(() -> stopRequest.fault() == null ? readiness.reasonNotReady() : "it is stopping");
             http.failHealthWhile(stopRequest::fault);
             if (isDryRun) {
                 http.dryRun();

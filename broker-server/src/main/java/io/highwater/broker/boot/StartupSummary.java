@@ -36,6 +36,7 @@ record StartupSummary(BrokerConfig config, String origin, NodeIdentity identity,
         config.warnings().forEach(LOG::warn);
         SecurityWarnings.of(config, Instant.now()).forEach(LOG::warn);
         LOG.info(String.join("\n", lines(tookMs)));
+        LOG.info("Kafka Server started: scripts and test containers wait for these words");
     }
 
     private List<String> lines(long tookMs) {

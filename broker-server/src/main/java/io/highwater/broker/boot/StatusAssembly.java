@@ -1,6 +1,5 @@
 package io.highwater.broker.boot;
 
-import io.highwater.broker.observe.http.InSyncRoute;
 import io.highwater.broker.api.RequestInterceptor;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
@@ -14,6 +13,7 @@ import io.highwater.broker.observe.http.HttpPeers;
 import io.highwater.broker.observe.http.HttpRights;
 import io.highwater.broker.observe.http.HttpRoutes;
 import io.highwater.broker.observe.http.HttpSecurity;
+import io.highwater.broker.observe.http.InSyncRoute;
 import io.highwater.broker.observe.http.LocalRoute;
 import io.highwater.broker.observe.http.NewestRecords;
 import io.highwater.broker.observe.http.StepCommands;
@@ -126,7 +126,8 @@ final class StatusAssembly {
 
     /** The HTTP side of this node. */
     HttpEndpoint http(Supplier<@Nullable String> notReadyBecause) {
-        HttpEndpoint http = new HttpEndpoint(node.vertx(), node.metrics(), notReadyBecause, security, rights, routes(notReadyBecause));
+        HttpEndpoint http = new HttpEndpoint(
+                node.vertx(), node.metrics(), notReadyBecause, security, rights, routes(notReadyBecause));
         onNewCertificates(http::renewCertificates);
         return http;
     }

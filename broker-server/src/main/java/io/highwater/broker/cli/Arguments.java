@@ -5,6 +5,7 @@ import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.config.SettingsFile;
+import io.highwater.controlplane.format.FirstMetadata;
 import io.highwater.controlplane.format.InitialVoters;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param clusterId {@code -t ID}
  * @param voters {@code --standalone}, {@code --initial-controllers LIST} or {@code --no-initial-controllers}, as in
  *     Kafka's storage tool
- * @param scramUsers {@code --add-scram USER}, which can be repeated
+ * @param firstMetadata {@code --release-version}, and the repeated {@code --add-scram} and {@code --feature}
  * @param ignoreFormatted {@code --ignore-formatted}
  * @param format {@code --format}
  * @param bootstrapServer {@code --bootstrap-server HOST:PORT}
@@ -39,7 +40,7 @@ record Arguments(
         Map<String, String> settings,
         @Nullable String clusterId,
         @Nullable InitialVoters voters,
-        List<String> scramUsers,
+        FirstMetadata firstMetadata,
         boolean ignoreFormatted,
         boolean format,
         @Nullable String bootstrapServer,
@@ -67,6 +68,8 @@ record Arguments(
         String clusterId = null;
         InitialVoters voters = null;
         List<String> scramUsers = new ArrayList<>();
+        String releaseVersion = null;
+        Map<String, Short> features = new LinkedHashMap<>();
         boolean ignoreFormatted = false;
         boolean format = false;
         String bootstrapServer = null;
@@ -85,6 +88,8 @@ record Arguments(
                 case "--ignore-formatted" -> ignoreFormatted = true;
                 case "--format" -> format = true;
                 case "-S", "--add-scram" -> scramUsers.add(value(words, at++));
+                case "-r", "--release-version" -> releaseVersion = value(words, at++);
+                case "-f", "--feature" -> addFeature(features, value(words, at++));
                 case "--standalone" -> voters = InitialVoters.standalone();
                 case "--no-initial-controllers" -> voters = InitialVoters.joining();
                 case "--initial-controllers" -> voters = InitialVoters.listed(value(words, at++));
@@ -109,7 +114,7 @@ record Arguments(
                 settings,
                 clusterId,
                 voters,
-                scramUsers,
+                new FirstMetadata(scramUsers, releaseVersion, features),
                 ignoreFormatted,
                 format,
                 bootstrapServer,
@@ -169,6 +174,16 @@ record Arguments(
             return Path.of(text);
         } catch (InvalidPathException e) {
             throw new WrongUsageException("invalid path: " + text);
+        }
+    }
+
+    private static void addFeature(Map<String, Short> features, String text) throws WrongUsageException {
+        String[] nameAndLevel = text.split("=", 2);
+        if (nameAndLevel.length < 2 || !nameAndLevel[1].trim().matches("\\d{1,4}")) {
+            throw new WrongUsageException("--feature takes NAME=LEVEL, not " + text);
+        }
+        if (features.put(nameAndLevel[0].trim(), Short.valueOf(nameAndLevel[1].trim())) != null) {
+            throw new WrongUsageException("--feature names " + nameAndLevel[0] + " twice");
         }
     }
 

@@ -4,6 +4,7 @@ import io.highwater.broker.api.CompatibilityStatement;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.cli.Arguments.WrongUsageException;
 import io.highwater.broker.disk.FatalErrors;
+import io.highwater.controlplane.format.FirstMetadata;
 import java.io.PrintStream;
 import java.util.List;
 
@@ -37,6 +38,8 @@ public final class Commands {
             "  --initial-controllers LIST   ID@HOST:PORT:DIRECTORY_ID, separated by commas, the same for all of them; or",
             "  --no-initial-controllers     this controller joins an existing quorum",
             "  -S USER, --add-scram USER    a first user, as SCRAM-SHA-512=[name=NAME,password=PASSWORD]; can be repeated",
+            "  -r V, --release-version V    the feature levels of this Kafka release, such as 4.3; by default the newest",
+            "  -f F, --feature F            one feature level, as NAME=LEVEL; can be repeated",
             "  --ignore-formatted           succeed if all directories are formatted for this cluster already",
             "",
             "with doctor:",
@@ -139,8 +142,9 @@ public final class Commands {
                 throw new WrongUsageException(
                         words[0] + " takes no initial controllers: they are for format, or need --format");
             }
-            if (!arguments.scramUsers().isEmpty() && !words[0].equals("format")) {
-                throw new WrongUsageException(words[0] + " takes no SCRAM users: they are for format");
+            if (!arguments.firstMetadata().equals(FirstMetadata.DEFAULT) && !words[0].equals("format")) {
+                throw new WrongUsageException(
+                        words[0] + " takes no SCRAM users, release version or features: they are for format");
             }
             if (arguments.ignoreFormatted() && !words[0].equals("format")) {
                 throw new WrongUsageException("--ignore-formatted is for format");

@@ -30,6 +30,7 @@ final class DoctorCommand implements Command {
         List<String> findings = report.problems();
         config.warnings().forEach(warning -> out.println("warning: " + warning));
         SecurityWarnings.of(config, Instant.now()).forEach(warning -> out.println("warning: " + warning));
+        RootWarning.of(arguments.file(), config.logDirs()).ifPresent(out::println);
         if (opensJmxWithoutLogin(System.getenv())) {
             out.println("warning: JMX_PORT or KAFKA_JMX_PORT opens JMX on all interfaces without a login: unset it, or"
                     + " secure it with KAFKA_JMX_OPTS");

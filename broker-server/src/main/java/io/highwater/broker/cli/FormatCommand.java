@@ -29,6 +29,7 @@ final class FormatCommand implements Command {
         String given = arguments.clusterId();
         String clusterId = given == null ? config.getString("highwater.cluster.id") : given;
         NodeSettings settings = Node.settings(config);
+        RootWarning.of(arguments.file(), settings.allDirectories()).ifPresent(out::println);
         try {
             if (arguments.ignoreFormatted() && NodeFormat.isFormatted(settings)) {
                 NodeFormat.check(settings, clusterId);
@@ -36,7 +37,11 @@ final class FormatCommand implements Command {
                 return 0;
             }
             NodeIdentity identity = NodeFormat.format(
-                    settings, clusterId, arguments.voters(), arguments.scramUsers(), Broker.otherControllers(config));
+                    settings,
+                    clusterId,
+                    arguments.voters(),
+                    arguments.firstMetadata(),
+                    Broker.otherControllers(config));
             out.println("Formatted for node " + identity.nodeId() + " of cluster " + identity.clusterId() + ":");
             for (LogDirectoryIdentity directory : identity.directories()) {
                 out.println("  " + directory.path() + " (directory id " + directory.id() + ")");

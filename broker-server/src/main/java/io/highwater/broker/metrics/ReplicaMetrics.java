@@ -290,7 +290,9 @@ public final class ReplicaMetrics implements SeriesSource {
                         Integer.toString(state.partition()));
             }
         }
-        out.gauge("kafka_server_replicafetchermanager_maxlag", "The largest lag of a replica that follows here, in records")
+        out.gauge(
+                        "kafka_server_replicafetchermanager_maxlag",
+                        "The largest lag of a replica that follows here, in records")
                 .sample(most, "clientId", "Replica");
     }
 

@@ -137,7 +137,11 @@ public final class TrafficMetrics implements SeriesSource {
         total(out, "replicationbytesin", "Bytes of records appended as a follower", replicationIn.sum());
         total(out, "replicationbytesout", "Bytes of records given to followers", replicationOut.sum());
         total(out, "reassignmentbytesin", "Bytes appended to replicas that are being added here", reassignmentIn.sum());
-        total(out, "reassignmentbytesout", "Bytes given to replicas that are being added elsewhere", reassignmentOut.sum());
+        total(
+                out,
+                "reassignmentbytesout",
+                "Bytes given to replicas that are being added elsewhere",
+                reassignmentOut.sum());
         total(out, "producemessageconversions", "Always 0: the only format taken is the one that is stored", 0);
         total(out, "fetchmessageconversions", "Always 0: records are sent as they are stored", 0);
         total(out, "invalidmagicnumberrecords", "Always 0: other formats are counted as invalid batches", 0);

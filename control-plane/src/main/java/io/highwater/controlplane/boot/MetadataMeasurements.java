@@ -30,10 +30,11 @@ final class MetadataMeasurements {
                 "last_applied_record_timestamp",
                 appliedMs,
                 "When the controller wrote the last metadata record that this node has taken"));
-        all.add(gauge(
-                "last_applied_record_lag_ms",
-                appliedMs < 0 ? 0 : Math.max(0, Time.SYSTEM.milliseconds() - appliedMs),
-                "Age of the last applied record; the controller writes one every metadata.max.idle.interval.ms at least"));
+        all.add(
+                gauge(
+                        "last_applied_record_lag_ms",
+                        appliedMs < 0 ? 0 : Math.max(0, Time.SYSTEM.milliseconds() - appliedMs),
+                        "Age of the last applied record; the controller writes one every metadata.max.idle.interval.ms at least"));
         all.add(gauge(
                 "last_applied_record_offset",
                 images.image().offset(),

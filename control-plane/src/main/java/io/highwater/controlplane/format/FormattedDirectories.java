@@ -29,7 +29,6 @@ import org.apache.kafka.metadata.storage.Formatter;
 import org.apache.kafka.raft.DynamicVoter;
 import org.apache.kafka.raft.DynamicVoters;
 import org.apache.kafka.server.common.Feature;
-import org.apache.kafka.server.common.MetadataVersion;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the {@code meta.properties} of a node's log directories, and writes missing ones. */
@@ -184,15 +183,14 @@ final class FormattedDirectories {
     /**
      * Writes missing files, and reads all directories again. A directory with data gets its old id back.
      *
-     * @param scramUsers the first users, as {@code SCRAM-SHA-512=[name=alice,password=secret]}
      * @throws ControlPlaneException if nothing is missing, or it cannot be found out whose data there is
      */
     NodeIdentity format(
             @Nullable String wishedClusterId,
             @Nullable InitialVoters named,
-            List<String> scramUsers,
+            FirstMetadata first,
             OtherControllers others) {
-        if (!scramUsers.isEmpty() && !settings.isController()) {
+        if (!first.scramUsers().isEmpty() && !settings.isController()) {
             throw new ControlPlaneException(
                     Reason.BAD_SETTING, "only a controller can be formatted with SCRAM users; this node is none");
         }
@@ -213,7 +211,7 @@ final class FormattedDirectories {
             }
             String clusterId = found.clusterId()
                     .orElseGet(() -> wishedClusterId == null ? Uuid.randomUuid().toString() : wishedClusterId);
-            return formatEmpty(clusterId, voters, scramUsers);
+            return formatEmpty(clusterId, voters, first);
         }
         String clusterId = found.clusterId()
                 .or(() -> Optional.ofNullable(wishedClusterId))
@@ -223,7 +221,7 @@ final class FormattedDirectories {
                                 + " (other brokers know it; for a cluster without others any will do)"));
         new LostIdentities(settings, ids()).restore(withData, clusterId);
         FormattedDirectories restored = load(settings);
-        return restored.complete() ? restored.identity(true) : restored.formatEmpty(clusterId, voters, scramUsers);
+        return restored.complete() ? restored.identity(true) : restored.formatEmpty(clusterId, voters, first);
     }
 
     private Set<Uuid> ids() {
@@ -232,7 +230,7 @@ final class FormattedDirectories {
                 .collect(Collectors.toSet());
     }
 
-    private NodeIdentity formatEmpty(String clusterId, InitialVoters voters, List<String> scramUsers) {
+    private NodeIdentity formatEmpty(String clusterId, InitialVoters voters, FirstMetadata first) {
         Formatter formatter = new Formatter()
                 .setPrintStream(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8))
                 .setNodeId(settings.nodeId())
@@ -240,11 +238,10 @@ final class FormattedDirectories {
                 .setDirectories(texts(settings.allDirectories()))
                 .setMetadataLogDirectory(settings.metadataLogDirectory().toString())
                 .setControllerListenerName(settings.controllerListenerNames().get(0))
-                .setReleaseVersion(MetadataVersion.latestProduction())
                 .setSupportedFeatures(Feature.PRODUCTION_FEATURES)
                 .setIgnoreFormatted(true)
-                .setScramArguments(scramUsers)
                 .setWriteBootstrapSnapshot(settings.isController());
+        first.applyTo(formatter);
         if (config.staticVoters().isEmpty()) {
             formatter.setHasDynamicQuorum(true);
             dynamicVoters(voters).ifPresent(formatter::setInitialControllers);

@@ -5,7 +5,6 @@ import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.quorum.MetadataLogRepair;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -70,22 +69,21 @@ public final class NodeFormat {
      * @throws ControlPlaneException if all are formatted already, or one cannot be written
      */
     public static NodeIdentity format(NodeSettings settings, @Nullable String clusterId, InitialVoters voters) {
-        return format(settings, clusterId, voters, List.of(), OtherControllers.NOT_ASKED);
+        return format(settings, clusterId, voters, FirstMetadata.DEFAULT, OtherControllers.NOT_ASKED);
     }
 
     /**
-     * The same with the first users, for clusters whose brokers log in as one of them.
+     * The same with first users, or other feature levels.
      *
      * @param voters null if the user has named none; see {@link FirstVoters}
-     * @param scramUsers for example {@code SCRAM-SHA-512=[name=alice,password=secret]}, as for Kafka's storage tool
      */
     public static NodeIdentity format(
             NodeSettings settings,
             @Nullable String clusterId,
             @Nullable InitialVoters voters,
-            List<String> scramUsers,
+            FirstMetadata first,
             OtherControllers others) {
-        return FormattedDirectories.load(settings).format(clusterId, voters, scramUsers, others);
+        return FormattedDirectories.load(settings).format(clusterId, voters, first, others);
     }
 
     /** As {@link #formatForStart}, without named voters and without asking other controllers. */
@@ -101,7 +99,7 @@ public final class NodeFormat {
             OtherControllers others) {
         FormattedDirectories directories = FormattedDirectories.load(settings);
         directories.requireClusterIdUnlessAlone(clusterId, voters);
-        return directories.format(clusterId, voters, List.of(), others);
+        return directories.format(clusterId, voters, FirstMetadata.DEFAULT, others);
     }
 
     /**
@@ -117,6 +115,6 @@ public final class NodeFormat {
         directories.requireStartable(clusterId);
         return directories.complete()
                 ? directories.identity(false)
-                : directories.format(clusterId, null, List.of(), OtherControllers.NOT_ASKED);
+                : directories.format(clusterId, null, FirstMetadata.DEFAULT, OtherControllers.NOT_ASKED);
     }
 }

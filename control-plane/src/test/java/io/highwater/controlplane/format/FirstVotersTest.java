@@ -188,7 +188,8 @@ class FirstVotersTest {
         NodeSettings settings = settings(one, root.resolve("metadata"), data);
 
         assertThat(attempt(one, settings)).isNull();
-        assertThatThrownBy(() -> NodeFormat.format(settings, CLUSTER, null, List.of(), OtherControllers.NOT_ASKED))
+        assertThatThrownBy(() ->
+                        NodeFormat.format(settings, CLUSTER, null, FirstMetadata.DEFAULT, OtherControllers.NOT_ASKED))
                 .hasMessageContaining("no leader");
     }
 
@@ -269,7 +270,7 @@ class FirstVotersTest {
             switch (one.way) {
                 case START -> NodeFormat.readOrFormat(settings, CLUSTER);
                 case START_WITH_FORMAT -> NodeFormat.formatForStart(settings, CLUSTER, voters, one.others);
-                case FORMAT -> NodeFormat.format(settings, CLUSTER, voters, List.of(), one.others);
+                case FORMAT -> NodeFormat.format(settings, CLUSTER, voters, FirstMetadata.DEFAULT, one.others);
                 case DOCTOR_WITH_FORMAT -> NodeFormat.checkWithFormat(settings, CLUSTER, voters);
             }
             return null;

@@ -309,7 +309,8 @@ class StartRulesTest {
 
     @Test
     void theCommandGivesTheFirstOfSeveralVotersANewClusterId() {
-        assertThat(NodeFormat.format(controller(THREE, a), null, null, List.of(), OtherControllers.NOT_ASKED)
+        assertThat(NodeFormat.format(
+                                controller(THREE, a), null, null, FirstMetadata.DEFAULT, OtherControllers.NOT_ASKED)
                         .clusterId())
                 .hasSize(22);
     }

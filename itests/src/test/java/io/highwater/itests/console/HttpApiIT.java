@@ -30,6 +30,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -57,6 +58,26 @@ class HttpApiIT {
     void endFaultsAndStartAll() {
         cluster.endFaults();
         cluster.startAll();
+    }
+
+    @Test
+    void aRestartedBrokerIsReadyBeforeItIsInSync() {
+        cluster.createTopic(topic, List.of(List.of(1, 2, 3)), Map.of());
+        TestBroker restarted = cluster.broker(2);
+        restarted.stop();
+        write("a");
+        var fetches =
+                cluster.broker(1).requests("FETCH").fromBroker(2).onTopic(topic).hold();
+
+        restarted.start();
+
+        assertThat(Http.get(restarted, "/readyz").statusCode()).isEqualTo(200);
+        assertThat(Http.get(restarted, "/readyz/in-sync").statusCode()).isEqualTo(503);
+        assertThat(Http.get(restarted, "/readyz/in-sync").body()).endsWith("out of sync\n");
+        fetches.close();
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> Http.get(restarted, "/readyz/in-sync").statusCode() == 200);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.highwater.broker.cli.CommandRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -70,6 +71,37 @@ class ManualNamesTest {
                     .allMatch(tool -> launcher.contains(" " + tool + ")")
                             || Set.of("kafka-server-start", "kafka-storage").contains(tool));
         }
+    }
+
+    @Test
+    void theListOfToolsHasExactlyThoseThatArePackaged() {
+        Set<String> packaged =
+                new HashSet<>(ManualPage.of("packaging/kafka-tool").names("(?m)^ +(kafka-[\\w-]+)\\)"));
+        packaged.addAll(Set.of("kafka-server-start", "kafka-storage"));
+
+        assertThat(ManualPage.of("docs/command-line.md").names("`(kafka-[\\w-]+)\\.sh`"))
+                .containsExactlyInAnyOrderElementsOf(packaged);
+    }
+
+    @Test
+    void snippetsAndSamplesHaveTheVersionOfTheBuild() throws IOException {
+        Set<String> version = ManualPage.of("pom.xml").names("<revision>(.+)</revision>");
+        List<ManualPage> pages = new ArrayList<>(ManualPage.all());
+        Stream.of(
+                        "junit/pom.xml",
+                        "junit/build.gradle.kts",
+                        "micronaut/pom.xml",
+                        "quarkus/pom.xml",
+                        "spring-boot/pom.xml")
+                .forEach(file -> pages.add(ManualPage.of("samples/" + file)));
+
+        assertThat(pages.stream()
+                        .flatMap(page -> page
+                                .names(
+                                        "highwater(?:-testkit(?:</artifactId>\\s*<version>|:)|-chart-|[-_])(\\d+\\.\\d+\\.\\d+(?:-SNAPSHOT)?)")
+                                .stream())
+                        .distinct())
+                .containsExactlyElementsOf(version);
     }
 
     @Test

@@ -22,13 +22,14 @@ final class BuildNode implements AutoCloseable {
     private final Process process;
 
     /** Returns when it serves. */
-    BuildNode(Build build, Path directory, int id, int controllerPort) throws IOException {
+    BuildNode(Build build, Path directory, int id, int controllerPort, Map<String, String> more) throws IOException {
         this.directory = Files.createDirectories(directory);
         List<Integer> ports = Ports.free(2);
         clientPort = ports.get(0);
         httpPort = ports.get(1);
         Map<String, String> settings = settings(id, clientPort, controllerPort);
         settings.put("highwater.http.port", Integer.toString(httpPort));
+        settings.putAll(more);
         Files.write(
                 directory.resolve("server.properties"),
                 settings.entrySet().stream()

@@ -6,6 +6,7 @@ import io.highwater.itests.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,12 +26,13 @@ class ReleaseRecorder {
         Files.createDirectories(release.file(""));
         Set<String> commands = CommandLine.of(build, directory);
         boolean allFeatures = commands.stream().anyMatch(line -> line.startsWith("api broker EndTxn "));
+        boolean hasTier = QueueAndTier.isOffered(commands);
 
         Files.write(release.file("commands.txt"), commands);
         Files.write(release.file("signatures.txt"), Signatures.of(build));
-        Files.write(release.file("running.txt"), shortened(RunningSurface.of(build, directory, allFeatures)));
-        recordData(build, release, allFeatures, false);
-        recordData(build, release, allFeatures, true);
+        Files.write(release.file("running.txt"), shortened(RunningSurface.of(build, directory, allFeatures, hasTier)));
+        recordData(build, release, allFeatures, hasTier, false);
+        recordData(build, release, allFeatures, hasTier, true);
     }
 
     @Test
@@ -53,12 +55,18 @@ class ReleaseRecorder {
     }
 
     /** The killed node continues with the data of the stopped one. */
-    private void recordData(Build build, Release release, boolean allFeatures, boolean kill) throws Exception {
+    private void recordData(Build build, Release release, boolean allFeatures, boolean hasTier, boolean kill)
+            throws Exception {
         String name = kill ? "killed" : "stopped";
+        Path store = directory.resolve("stored-objects");
         BuildNode node = new BuildNode(
-                build, directory.resolve("stored"), 1, Ports.free(1).get(0));
+                build,
+                directory.resolve("stored"),
+                1,
+                Ports.free(1).get(0),
+                hasTier ? QueueAndTier.settings(store) : Map.of());
         try (node;
-                Workload workload = new Workload(node.address(), allFeatures)) {
+                Workload workload = new Workload(node.address(), allFeatures, hasTier)) {
             if (!kill) {
                 workload.create();
             }
@@ -71,5 +79,8 @@ class ReleaseRecorder {
             }
         }
         Archives.pack(node.data(), release.file(name + ".zip"));
+        if (hasTier) {
+            Archives.pack(store, release.file(name + "-store.zip"));
+        }
     }
 }

@@ -29,6 +29,9 @@ class ReleasedDataIT {
     @TempDir
     Path directory;
 
+    @TempDir
+    Path store;
+
     static Stream<Arguments> directories() throws IOException {
         return Release.all().stream()
                 .flatMap(release -> Stream.of("stopped", "killed").map(end -> Arguments.of(release, end)));
@@ -45,10 +48,19 @@ class ReleasedDataIT {
         Map<String, String> settings = BuildNode.settings(1, ports.get(0), ports.get(1));
         settings.put("log.dirs", directory.toString());
 
+        boolean hasTier = Files.exists(release.file(end + "-store.zip"));
+        if (hasTier) {
+            Archives.unpack(release.file(end + "-store.zip"), store);
+            Files.createDirectories(store.resolve(".uploads")); // the archive has no empty folders
+            settings.putAll(QueueAndTier.settings(store));
+        }
         Broker broker = Broker.start(BrokerConfig.of(settings), "a test", new StopRequest());
         try {
             assertThat(StoredContent.of(address, true)).containsExactlyInAnyOrderElementsOf(expected);
             assertTheNextTransactionCommits(address);
+            if (hasTier) {
+                assertThat(QueueAndTier.receive(address, 1)).containsOnly(QueueAndTier.UNFINISHED);
+            }
         } finally {
             broker.stop();
         }

@@ -34,7 +34,7 @@ class ReleasedSurfaceIT {
         Set<String> promised = Release.promised("running.txt");
         promised.removeIf(line -> !OS.LINUX.isCurrentOs() && line.matches(ONLY_ON_LINUX));
 
-        assertNoneIsGone(promised, RunningSurface.of(Build.current(), directory, true));
+        assertNoneIsGone(promised, RunningSurface.of(Build.current(), directory, true, true));
     }
 
     /** A running cluster shows these only for a moment. */

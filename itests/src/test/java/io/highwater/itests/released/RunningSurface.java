@@ -71,17 +71,18 @@ final class RunningSurface {
         this.leader = leader;
     }
 
-    static Set<String> of(Build build, Path directory, boolean allFeatures) throws Exception {
+    static Set<String> of(Build build, Path directory, boolean allFeatures, boolean hasTier) throws Exception {
+        Map<String, String> more = hasTier ? QueueAndTier.settings(directory.resolve("store")) : Map.of();
         int controllerPort = Ports.free(1).get(0);
-        try (BuildNode leader = new BuildNode(build, directory.resolve("1"), 1, controllerPort);
-                Workload workload = new Workload(leader.address(), allFeatures)) {
+        try (BuildNode leader = new BuildNode(build, directory.resolve("1"), 1, controllerPort, more);
+                Workload workload = new Workload(leader.address(), allFeatures, hasTier)) {
             RunningSurface surface = new RunningSurface(leader);
             surface.get("/metrics"); // some meters count from the first scrape on
             workload.create();
             workload.write(1);
             Clients.writeNumbered(leader.address(), "orders", 0, 1, Map.of("acks", "1"));
             surface.addSettings(workload.admin());
-            try (BuildNode follower = new BuildNode(build, directory.resolve("2"), 2, controllerPort)) {
+            try (BuildNode follower = new BuildNode(build, directory.resolve("2"), 2, controllerPort, more)) {
                 workload.admin()
                         .createTopics(List.of(new NewTopic("copied", Map.of(0, List.of(1, 2)))))
                         .all()
@@ -90,6 +91,11 @@ final class RunningSurface {
                 follower.stop();
             }
             surface.withoutTheFollower();
+            if (hasTier) {
+                surface.get("/api/partitions/" + QueueAndTier.TIERED + "/0");
+                surface.get("/api/why?topic=copied");
+                surface.get("/api/why?group=classic-readers");
+            }
             return surface.lines;
         }
     }

@@ -12,9 +12,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 
@@ -48,6 +50,12 @@ final class StoredContent {
                 .allTopicNames()
                 .get()
                 .values()) {
+            if (topic.name().equals("__remote_log_metadata")) {
+                continue; // the brokers own its settings
+            }
+            if (topic.name().equals(QueueAndTier.QUEUE) || topic.name().equals(QueueAndTier.TIERED)) {
+                read(topic.name(), "read_committed").forEach(record -> addRecord("record", record));
+            }
             add("topic", topic.name(), topic.topicId(), topic.partitions().size());
             addSettings(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
         }
@@ -95,12 +103,23 @@ final class StoredContent {
         admin.listConsumerGroupOffsets("classic-readers").all().get();
         for (GroupListing group : admin.listGroups().all().get()) {
             add("group", group.groupId(), group.type().orElseThrow());
+            if (group.type().orElseThrow() == GroupType.SHARE) {
+                addShareOffsets(group.groupId());
+                continue;
+            }
             admin.listConsumerGroupOffsets(group.groupId())
                     .partitionsToOffsetAndMetadata()
                     .get()
                     .forEach((partition, offset) ->
                             add("offset", group.groupId(), partition, offset.offset(), offset.metadata()));
         }
+    }
+
+    private void addShareOffsets(String group) throws Exception {
+        admin.listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
+                .partitionsToOffsetInfo(group)
+                .get()
+                .forEach((partition, info) -> add("share", group, partition, info.startOffset(), info.lag()));
     }
 
     private void addTransactionsAndQuotas() throws Exception {

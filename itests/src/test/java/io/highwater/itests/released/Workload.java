@@ -32,10 +32,13 @@ final class Workload implements AutoCloseable {
     /** Release 151b9bd has neither transactions nor compaction nor quotas. */
     private final boolean allFeatures;
 
+    private final boolean hasTier;
+
     /** Has an open transaction. */
     private @Nullable KafkaProducer<String, String> teller;
 
-    Workload(String address, boolean allFeatures) {
+    Workload(String address, boolean allFeatures, boolean hasTier) {
+        this.hasTier = hasTier;
         this.address = address;
         this.allFeatures = allFeatures;
         this.admin = Admin.create(Map.of("bootstrap.servers", address));
@@ -62,6 +65,9 @@ final class Workload implements AutoCloseable {
                 .get();
         admin.deleteTopics(List.of("deleted")).all().get();
         set("", "log.cleaner.min.cleanable.ratio", "0.4");
+        if (hasTier) {
+            QueueAndTier.create(admin);
+        }
         if (allFeatures) {
             admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
                             new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "shop")),
@@ -97,6 +103,9 @@ final class Workload implements AutoCloseable {
         }
         commit("classic", round);
         commit("consumer", round);
+        if (hasTier) {
+            QueueAndTier.write(address, admin, round);
+        }
         if (allFeatures) {
             transactions(round);
             eventually()

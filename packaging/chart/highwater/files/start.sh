@@ -1,0 +1,31 @@
+#!/bin/bash
+# Adds what differs from pod to pod, and the logins, to the settings. Then it starts the node.
+set -euo pipefail
+
+pod=${HOSTNAME%%.*}
+export KAFKA_NODE_ID=${pod##*-} KAFKA_PROCESS_ROLES=broker
+export KAFKA_LISTENERS=CLIENTS://:9092 KAFKA_ADVERTISED_LISTENERS=CLIENTS://$pod.$DOMAIN:9092
+if [ "$KAFKA_NODE_ID" -lt "$CONTROLLERS" ]; then
+    KAFKA_PROCESS_ROLES+=,controller
+    KAFKA_LISTENERS+=,CONTROLLER://:9093
+    KAFKA_ADVERTISED_LISTENERS+=,CONTROLLER://$pod.$DOMAIN:9093
+fi
+# A restarted pod has a new address, and Java would keep the old one for 30 s.
+export JAVA_OPTS="-Dsun.net.inetaddr.ttl=2 ${JAVA_OPTS:-}"
+
+# Prints a file's text as a string of JAAS inside a properties file. Each of the two takes one level of backslashes.
+quoted() {
+    printf '"%s"' "$(sed -e 's/[\"]/\\&/g' -e 's/\\/\\\\/g' "$1")"
+}
+
+logins=/etc/highwater/logins
+if [ -d $logins ]; then
+    [ -s $logins/node ] || { echo 'highwater: the Secret with the logins needs a password for the user "node"' >&2; exit 1; }
+    password=$(quoted $logins/node)
+    own="org.apache.kafka.common.security.plain.PlainLoginModule required username=\"node\" password=$password"
+    users=
+    for user in "$logins"/*; do users+=" user_${user##*/}=$(quoted "$user")"; done
+    export KAFKA_LISTENER_NAME_CLIENTS_PLAIN_SASL_JAAS_CONFIG="$own$users;"
+    export KAFKA_LISTENER_NAME_CONTROLLER_PLAIN_SASL_JAAS_CONFIG="$own user_node=$password;"
+fi
+exec /etc/kafka/docker/run

@@ -1,0 +1,20 @@
+{{/* Short enough for the names that Kubernetes derives from that of a StatefulSet. */}}
+{{- define "highwater.name" -}}
+{{- .Release.Name | trunc 52 | trimSuffix "-" -}}
+{{- end -}}
+
+{{- define "highwater.labels" -}}
+app.kubernetes.io/name: highwater
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end -}}
+
+{{/* The name of the service, and what follows a pod's name in its address. */}}
+{{- define "highwater.domain" -}}
+{{- include "highwater.name" . }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain -}}
+{{- end -}}
+
+{{/* 16 bytes in Base64, as Kafka writes them. Hex digits give no character that Kafka would refuse. */}}
+{{- define "highwater.clusterId" -}}
+{{- $derived := printf "%s/%s" .Release.Namespace .Release.Name | sha256sum | trunc 16 | b64enc | trimAll "=" -}}
+{{- .Values.clusterId | default $derived -}}
+{{- end -}}

@@ -1,0 +1,111 @@
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ include "highwater.name" . }}
+  labels:
+    {{- include "highwater.labels" . | nindent 4 }}
+spec:
+  replicas: {{ .Values.nodes }}
+  serviceName: {{ include "highwater.name" . }}
+  # No pod is ready without a quorum, so all must start together. An update still takes one pod at a time.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels:
+      {{- include "highwater.labels" . | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- include "highwater.labels" . | nindent 8 }}
+      annotations:
+        highwater.io/settings: {{ cat (include "highwater.settings" .) (.Files.Get "files/start.sh") | sha256sum }}
+    spec:
+      automountServiceAccountToken: false
+      # A service named kafka would add variables that look like settings.
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 300
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
+      nodeSelector: {{ toJson .Values.nodeSelector }}
+      tolerations: {{ toJson .Values.tolerations }}
+      affinity:
+        {{- if .Values.affinity }}
+        {{- toYaml .Values.affinity | nindent 8 }}
+        {{- else }}
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    {{- include "highwater.labels" . | nindent 20 }}
+        {{- end }}
+      containers:
+        - name: highwater
+          image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          command: [/bin/bash, /mnt/shared/config/start.sh]
+          env:
+            - {name: CLUSTER_ID, value: {{ include "highwater.clusterId" . | quote }}}
+            - {name: CONTROLLERS, value: {{ .Values.controllers | quote }}}
+            - {name: DOMAIN, value: {{ include "highwater.domain" . | quote }}}
+            {{- with .Values.env }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          ports:
+            - {name: clients, containerPort: 9092}
+            - {name: controller, containerPort: 9093}
+            - {name: http, containerPort: 9404}
+          # This answers during a long recovery too.
+          livenessProbe:
+            httpGet: {path: /healthz, port: http}
+            timeoutSeconds: 5
+            failureThreshold: 12
+          # An update or an eviction goes on only when the last pod's replicas are in sync.
+          readinessProbe:
+            httpGet: {path: /readyz/in-sync, port: http}
+            periodSeconds: 2
+            timeoutSeconds: 2
+          resources: {{ toJson .Values.resources }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/kafka/data}
+            - {name: settings, mountPath: /mnt/shared/config}
+            - {name: tmp, mountPath: /tmp}
+            {{- if .Values.tls.secretName }}
+            - {name: tls, mountPath: /etc/highwater/tls}
+            {{- end }}
+            {{- if .Values.logins.secretName }}
+            - {name: logins, mountPath: /etc/highwater/logins}
+            {{- end }}
+      volumes:
+        - {name: settings, configMap: {name: {{ include "highwater.name" . }}}}
+        - {name: tmp, emptyDir: {}}
+        {{- with .Values.tls.secretName }}
+        - {name: tls, secret: {secretName: {{ quote . }}}}
+        {{- end }}
+        {{- with .Values.logins.secretName }}
+        - {name: logins, secret: {secretName: {{ quote . }}}}
+        {{- end }}
+  volumeClaimTemplates:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ .Values.storage.size }}

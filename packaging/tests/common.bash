@@ -1,0 +1,89 @@
+# shellcheck shell=bash
+# What the tests of a release share. Each takes the folder that packaging/release has filled, and needs root.
+set -euo pipefail
+
+tests=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
+container=$tests/../image/container
+work=/run/work
+passed=0
+
+die() { echo "FAILED  $*" >&2; exit 1; }
+
+# Goes on in namespaces of its own: only loopback is there, and all processes and mounts end with the test.
+# Sets `release` and `version`, and changes to `work`, an empty folder in memory.
+isolate() { # MAX_SECONDS FOLDER
+    [ -f "${2:-}/SHA256SUMS" ] || { sed -n '2,/^[^#]/s/^# //p' "$0" >&2; exit 2; }
+    release=$(readlink -f "$2")
+    if [ $$ != 1 ]; then
+        exec timeout -s KILL "$1" unshare --net --mount --pid --fork --kill-child --mount-proc "$(readlink -f "$0")" "$release" "${@:3}"
+    fi
+    version=$("$tests/../version")
+    ip link set lo up
+    mount -t tmpfs -o mode=755 work /run
+    mkdir $work
+    cd $work
+}
+
+check() { # WHAT COMMAND...: ends the test if the command fails
+    if ! "${@:2}" > $work/output 2>&1; then
+        tail -n 30 $work/output $work/*.log >&2 || true
+        die "$1"
+    fi
+    passed=$((passed + 1))
+    printf 'ok %3d s  %s\n' $SECONDS "$1"
+}
+
+prints() { # TEXT COMMAND...: it succeeds, and its output has the text
+    local output status=0
+    output=$("${@:2}" 2>&1) || status=$?
+    echo "$output"
+    [[ $status == 0 && $output == *"$1"* ]]
+}
+
+fails_with() { # TEXT COMMAND...
+    local output status=0
+    output=$("${@:2}" 2>&1) || status=$?
+    echo "$output"
+    [[ $status != 0 && $output == *"$1"* ]]
+}
+
+await() { # COMMAND...: waits until it succeeds
+    local deadline=$((SECONDS + 240))
+    until "$@" > $work/awaited 2>&1; do
+        [ $SECONDS -lt $deadline ] || { cat $work/awaited; return 1; }
+        sleep 0.2
+    done
+}
+
+logs() { # PID FILE TEXT: waits until the process has written the text, and fails if it ends before
+    until grep -qs -- "$3" "$2"; do
+        kill -0 "$1" 2> /dev/null || { grep -qs -- "$3" "$2"; return; }
+        sleep 0.1
+    done
+}
+
+# Unpacks the layers of the image into $work/rootfs.
+unpack_image() {
+    local layer
+    mkdir $work/layout $work/rootfs
+    tar -x -C $work/layout -f "$release/highwater-$version.oci.tar"
+    for layer in $(jq -r '.[0].Layers[]' $work/layout/manifest.json); do
+        tar -x -C $work/rootfs --numeric-owner -f "$work/layout/$layer"
+    done
+}
+
+in_image() { # OPTION... ROOTFS COMMAND...: a container on the test's loopback
+    "$container" run -n "$@"
+}
+
+# Makes $work/tls with ca.crt, and tls.key and tls.crt for the given names.
+make_certificate() { # ALTERNATIVE_NAMES
+    local new=(openssl req -x509 -newkey rsa:2048 -nodes -days 90)
+    mkdir $work/tls
+    "${new[@]}" -subj /CN=authority -keyout $work/ca.key -out $work/tls/ca.crt
+    "${new[@]}" -subj /CN=node -CA $work/tls/ca.crt -CAkey $work/ca.key -keyout $work/tls/tls.key -out $work/tls/tls.crt \
+        -addext "subjectAltName=$1" -addext basicConstraints=CA:FALSE
+    chmod a+r $work/tls/*
+} 2> /dev/null
+
+finish() { echo "$(basename "$0"): $passed checks passed"; }

@@ -1,0 +1,105 @@
+// node kubelet.mjs CONTAINER_SCRIPT: stands in for a kubelet, in a folder that has `rootfs` and `token`. It runs each pod of
+// the API server with the pod's own command, variables and volumes, at a new address, and reports its readiness probe.
+// It writes the pods' names to `hosts`, and what it does to its output.
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { chownSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+const API = 'https://127.0.0.1:6443/api/v1/namespaces/default';
+const running = new Map();
+const addresses = new Map();
+let started = 0;
+
+async function api(path, patch) {
+    const response = await fetch(API + path, {
+        method: patch ? 'PATCH' : 'GET',
+        headers: { Authorization: `Bearer ${readFileSync('token', 'utf8').trim()}`, 'Content-Type': 'application/merge-patch+json' },
+        body: patch && JSON.stringify(patch),
+    });
+    return response.json();
+}
+
+const ip = (words) => execFileSync('ip', words.split(' '));
+
+function connect(pod, number) {
+    const { hostname, subdomain } = pod.spec;
+    const address = `10.9.0.${number + 1}`;
+    ip(`netns add pod${number}`);
+    ip(`link add pod${number} master pods up type veth peer name eth0 netns pod${number}`);
+    ip(`-n pod${number} address add ${address}/24 dev eth0`);
+    ip(`-n pod${number} link set eth0 up`);
+    addresses.set(hostname, `${address} ${hostname}.${subdomain}.default.svc.cluster.local ${hostname}\n`);
+    writeFileSync('hosts', `127.0.0.1 localhost\n${[...addresses.values()].join('')}`.padEnd(4096, '\n'), { flag: 'r+' });
+    return address;
+}
+
+// A claim's folder lasts as long as the claim, and the others as long as the pod.
+async function folderOf(pod, volume) {
+    const claim = volume.persistentVolumeClaim && (await api(`/persistentvolumeclaims/${volume.persistentVolumeClaim.claimName}`));
+    const folder = resolve('volumes', claim ? claim.metadata.uid : `${pod.metadata.uid}-${volume.name}`);
+    mkdirSync(claim ? `${folder}/lost+found` : folder, { recursive: true });
+    chownSync(folder, pod.spec.securityContext.runAsUser, 0);
+    if (volume.configMap || volume.secret) {
+        const { data } = await api(volume.secret ? `/secrets/${volume.secret.secretName}` : `/configmaps/${volume.configMap.name}`);
+        Object.entries(data).forEach(([key, value]) => writeFileSync(`${folder}/${key}`, value, volume.secret ? 'base64' : 'utf8'));
+    }
+    return folder;
+}
+
+async function start(pod) {
+    const { name, uid } = pod.metadata;
+    const [container] = pod.spec.containers;
+    const { runAsUser, runAsGroup } = pod.spec.securityContext;
+    const number = ++started;
+    const address = connect(pod, number);
+    const options = ['-N', `pod${number}`, '-h', pod.spec.hostname, '-H', 'hosts', '-p', `${name}.pid`, '-u', `${runAsUser}:${runAsGroup}`];
+    container.env.forEach((variable) => options.push('-e', `${variable.name}=${variable.value}`));
+    for (const mount of container.volumeMounts) {
+        mkdirSync(`rootfs${mount.mountPath}`, { recursive: true });
+        options.push('-v', `${await folderOf(pod, pod.spec.volumes.find((each) => each.name === mount.name))}:${mount.mountPath}`);
+    }
+    const log = openSync(`${name}.log`, 'a');
+    const child = spawn(process.argv[2], ['run', ...options, 'rootfs', ...container.command], { stdio: ['ignore', log, log] });
+    const state = { uid, number, address, container, isReady: false, ended: once(child, 'exit') };
+    child.on('exit', (code) => console.log(running.get(name) === state ? `CRASHED ${name}` : `stopped ${name} with ${code}`));
+    running.set(name, state);
+    console.log(`started ${name} at ${address}`);
+}
+
+async function stop(name, state) {
+    running.delete(name);
+    const others = [...running.values()];
+    console.log(`stopping ${name} while ${others.filter((other) => !other.isReady).length} others are not ready`);
+    process.kill(Number(readFileSync(`${name}.pid`, 'utf8')), 'SIGTERM');
+    await state.ended;
+    ip(`netns delete pod${state.number}`);
+}
+
+async function passes({ address, container }, { httpGet, timeoutSeconds }) {
+    const port = container.ports.find((each) => each.name === httpGet.port).containerPort;
+    const signal = AbortSignal.timeout(timeoutSeconds * 1000);
+    return fetch(`http://${address}:${port}${httpGet.path}`, { signal }).then((response) => response.text().then(() => response.ok)).catch(() => false);
+}
+
+async function probe(name, state) {
+    const isReady = (await passes(state, state.container.livenessProbe)) && (await passes(state, state.container.readinessProbe));
+    if (isReady !== state.isReady) {
+        state.isReady = isReady;
+        console.log(`${isReady ? 'ready' : 'not ready'} ${name}`);
+        const condition = { type: 'Ready', status: isReady ? 'True' : 'False', lastTransitionTime: new Date().toISOString() };
+        await api(`/pods/${name}/status`, { metadata: { uid: state.uid }, status: { phase: 'Running', conditions: [condition] } });
+    }
+}
+
+for (;;) {
+    const { items: pods } = await api('/pods');
+    for (const [name, state] of [...running]) {
+        await (pods.some((pod) => pod.metadata.uid === state.uid) ? probe(name, state) : stop(name, state));
+    }
+    for (const pod of pods.filter((each) => !running.has(each.metadata.name))) {
+        await start(pod);
+    }
+    await sleep(500);
+}
