@@ -26,7 +26,7 @@ isolate() { # MAX_SECONDS FOLDER
 
 check() { # WHAT COMMAND...: ends the test if the command fails
     if ! "${@:2}" > $work/output 2>&1; then
-        tail -n 30 $work/output $work/*.log >&2 || true
+        tail -n 30 $work/output $work/*.log >&2 2> /dev/null || true
         die "$1"
     fi
     passed=$((passed + 1))
