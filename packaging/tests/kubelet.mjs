@@ -4,6 +4,8 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chownSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import http from 'node:http';
+import https from 'node:https';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -79,8 +81,13 @@ async function stop(name, state) {
 
 async function passes({ address, container }, { httpGet, timeoutSeconds }) {
     const port = container.ports.find((each) => each.name === httpGet.port).containerPort;
-    const signal = AbortSignal.timeout(timeoutSeconds * 1000);
-    return fetch(`http://${address}:${port}${httpGet.path}`, { signal }).then((response) => response.text().then(() => response.ok)).catch(() => false);
+    // As a kubelet does, this accepts any certificate.
+    const options = { host: address, port, path: httpGet.path, rejectUnauthorized: false, signal: AbortSignal.timeout(timeoutSeconds * 1000) };
+    return new Promise((answer) => {
+        (httpGet.scheme === 'HTTPS' ? https : http)
+            .get(options, (response) => answer(response.resume().statusCode === 200))
+            .on('error', () => answer(false));
+    });
 }
 
 async function probe(name, state) {

@@ -18,3 +18,8 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- $derived := printf "%s/%s" .Release.Namespace .Release.Name | sha256sum | trunc 16 | b64enc | trimAll "=" -}}
 {{- .Values.clusterId | default $derived -}}
 {{- end -}}
+
+{{/* HTTP has the certificate of the brokers' listener. */}}
+{{- define "highwater.scheme" -}}
+{{- if .Values.tls.secretName }}https{{ else }}http{{ end -}}
+{{- end -}}

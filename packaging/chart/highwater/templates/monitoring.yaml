@@ -18,7 +18,12 @@ spec:
     matchLabels:
       {{- include "highwater.labels" . | nindent 6 }}
   podMetricsEndpoints:
-    - {{ merge (deepCopy .Values.monitoring.endpoint) (dict "port" "http") | toJson }}
+    {{- $endpoint := dict "port" "http" "scheme" (include "highwater.scheme" .) }}
+    {{- with .Values.tls.secretName }}
+    {{- $authority := dict "secret" (dict "name" . "key" "ca.crt") }}
+    {{- $_ := set $endpoint "tlsConfig" (dict "ca" $authority "serverName" (include "highwater.domain" $)) }}
+    {{- end }}
+    - {{ merge (deepCopy .Values.monitoring.endpoint) $endpoint | toJson }}
 {{- end }}
 
 {{- if .Values.monitoring.alerts }}

@@ -64,12 +64,12 @@ spec:
             - {name: http, containerPort: 9404}
           # This answers during a long recovery too.
           livenessProbe:
-            httpGet: {path: /healthz, port: http}
+            httpGet: {path: /healthz, port: http, scheme: {{ include "highwater.scheme" . | upper }}}
             timeoutSeconds: 5
             failureThreshold: 12
           # An update or an eviction goes on only when the last pod's replicas are in sync.
           readinessProbe:
-            httpGet: {path: /readyz/in-sync, port: http}
+            httpGet: {path: /readyz/in-sync, port: http, scheme: {{ include "highwater.scheme" . | upper }}}
             periodSeconds: 2
             timeoutSeconds: 2
           resources: {{ toJson .Values.resources }}

@@ -40,7 +40,7 @@ class WhyDisksTest {
                         .get(30, TimeUnit.SECONDS)
                         .summary())
                 .endsWith("It is in trouble.");
-        assertThat(report.summary()).doesNotContain("nothing keeps it");
+        assertThat(report.summary()).doesNotContain("no check finds");
         assertThat(report.findings())
                 .filteredOn(WhyReport.Finding::trouble)
                 .singleElement()
@@ -56,7 +56,7 @@ class WhyDisksTest {
         ReplicaState state =
                 new ReplicaState("orders", 0, 3, 0, 0, 0, 0, 0, -1, new ReplicaState.LogSize(0, 0, 1, 0), leader);
 
-        assertThat(whyWith(new ReplicaAnswer(state, null, false)).summary()).contains("nothing keeps it");
+        assertThat(whyWith(new ReplicaAnswer(state, null, false)).summary()).contains("no check finds");
         assertThat(whyWith(new ReplicaAnswer(state, null, true)).findings())
                 .singleElement()
                 .satisfies(finding -> {
@@ -81,6 +81,7 @@ class WhyDisksTest {
                                 List.of(),
                                 replica.state() == null ? 1 : 0,
                                 List.of(),
+                                NodeFacts.Refusals.NONE,
                                 List.of(),
                                 List.of(),
                                 false,

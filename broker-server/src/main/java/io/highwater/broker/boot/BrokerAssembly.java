@@ -17,6 +17,8 @@ import io.highwater.broker.api.fetch.FetchSessions;
 import io.highwater.broker.api.fetch.ReadReplicas;
 import io.highwater.broker.api.groups.GroupApi;
 import io.highwater.broker.api.groups.ShareGroupApis;
+import io.highwater.broker.api.groups.StateTopicCreation;
+import io.highwater.broker.api.groups.StateTopics;
 import io.highwater.broker.api.groups.StreamsGroupApis;
 import io.highwater.broker.api.records.BatchWorkers;
 import io.highwater.broker.api.records.DescribeLogDirsHandler;
@@ -115,6 +117,7 @@ final class BrokerAssembly {
     private final LongAnswers longAnswers;
     private final LimitAssembly limits;
     private final TelemetryService telemetry;
+    private final StateTopics stateTopics;
     private final RequestRouter router;
 
     /** Creates all parts, and adds to {@code steps} how to stop each of them. */
@@ -277,6 +280,7 @@ final class BrokerAssembly {
         limits.include(StateKind.GROUPS, List.of(groups, shares.coordinator()));
         limits.include(StateKind.TRANSACTIONAL_IDS, List.of(transactions));
         telemetry = TelemetryAssembly.start(node, deadlines, steps);
+        stateTopics = stateTopics();
         router = router(batchWorkers);
         feed = new ImageDispatcher(
                 new DynamicConfigListener(config),
@@ -291,8 +295,16 @@ final class BrokerAssembly {
                 node.network()::follow,
                 telemetry);
         steps.done("following the metadata", feed::stop);
-        status.serves(partitions, groups, transactions, shares.partitions(), limits.limit(), disk);
+        status.serves(partitions, groups, transactions, shares.partitions(), limits.limit(), stateTopics, disk);
         status.showRecords(peers, disk, steps);
+    }
+
+    private StateTopics stateTopics() {
+        int timeoutMs = node.config().getInt("request.timeout.ms");
+        return new StateTopics(
+                new StateTopicCreation(groups::stateTopic, node.controlPlane()::ask, timeoutMs),
+                new StateTopicCreation(transactions::stateTopic, node.controlPlane()::ask, timeoutMs),
+                shares.stateTopic());
     }
 
     /** The router for requests of clients and other brokers. */
@@ -427,9 +439,7 @@ final class BrokerAssembly {
                 limits.limit(),
                 controlPlane,
                 node.config().getList("group.coordinator.rebalance.protocols").contains("consumer"),
-                transactions::stateTopic,
-                shares.stateTopic(),
-                node.config().getInt("request.timeout.ms"));
+                this.stateTopics);
         ShareGroupApis.addTo(routes, groups, limits.limit(), controlPlane::image);
         shares.addTo(routes);
         StreamsGroupApis.addTo(

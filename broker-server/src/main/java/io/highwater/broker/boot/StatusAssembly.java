@@ -1,10 +1,12 @@
 package io.highwater.broker.boot;
 
 import io.highwater.broker.api.RequestInterceptor;
+import io.highwater.broker.api.groups.StateTopics;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.broker.coordinator.share.SharePartitions;
 import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.inspection.NodeFacts;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.metrics.GroupMetrics;
 import io.highwater.broker.observe.http.AnswerThread;
@@ -188,6 +190,7 @@ final class StatusAssembly {
             TransactionCoordination transactions,
             SharePartitions shares,
             StateLimit limit,
+            StateTopics stateTopics,
             DiskWorkers workers) {
         CommitMarks marks = new CommitMarks(Clock.SYSTEM::monotonicMs);
         ReaderWatch readers = node.metrics().traffic().readers();
@@ -198,7 +201,14 @@ final class StatusAssembly {
                 node.metrics().traffic().missedReads(),
                 new UnfinishedRecords(shares::views, Clock.SYSTEM::monotonicMs),
                 marks,
-                new NodeFactSource(partitions, readers, limit, task -> workers.run(task::run)));
+                new NodeFactSource(
+                        partitions,
+                        readers,
+                        limit,
+                        () -> new NodeFacts.Refusals(
+                                stateTopics.refusals(node.controlPlane().image()),
+                                node.network().connections().reached()),
+                        task -> workers.run(task::run)));
         var unused = thread.every(LintWatch.PERIOD_MS, lint::look);
         node.metrics().add(new RebalanceSeries(groups));
         SetbackWatch setbacks = new SetbackWatch(why, groups, marks);

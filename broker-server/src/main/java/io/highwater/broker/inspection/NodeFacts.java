@@ -15,10 +15,21 @@ public record NodeFacts(
         List<Directory> directories,
         int offlineReplicas,
         List<String> refused,
+        Refusals refusals,
         List<InspectionResponse.ReplicaAnswer> troubled,
         List<TopicUsage> topics,
         boolean more,
         List<PartitionReaders> readers) {
+    /**
+     * Why clients are turned away before they reach a partition or a group.
+     *
+     * @param stateTopics a sentence for each that cannot be created
+     * @param connections what the limits of connections do, each as the predicate of a sentence about the broker
+     */
+    public record Refusals(List<String> stateTopics, List<String> connections) {
+        public static final Refusals NONE = new Refusals(List.of(), List.of());
+    }
+
     /** A log directory. The sizes are those of its disk, from the question before, and -1 if they are not known. */
     public record Directory(String path, boolean online, long freeBytes, long totalBytes) {}
 

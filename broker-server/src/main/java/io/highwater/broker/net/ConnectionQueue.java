@@ -178,6 +178,14 @@ final class ConnectionQueue {
         return queue;
     }
 
+    /** The listeners whose new connections wait for room. */
+    synchronized List<String> fullListeners() {
+        return listeners.stream()
+                .filter(queue -> !queue.waiting.isEmpty() && !queue.hasRoom())
+                .map(queue -> queue.listener)
+                .toList();
+    }
+
     /** Removes a listener that closes. Its connections count until they have closed. */
     synchronized void remove(ListenerQueue queue) {
         listeners.remove(queue);

@@ -38,6 +38,7 @@ class UsageMeterTest {
 
     private static NodeFacts facts(long records) {
         var topic = new NodeFacts.TopicUsage("t", 10, 3, records, 10 * records, 20 * records);
-        return new NodeFacts(List.of(), 0, List.of(), List.of(), List.of(topic), false, List.of());
+        return new NodeFacts(
+                List.of(), 0, List.of(), NodeFacts.Refusals.NONE, List.of(), List.of(topic), false, List.of());
     }
 }

@@ -287,10 +287,13 @@ abstract sealed class TrackedGroup permits TrackedClassicGroup, TrackedEpochGrou
                 status());
     }
 
-    /** During a classic rebalance, members wait for responses and need not send heartbeats. */
+    /**
+     * During a classic rebalance, members wait for responses and need not send heartbeats. A classic member is removed when
+     * its session ends, also if the coordinator cannot write the record that would show that here.
+     */
     private @Nullable GroupEvent silence(TrackedMember member) {
         long silentMs = nowMs() - member.lastSeenMs;
-        if ((trigger != null && protocol == GroupProtocol.CLASSIC)
+        if ((protocol == GroupProtocol.CLASSIC && (trigger != null || member.hasSessionEnded(nowMs())))
                 || silentMs < Math.max(SILENT_HOLD_UP_MS, member.sessionTimeoutMs / 3)) {
             return null;
         }

@@ -110,6 +110,13 @@ class TrackedClassicGroupTest {
     }
 
     @Test
+    void aMemberKeepsNoPartitionsAfterItsSessionEvenIfNoRecordSaysSo() {
+        nowMs = SESSION_MS + 1;
+
+        assertThat(group.progress().holdUps()).isEmpty();
+    }
+
+    @Test
     void aMemberThatNeverJoinsAgainHoldsTheRebalanceUpAndIsRemoved() {
         TrackedMember c = join("c");
         TrackedMember a = join("a");

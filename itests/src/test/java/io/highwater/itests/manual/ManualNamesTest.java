@@ -25,17 +25,17 @@ class ManualNamesTest {
     private static final Pattern PACKAGE =
             Pattern.compile("(broker|controlplane|coordination|storage|tiering|wire)\\..*");
 
-    /** Files, loggers, and the properties of Java and of frameworks. */
+    /** Files, loggers, hosts, and the properties of Java, of frameworks and of Kubernetes. */
     private static final Pattern NO_SETTING = Pattern.compile(
-            "(io|org|java|networkaddress|quarkus|spring)\\..*|.*\\.(properties|json|txt|md|js|ya?ml|xml|pem|p12|sh"
-                    + "|jar|log|metadata|logger|service|version|tmp|internal|mjs|jsa|com|kafka)");
+            "(io|org|java|networkaddress|quarkus|spring|image|spec)\\..*|.*\\.(properties|json|txt|md|js|ya?ml|xml|pem|p12|sh"
+                    + "|jar|log|metadata|logger|service|version|tmp|internal|mjs|jsa|com|kafka|local)");
 
     /** Settings of S3 and of plugins, of Kafka's libraries, and of Kafka before 4.0. */
     private static final List<String> OTHER_NAMES =
             List.of(("aws.access.key.id aws.secret.access.key aws.secret.session.token"
                             + " s3.api.call.timeout s3.path.style.access.enabled s3.sse.kms.key.id s3.storage.class key.prefix"
                             + " rsm.config.address rlmm.config.remote.log.metadata.topic.replication.factor super.users"
-                            + " allow.everyone.if.no.acl.found metrics.jmx.include kafka.bootstrap.servers message.format.version"
+                            + " allow.everyone.if.no.acl.found metrics.jmx.include kafka.metrics.reporters kafka.bootstrap.servers message.format.version"
                             + " message.downconversion.enable message.timestamp.difference.max.ms")
                     .split(" ", -1));
 

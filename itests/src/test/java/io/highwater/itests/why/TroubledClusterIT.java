@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What {@code highwater why} says while nodes are missing. */
 @Tag("long")
 class TroubledClusterIT {
-    private static final String[] REASSURANCE = {"writes go on", "nothing keeps it", "No check finds", "No trouble"};
+    private static final String[] REASSURANCE = {"writes go on", "no check finds", "No check finds", "No trouble"};
 
     @TempDir
     Path directory;

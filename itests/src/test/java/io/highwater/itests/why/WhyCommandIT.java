@@ -96,8 +96,9 @@ class WhyCommandIT {
             assertThat(withFile("https", cluster, trust).err()).contains("highwater.http.token");
             assertThat(withFile("https", cluster, trust + "highwater.http.token=a-token-for-this-test")
                             .out())
-                    .isEqualToIgnoringNewLines("Topic \"orders\" has 2 partitions, and nothing keeps it from being"
-                            + " written or read. No group reads it.");
+                    .isEqualToIgnoringNewLines(
+                            "Topic \"orders\" has 2 partitions, and no check finds anything that keeps it from being"
+                                    + " written or read. No group reads it.");
         }
     }
 

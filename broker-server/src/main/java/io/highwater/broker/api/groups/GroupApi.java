@@ -15,7 +15,6 @@ import io.highwater.controlplane.access.ErrorAnswers;
 import io.highwater.controlplane.access.Rejection;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.group.GroupRequestContext;
-import io.highwater.coordination.runtime.StateTopicSettings;
 import io.vertx.core.Future;
 import java.util.Collection;
 import java.util.List;
@@ -56,11 +55,8 @@ public final class GroupApi {
     /**
      * Adds the handlers to a router.
      *
-     * @param controlPlane whose newest image says what exists, and whose controller creates state topics
+     * @param controlPlane whose newest image says what exists
      * @param consumerProtocolAllowed {@code group.coordinator.rebalance.protocols} contains consumer
-     * @param transactionState what the state topic of transactions is created with
-     * @param shareState creates the state topic of share groups
-     * @param createTimeoutMs how long the controller may take to create a state topic
      */
     public static void addTo(
             RequestRouter.Builder router,
@@ -68,9 +64,7 @@ public final class GroupApi {
             StateLimit limit,
             ControlPlane controlPlane,
             boolean consumerProtocolAllowed,
-            Supplier<StateTopicSettings> transactionState,
-            StateTopicCreation shareState,
-            int createTimeoutMs) {
+            StateTopics stateTopics) {
         Supplier<ClusterImage> image = controlPlane::image;
         PartitionsPerRequest named = new PartitionsPerRequest(image);
         ConsumerProtocol protocol = new ConsumerProtocol(image, consumerProtocolAllowed);
@@ -80,10 +74,7 @@ public final class GroupApi {
                         FindCoordinatorRequestData.class,
                         AccessRule.handlerAsks(),
                         new FindCoordinatorHandler(
-                                image,
-                                new StateTopicCreation(groups::stateTopic, controlPlane::ask, createTimeoutMs),
-                                new StateTopicCreation(transactionState, controlPlane::ask, createTimeoutMs),
-                                shareState))
+                                image, stateTopics.groups(), stateTopics.transactions(), stateTopics.shares()))
                 .handle(
                         ApiKeys.JOIN_GROUP,
                         JoinGroupRequestData.class,

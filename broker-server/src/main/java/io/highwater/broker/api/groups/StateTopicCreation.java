@@ -1,7 +1,10 @@
 package io.highwater.broker.api.groups;
 
+import io.highwater.controlplane.ClusterImage;
 import io.highwater.coordination.runtime.StateTopicSettings;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -21,11 +24,15 @@ import org.slf4j.LoggerFactory;
 public final class StateTopicCreation {
     private static final Logger LOG = LoggerFactory.getLogger(StateTopicCreation.class);
 
+    /** Clients that still wait ask again within this time. */
+    private static final long REFUSAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private final Supplier<StateTopicSettings> settings;
     private final Function<ApiMessage, CompletionStage<ApiMessage>> controller;
     private final int timeoutMs;
     private final AtomicBoolean asking = new AtomicBoolean();
     private volatile @Nullable String lastRefusal;
+    private volatile long answeredAtNanos;
 
     /** @param controller answers what this broker asks for itself */
     public StateTopicCreation(
@@ -45,6 +52,13 @@ public final class StateTopicCreation {
     @Nullable
     String lastRefusal() {
         return lastRefusal;
+    }
+
+    /** A sentence with the given effect, if the topic is missing and was refused in the last minute. */
+    Optional<String> refusal(ClusterImage image, String effect) {
+        return Optional.ofNullable(lastRefusal)
+                .filter(reason -> image.topic(topic()) == null && System.nanoTime() - answeredAtNanos < REFUSAL_NANOS)
+                .map(reason -> "The topic " + topic() + " cannot be created, so " + effect + ": " + reason);
     }
 
     /** Asks for the topic, unless that is under way. Does not wait. */
@@ -79,6 +93,7 @@ public final class StateTopicCreation {
         if (refusal != null && !refusal.equals(lastRefusal)) {
             LOG.warn("{} cannot be created, so its coordinator cannot be used yet: {}", topic(), refusal);
         }
+        answeredAtNanos = System.nanoTime();
         lastRefusal = refusal;
     }
 }

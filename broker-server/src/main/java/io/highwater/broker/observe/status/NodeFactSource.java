@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -45,12 +46,18 @@ public final class NodeFactSource {
     private final Partitions partitions;
     private final ReaderWatch readers;
     private final StateLimit limit;
+    private final Supplier<NodeFacts.Refusals> refusals;
 
     /** A worker reads each disk's space, one read at a time, because that can hang. */
     private final AsyncLoadingCache<Path, DiskSpace> spaces;
 
     /** Reads nothing yet. */
-    public NodeFactSource(Partitions partitions, ReaderWatch readers, StateLimit limit, Executor diskWorkers) {
+    public NodeFactSource(
+            Partitions partitions,
+            ReaderWatch readers,
+            StateLimit limit,
+            Supplier<NodeFacts.Refusals> refusals,
+            Executor diskWorkers) {
         this.spaces = Caffeine.newBuilder()
                 .executor(diskWorkers)
                 .refreshAfterWrite(SPACE_HOLDS)
@@ -58,6 +65,7 @@ public final class NodeFactSource {
         this.partitions = partitions;
         this.readers = readers;
         this.limit = limit;
+        this.refusals = refusals;
     }
 
     /** @param inspection the state of one replica */
@@ -79,6 +87,7 @@ public final class NodeFactSource {
                         .filter(limit::isFull)
                         .map(StateKind::inWords)
                         .toList(),
+                refusals.get(),
                 troubled,
                 topics,
                 troubled.size() == InspectionRequest.MOST_REPLICAS || topics.size() == MAX_TOPICS,

@@ -63,6 +63,13 @@ final class GroupDiagnosis {
 
     private static @Nullable WhyReport withoutCoordinator(Evidence evidence, String id) {
         PartitionView state = evidence.statePartition(id);
+        if (state == null && !NodeFindings.missingStateTopics(evidence.nodes()).isEmpty()) {
+            return new WhyReport(
+                    "There is no group " + quoted(id) + ", nor any other.",
+                    NodeFindings.of(evidence, List.of()),
+                    evidence.gaps(),
+                    List.of());
+        }
         if (state == null) {
             return NodeFindings.unlessCertain(evidence, "group " + quoted(id));
         }
@@ -259,7 +266,7 @@ final class GroupDiagnosis {
                     "TOPIC_MISSING",
                     true,
                     null,
-                    "It subscribes " + Phrases.list(missing) + ", which " + (missing.size() == 1 ? "does" : "do")
+                    "It subscribes to " + Phrases.list(missing) + ", which " + (missing.size() == 1 ? "does" : "do")
                             + " not exist."));
         } else if (group.members() == 0) {
             findings.add(withoutMembers());

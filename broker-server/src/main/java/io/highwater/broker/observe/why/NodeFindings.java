@@ -34,6 +34,7 @@ final class NodeFindings {
         found.addFenced();
         found.nodes.stalled().forEach(found::addStalledDisks);
         found.nodes.facts().forEach(found::addFailures);
+        found.addRefusals();
         found.findings.sort(Comparator.comparing(finding -> !finding.trouble()));
         return found.findings;
     }
@@ -137,6 +138,23 @@ final class NodeFindings {
                     "Broker " + broker + " has no room for new " + String.join(", ", facts.refused())
                             + ": it has reached highwater.state.max.bytes, or its heap is almost full.");
         }
+    }
+
+    private void addRefusals() {
+        missingStateTopics(nodes).forEach(sentence -> add("STATE_TOPIC_MISSING", true, sentence));
+        nodes.facts()
+                .forEach((broker, facts) -> facts.refusals()
+                        .connections()
+                        .forEach(predicate ->
+                                add("CONNECTION_LIMIT", true, "Broker " + broker + " " + predicate + ".")));
+    }
+
+    /** Each broker that a client has asked has the same sentence. */
+    static List<String> missingStateTopics(Evidence.Nodes nodes) {
+        return nodes.facts().values().stream()
+                .flatMap(facts -> facts.refusals().stateTopics().stream())
+                .distinct()
+                .toList();
     }
 
     private boolean hasReplica(int broker) {

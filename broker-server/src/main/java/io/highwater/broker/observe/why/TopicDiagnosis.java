@@ -79,7 +79,7 @@ final class TopicDiagnosis {
                 .limit(MAX_GROUPS)
                 .forEachOrdered(findings::add);
         String summary = "Topic " + quoted(topic) + " has " + count(partitions.size(), "partition")
-                + (isWell ? ", and nothing keeps it from being written or read. " : ". ")
+                + (isWell ? ", and no check finds anything that keeps it from being written or read. " : ". ")
                 + readers(groups.size());
         return new WhyReport(
                 summary,
