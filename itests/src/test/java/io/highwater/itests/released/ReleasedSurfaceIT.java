@@ -1,5 +1,6 @@
 package io.highwater.itests.released;
 
+import io.highwater.broker.observe.why.WhyReport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.inspection.LeaderState;
@@ -33,6 +34,7 @@ class ReleasedSurfaceIT {
     void settingsRoutesFieldsAndMetricsRemain() throws Exception {
         Set<String> promised = Release.promised("running.txt");
         promised.removeIf(line -> !OS.LINUX.isCurrentOs() && line.matches(ONLY_ON_LINUX));
+        promised.remove("field /api/why .gaps[] String"); // see below
 
         assertNoneIsGone(promised, RunningSurface.of(Build.current(), directory, true, true));
     }
@@ -44,6 +46,13 @@ class ReleasedSurfaceIT {
                 .contains("\"isr\":[1]", "\"sinceMs\":5");
         assertThat(Json.write(new LeaderState.PendingIsr(List.of(1), 5)))
                 .contains("\"inSyncReplicas\":[1]", "\"ageMs\":5");
+    }
+
+    /** A gap lasts only until the controller has fenced the silent broker. */
+    @Test
+    void theGapsOfWhyRemainSentences() {
+        assertThat(Json.write(new WhyReport("", List.of(), List.of("a gap"), List.of())))
+                .contains("\"gaps\":[\"a gap\"]");
     }
 
     private static void assertNoneIsGone(Set<String> promised, Set<String> offered) {
