@@ -49,7 +49,8 @@ final class HttpSearch {
             return firstReachable(admin, admin.describeCluster().nodes().get());
         } catch (ExecutionException | KafkaException e) {
             throw new StartRefusedException(
-                    "cannot ask the cluster at " + servers + " (TLS and logins need --command-config FILE): "
+                    "cannot ask the cluster at " + servers
+                            + " (TLS and logins need --command-config FILE; --url needs no connection of a client): "
                             + Reason.of(Objects.requireNonNullElse(e.getCause(), e)),
                     e);
         } finally {

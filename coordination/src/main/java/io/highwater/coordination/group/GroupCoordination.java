@@ -481,7 +481,8 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     /** Describes KIP-848 groups; one entry per id asked for. */
     public CompletableFuture<List<ConsumerGroupDescribeResponseData.DescribedGroup>> consumerGroupDescribe(
             GroupRequestContext caller, List<String> groupIds) {
-        return ask(service -> service.consumerGroupDescribe(caller.asContext(), groupIds));
+        return ask(service -> service.consumerGroupDescribe(caller.asContext(), groupIds))
+                .thenApply(found -> DistinctMembers.in(found, group -> group.members(), member -> member.memberId()));
     }
 
     /** Heartbeat, join and leave of a streams group (KIP-1071). */
@@ -507,7 +508,8 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     /** Describes streams groups; one entry per id asked for. */
     public CompletableFuture<List<StreamsGroupDescribeResponseData.DescribedGroup>> streamsGroupDescribe(
             GroupRequestContext caller, List<String> groupIds, boolean withTopologyDescription) {
-        return ask(service -> service.streamsGroupDescribe(caller.asContext(), groupIds, withTopologyDescription));
+        return ask(service -> service.streamsGroupDescribe(caller.asContext(), groupIds, withTopologyDescription))
+                .thenApply(found -> DistinctMembers.in(found, group -> group.members(), member -> member.memberId()));
     }
 
     /** Passes a description to the plugin that stores them; UNSUPPORTED_VERSION without one. */
@@ -527,7 +529,8 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     /** Describes share groups; one entry per id asked for. */
     public CompletableFuture<List<ShareGroupDescribeResponseData.DescribedGroup>> shareGroupDescribe(
             GroupRequestContext caller, List<String> groupIds) {
-        return ask(service -> service.shareGroupDescribe(caller.asContext(), groupIds));
+        return ask(service -> service.shareGroupDescribe(caller.asContext(), groupIds))
+                .thenApply(found -> DistinctMembers.in(found, group -> group.members(), member -> member.memberId()));
     }
 
     /** Start offsets and lag of a share group, also one without members: those asked for, or all if the topics are null. */

@@ -11,6 +11,7 @@ import io.highwater.testkit.TestBroker;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -115,6 +116,32 @@ class TroubledClusterIT {
 
         assertThat(run.exitCode()).isEqualTo(1);
         assertThat(run.err()).contains("--url", "broker 1: highwater.http.port is 0");
+    }
+
+    @Test
+    @HighwaterCluster(
+            brokers = 3,
+            config = {"highwater.http.port=0", "offsets.topic.num.partitions=1", "min.insync.replicas=3"})
+    void aMemberWhoseLeavingCannotBeWrittenCountsOnce(HighwaterTestCluster cluster) throws Exception {
+        try (Stage stage = new Stage(cluster, directory, "once");
+                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
+            stage.createTopic();
+            JavaMember member = stage.java("consumer", "a", Map.of("enable.auto.commit", "false"));
+            stage.awaitSummary("is stable with 1 member");
+            int coordinator = cluster.leaderOf("__consumer_offsets", 0).id();
+            cluster.broker(coordinator == 3 ? 2 : 3).stop();
+            stage.awaitCause("UNDER_MIN_ISR", "__consumer_offsets");
+
+            member.close();
+
+            assertThat(stage.why("group").out()).contains("with 1 member");
+            assertThat(admin.describeConsumerGroups(List.of("once"))
+                            .all()
+                            .get()
+                            .get("once")
+                            .members())
+                    .hasSize(1);
+        }
     }
 
     private static void awaitCluster(Stage stage, String pattern) {

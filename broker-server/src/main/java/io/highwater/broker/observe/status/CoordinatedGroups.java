@@ -123,6 +123,7 @@ public final class CoordinatedGroups {
     /** @param pending gets the groups whose offsets an open transaction is about to change */
     private CompletableFuture<List<CoordinatedGroup>> describe(List<ListedGroup> listed, Set<String> pending) {
         List<ListedGroup> some = listed.stream()
+                .distinct() // Kafka lists a group or offset twice after a change of it was undone
                 .sorted((one, other) -> one.groupId().compareTo(other.groupId()))
                 .limit(mostGroups)
                 .toList();
@@ -146,7 +147,7 @@ public final class CoordinatedGroups {
         for (int i = 0; i < some.size(); i++) {
             ListedGroup group = some.get(i);
             List<Committed> committed =
-                    offsets.get(i).join().stream().limit(left).toList();
+                    offsets.get(i).join().stream().distinct().limit(left).toList();
             left -= committed.size();
             GroupMembers.Members found = members.get(group.groupId());
             List<AssignedMember> assigned = new ArrayList<>();
