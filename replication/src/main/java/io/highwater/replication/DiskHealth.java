@@ -11,7 +11,7 @@ public final class DiskHealth {
     /** A probe that took longer is slow. */
     public static final long SLOW_MS = 100;
 
-    /** A disk crawls if it had slow probes for so long. Time with fast ones takes back three times as much. */
+    /** A disk crawls if it had slow probes for so much longer than fast ones. */
     public static final long CRAWLING_MS = 10_000;
 
     /** A longer time between two ticks is a pause of the process or the machine, which says nothing of the disk. */
@@ -19,7 +19,6 @@ public final class DiskHealth {
 
     private static final long DOUBTFUL_WAIT_MS = 300;
     private static final int DOUBTFUL_PROBES = 2;
-    private static final int WEIGHT_OF_FAST_TIME = 3;
 
     /** The window is long, because a slow device can end several large writes within half a second. */
     private static final long BUSY_BYTES = 12 << 20;
@@ -75,7 +74,7 @@ public final class DiskHealth {
         waitedMs += isProbing ? ms : 0;
         slowForMs = slowProbes > 0
                 ? Math.min(CRAWLING_MS, slowForMs + ms)
-                : Math.max(0, slowForMs - WEIGHT_OF_FAST_TIME * ms);
+                : Math.max(0, slowForMs - ms);
         windowMs += ms;
         windowBytes += movedBytes;
         boolean isBusy = windowBytes >= BUSY_BYTES;

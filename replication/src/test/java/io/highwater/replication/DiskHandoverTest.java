@@ -1,5 +1,6 @@
 package io.highwater.replication;
 
+import java.util.Random;
 import static io.highwater.replication.StalledDisks.FAST_MS;
 import static io.highwater.replication.StalledDisks.HUNG;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -105,6 +106,28 @@ class DiskHandoverTest {
 
         assertThat(first.leftAtMs).hasSize(1);
         assertThat(first.returnedAtMs).isEmpty();
+    }
+
+    /** Each length of the slow syncs, each share of fast ones among them, and several orders; for two minutes. */
+    @Test
+    void aDiskThatCrawlsUnevenlyIsGivenUp() {
+        for (long slowMs : List.of(SLOW_MS, 400L, 700L)) {
+            for (int fastPercent : List.of(10, 20, 30)) {
+                for (int seed = 0; seed < 10; seed++) {
+                    StalledDisks all = new StalledDisks(3, 2);
+                    Node uneven = all.nodes.get(0);
+                    Random random = new Random(seed);
+                    for (int step = 0; step < 240; step++) {
+                        uneven.syncMs = random.nextInt(100) < fastPercent ? FAST_MS : slowMs;
+                        all.run(Math.max(500, uneven.syncMs));
+                    }
+
+                    assertThat(uneven.leftAtMs)
+                            .as("%d ms, %d %% fast, seed %d", slowMs, fastPercent, seed)
+                            .isNotEmpty();
+                }
+            }
+        }
     }
 
     /** Beside a partition with one replica: each set of other replicas, minimum, and set of well brokers. */
