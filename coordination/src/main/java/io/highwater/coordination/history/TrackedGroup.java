@@ -298,9 +298,8 @@ abstract sealed class TrackedGroup permits TrackedClassicGroup, TrackedEpochGrou
             return null;
         }
         String text = member.name.phrase() + " has sent no heartbeat for " + Phrases.duration(silentMs)
-                + (member.sessionTimeoutMs > 0 && silentMs > member.sessionTimeoutMs
-                        ? "; it keeps its partitions until the coordinator has stored its removal"
-                        : "; it keeps its partitions until its session times out");
+                + "; it keeps its partitions until its session times out"
+                + (protocol == GroupProtocol.CLASSIC ? "" : " and the coordinator has stored its removal");
         return event(false, new Trigger(GroupCause.MEMBER_SILENT, member, text), member.lastSeenMs, silentMs);
     }
 }

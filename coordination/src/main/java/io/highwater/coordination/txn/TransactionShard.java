@@ -295,7 +295,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
             }
         });
         overdue.forEach((id, aborted) -> {
-            LOG.info("The transaction of {} is aborted: it took longer than its timeout", id);
+            LOG.info("Aborting the transaction of {}: it took longer than its timeout", id);
             decided.put(id, new TransactionState(aborted));
         });
         CompletableFuture<Void> committed = new CompletableFuture<>();

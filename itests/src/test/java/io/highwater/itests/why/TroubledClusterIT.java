@@ -144,6 +144,39 @@ class TroubledClusterIT {
         }
     }
 
+    @Test
+    @HighwaterCluster(
+            brokers = 3,
+            config = {
+                "highwater.http.port=0",
+                "offsets.topic.num.partitions=1",
+                "transaction.state.log.num.partitions=1",
+                "transaction.state.log.min.isr=3",
+                "min.insync.replicas=3"
+            })
+    void topicsOfCoordinatorsThatCannotBeWrittenAreNamedForOtherTopicsAndNewGroups(HighwaterTestCluster cluster)
+            throws Exception {
+        try (Stage stage = new Stage(cluster, directory, "fresh");
+                KafkaConsumer<String, String> other =
+                        Clients.consumer(cluster.bootstrapServers(), Map.of("group.id", "other"))) {
+            cluster.createTopic("fresh", List.of(List.of(1)), Map.of("min.insync.replicas", "1"));
+            other.commitSync(Map.of(new TopicPartition("fresh", 0), new OffsetAndMetadata(0)));
+            stage.producer(Map.of("transactional.id", "teller")).initTransactions();
+
+            cluster.broker(3).stop();
+
+            Stage.eventually()
+                    .untilAsserted(() -> assertThat(stage.why("topic").out())
+                            .containsPattern(
+                                    "! In __consumer_offsets-0 .* refused. Groups that are stored there cannot begin")
+                            .containsPattern("! In __transaction_state-0 .* Transactions that are stored there cannot")
+                            .doesNotContain(REASSURANCE));
+            assertThat(stage.why("group").out())
+                    .contains(
+                            "There is no group \"fresh\", and its coordinator could not store one now", "are refused");
+        }
+    }
+
     private static void awaitCluster(Stage stage, String pattern) {
         Stage.eventually().untilAsserted(() -> {
             String printed = stage.whyCluster();

@@ -209,12 +209,15 @@ record Evidence(
                         .orElse(null);
     }
 
-    private static LongTransaction of(CoordinatedTransaction open, long firstOffset) {
+    static LongTransaction of(CoordinatedTransaction open, long firstOffset) {
         return new LongTransaction(
                 firstOffset,
                 open.ageMs(),
                 "transaction " + Phrases.quoted(open.id()),
-                "Unless its producer ends it, it is aborted in " + Phrases.duration(open.timeoutMs() - open.ageMs())
-                        + ".");
+                open.ageMs() < open.timeoutMs()
+                        ? "Unless its producer ends it, it is aborted in "
+                                + Phrases.duration(open.timeoutMs() - open.ageMs()) + "."
+                        : "Its timeout has passed. It ends when its coordinator has written that to "
+                                + Topic.TRANSACTION_STATE_TOPIC_NAME + " and to its partitions.");
     }
 }

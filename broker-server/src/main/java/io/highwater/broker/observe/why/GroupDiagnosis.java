@@ -74,7 +74,8 @@ final class GroupDiagnosis {
             return NodeFindings.unlessCertain(evidence, "group " + quoted(id));
         }
         GroupFacts facts = evidence.facts().get(state.leader());
-        if (facts != null && facts.ready()) {
+        boolean isAbsent = facts != null && facts.ready();
+        if (isAbsent && ofCoordinator(evidence, state).isEmpty()) {
             return null;
         }
         RecentEvents recent = RecentEvents.of(evidence.events(id), evidence.wallMs());
@@ -89,7 +90,9 @@ final class GroupDiagnosis {
                     "It has no coordinator, so it can neither rebalance nor commit: no replica of " + state.topic()
                             + "-" + state.index() + " on " + Sentences.brokers(state.replicas()) + " can lead."));
         } else {
-            summary += ": its coordinator is broker " + state.leader() + ".";
+            summary = isAbsent
+                    ? "There is no group " + quoted(id) + ", and its coordinator could not store one now."
+                    : summary + ": its coordinator is broker " + state.leader() + ".";
             findings.addAll(ofCoordinator(evidence, state));
         }
         findings.addAll(recent.findings(Set.of()));

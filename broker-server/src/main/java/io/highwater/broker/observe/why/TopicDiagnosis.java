@@ -63,6 +63,7 @@ final class TopicDiagnosis {
         List<PartitionView> views = evidence.views(partitions);
         List<Finding> findings = new ArrayList<>(NodeFindings.of(evidence, views));
         findings.addAll(new PartitionFindings(evidence, views).all());
+        findings.addAll(StateTopicFindings.of(evidence, topic));
         boolean isWell =
                 findings.stream().noneMatch(Finding::trouble) && evidence.gaps().isEmpty();
         List<Coordinated> groups = evidence.groups();
