@@ -47,7 +47,7 @@ final class DiskReports {
         String now = disk.trouble();
         String before = troubles.get(disk.path());
         // A disk that hangs now and then is reported once, until it works again.
-        if (Objects.equals(now, before) || (before != null && disk.state() == DiskHealth.State.CRAWLS)) {
+        if (Objects.equals(now, before) || (before != null && now != null && disk.state() != DiskHealth.State.HANGS)) {
             return;
         }
         troubles.compute(disk.path(), (path, old) -> now);

@@ -83,7 +83,7 @@ public final class DiskMetrics implements SeriesSource {
         List<DirectoryDisk> working = disks.get();
         out.gauge("highwater_log_directory_stalled", "1 if the disk of a log directory hangs or crawls");
         working.forEach(disk -> out.sample(
-                disk.state().isStalled() ? 1L : 0L, DIRECTORY, disk.path().toString()));
+                disk.trouble() == null ? 0L : 1L, DIRECTORY, disk.path().toString()));
         out.gauge("highwater_log_directory_backlog_bytes", "Appended bytes that wait for the disk of a log directory");
         working.forEach(disk -> out.sample(
                 disk.writeBack().backlogBytes(), DIRECTORY, disk.path().toString()));
