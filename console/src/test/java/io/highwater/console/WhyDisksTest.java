@@ -15,16 +15,19 @@ import io.highwater.broker.observe.why.Inquiry;
 import io.highwater.broker.observe.why.WhyReport;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.QuorumState;
+import io.highwater.replication.FollowerView;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Asked at a controller. Broker 3 has the only replica of a topic. */
 class WhyDisksTest {
-    private final ClusterImage image = ClusterImage.builder()
+    private ClusterImage image = ClusterImage.builder()
             .broker(TestImages.brokerWithHttp(3))
             .topic(TestImages.topic("orders", 1, 3))
             .build();
@@ -63,6 +66,37 @@ class WhyDisksTest {
                     assertThat(finding.cause()).isEqualTo("DISK_FULL");
                     assertThat(finding.text()).contains("orders-0", "broker 3");
                 });
+    }
+
+    @Test
+    void aFullDiskUnderTheTopicOfGroupsIsNamedForAnotherTopic() throws Exception {
+        image = ClusterImage.builder()
+                .broker(TestImages.brokerWithHttp(3))
+                .topic(TestImages.topic("orders", 1, 3))
+                .topic(TestImages.topic("__consumer_offsets", 1, 3))
+                .build();
+        LeaderState leader = new LeaderState(0, List.of(3), 1, List.of(), true, 0, false, null, null, List.of());
+        ReplicaAnswer full = new ReplicaAnswer(withOneRecord("__consumer_offsets", leader), null, true);
+
+        assertThat(whyWith(full).findings())
+                .anyMatch(finding ->
+                        finding.cause().equals("DISK_FULL") && finding.text().contains("Groups that are stored there"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4999, false", "5000, true"})
+    void writesWaitForAFollowerThatFetchesButDoesNotGetOn(long lagMs, boolean isTrouble) throws Exception {
+        List<FollowerView> followers = List.of(new FollowerView(4, 0, 0, lagMs, 100));
+        LeaderState leader = new LeaderState(0, List.of(3, 4), 1, followers, true, 0, false, null, null, List.of());
+
+        WhyReport report = whyWith(new ReplicaAnswer(withOneRecord("orders", leader), null, false));
+
+        assertThat(report.findings().stream().anyMatch(each -> each.cause().equals("WRITES_WAIT")))
+                .isEqualTo(isTrouble);
+    }
+
+    private static ReplicaState withOneRecord(String topic, LeaderState leader) {
+        return new ReplicaState(topic, 0, 3, 0, 0, 0, 0, 1, -1, new ReplicaState.LogSize(0, 0, 1, 0), leader);
     }
 
     private WhyReport whyWith(ReplicaAnswer replica) throws Exception {

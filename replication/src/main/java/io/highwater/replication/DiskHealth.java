@@ -72,9 +72,7 @@ public final class DiskHealth {
     public void onTick(long elapsedMs, boolean isProbing, long movedBytes) {
         long ms = Math.min(elapsedMs, MAX_TICK_MS);
         waitedMs += isProbing ? ms : 0;
-        slowForMs = slowProbes > 0
-                ? Math.min(CRAWLING_MS, slowForMs + ms)
-                : Math.max(0, slowForMs - ms);
+        slowForMs = slowProbes > 0 ? Math.min(CRAWLING_MS, slowForMs + ms) : Math.max(0, slowForMs - ms);
         windowMs += ms;
         windowBytes += movedBytes;
         boolean isBusy = windowBytes >= BUSY_BYTES;

@@ -1,6 +1,5 @@
 package io.highwater.replication;
 
-import java.util.Random;
 import static io.highwater.replication.StalledDisks.FAST_MS;
 import static io.highwater.replication.StalledDisks.HUNG;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +9,7 @@ import io.highwater.replication.StalledDisks.Node;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

@@ -1,10 +1,10 @@
 package io.highwater.itests.released;
 
-import io.highwater.broker.observe.why.WhyReport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.inspection.LeaderState;
 import io.highwater.broker.observe.http.Json;
+import io.highwater.broker.observe.why.WhyReport;
 import io.highwater.console.view.PartitionReport;
 import java.nio.file.Path;
 import java.util.List;

@@ -17,6 +17,7 @@ import io.highwater.broker.observe.journal.ReaderWatch;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.DirectoryView;
 import io.highwater.broker.replicas.Partitions;
+import io.highwater.replication.FollowerView;
 import io.highwater.storage.dir.DiskSpace;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -109,8 +110,13 @@ public final class NodeFactSource {
                 || leader.openTransaction() != null
                 || leader.waiting().stream().anyMatch(write -> write.ageMs() >= SLOW_WRITE_MS)
                 || leader.followers().stream()
-                        .anyMatch(follower -> follower.silentMs() >= SILENT_FOLLOWER_MS
-                                && leader.inSyncReplicas().contains(follower.replicaId()));
+                        .anyMatch(follower ->
+                                isLate(follower) && leader.inSyncReplicas().contains(follower.replicaId()));
+    }
+
+    /** It has not fetched, or fetches without getting on, as with a full disk. */
+    public static boolean isLate(FollowerView follower) {
+        return Math.max(follower.silentMs(), follower.lagMs()) >= SILENT_FOLLOWER_MS;
     }
 
     private NodeFacts.Directory directory(DirectoryView directory) {

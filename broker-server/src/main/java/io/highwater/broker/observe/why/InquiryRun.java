@@ -200,7 +200,7 @@ final class InquiryRun {
         Set<PartitionName> names = new TreeSet<>();
         if (scope == Scope.TOPIC && name != null) {
             names.addAll(Evidence.partitions(image, name));
-            StateTopicFindings.suspects(image).forEach(partition -> names.add(Evidence.name(partition)));
+            StateTopicFindings.partitions(image).forEach(partition -> names.add(Evidence.name(partition)));
         } else {
             groups().forEach(group -> names.addAll(Evidence.partitions(image, group)));
         }

@@ -115,7 +115,7 @@ final class PartitionFindings {
                 .filter(write -> write.ageMs() >= NodeFactSource.SLOW_WRITE_MS)
                 .flatMap(write -> write.waitsFor().stream());
         Stream<Integer> silent = leader.followers().stream()
-                .filter(follower -> follower.silentMs() >= NodeFactSource.SILENT_FOLLOWER_MS
+                .filter(follower -> NodeFactSource.isLate(follower)
                         && leader.inSyncReplicas().contains(follower.replicaId())
                         && (state.lag(follower) > 0 || evidence.nodes().silent().contains(follower.replicaId())))
                 .map(FollowerView::replicaId);

@@ -19,12 +19,10 @@ final class StateTopicFindings {
 
     private StateTopicFindings() {}
 
-    /** The partitions whose leaders have to be asked, because they lack a replica. */
-    static List<PartitionView> suspects(ClusterImage image) {
+    /** The partitions whose leaders have to be asked. */
+    static List<PartitionView> partitions(ClusterImage image) {
         return EFFECTS.keySet().stream()
                 .flatMap(topic -> partitions(image, topic).stream())
-                .filter(partition ->
-                        partition.inSyncReplicas().size() < partition.replicas().size())
                 .toList();
     }
 
