@@ -3,12 +3,14 @@ package io.highwater.controlplane;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.controlplane.format.FirstMetadata;
 import io.highwater.controlplane.format.NodeFormat;
 import io.highwater.controlplane.format.OtherControllers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialUpsertion;
@@ -65,7 +67,7 @@ class CredentialsTest {
                 settings,
                 null,
                 null,
-                List.of("SCRAM-SHA-512=[name=alice,password=secret]"),
+                new FirstMetadata(List.of("SCRAM-SHA-512=[name=alice,password=secret]"), null, Map.of()),
                 OtherControllers.NOT_ASKED);
 
         TestNode node = start().registered();
