@@ -26,6 +26,11 @@ public final class DiskWatch implements AutoCloseable {
     /** After so long, the broker assumes that others lead: the controller's answer may never reach it. */
     private static final long CONFIRMED_AFTER_MS = 1_500;
 
+    /** A controller that has resigned can win the next election. If it does so often, no other one may be able to. */
+    private static final int MAX_RESIGNATIONS = 5;
+
+    private static final long RESIGN_EVERY_MS = 3_000;
+
     private final LiveConfig config;
     private final Partitions partitions;
     private final ControlPlane controlPlane;
@@ -41,7 +46,8 @@ public final class DiskWatch implements AutoCloseable {
 
     private long lastTickMs;
     private long handedOverAtMs;
-    private boolean hasResigned;
+    private int resignations;
+    private long resignedAtMs;
     private boolean hasToldWhyItStays;
 
     /** @param requests for other brokers, on an event loop that appends nothing */
@@ -130,7 +136,7 @@ public final class DiskWatch implements AutoCloseable {
             return;
         }
         handedOverAtMs = nowMs;
-        hasResigned = false;
+        resignations = 0;
         String step = handover.hasHandedOver()
                 ? "asks to be fenced"
                 : "gives up " + handover.givenUp().size() + " of its replicas";
@@ -144,8 +150,11 @@ public final class DiskWatch implements AutoCloseable {
                 handover.hasHandedOver() ? controlPlane.lifecycle().fenced() : replicas.areOut();
         boolean isAway = handover.isAway() && (isConfirmed || nowMs - handedOverAtMs >= CONFIRMED_AFTER_MS);
         turnClientsAway.accept(isAway && state == State.HANGS); // or they would wait for their timeouts
-        if (isAway && !hasResigned && controlPlane.isActiveController()) {
-            hasResigned = true;
+        boolean mayResign =
+                resignations == 0 || (resignations < MAX_RESIGNATIONS && nowMs - resignedAtMs >= RESIGN_EVERY_MS);
+        if (isAway && mayResign && controlPlane.isActiveController()) {
+            resignations++;
+            resignedAtMs = nowMs;
             controlPlane.resign();
         }
     }

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.Requests;
+import io.highwater.controlplane.access.Authorizer;
 import io.vertx.core.Future;
 import java.time.Duration;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -20,8 +22,9 @@ class QuorumCallersTest {
     @Tag("long")
     void itListensForTheWholeTimeAfterALateFirstResponse() throws InterruptedException {
         QuorumCallers callers = new QuorumCallers();
+        var client = Requests.client("1", "CONTROLLER", Authorizer.ALLOWS_EVERYTHING, Future.succeededFuture());
         ApiRequest request = new ApiRequest(
-                ApiKeys.API_VERSIONS, new RequestHeaderData(), new ApiVersionsRequestData(), 0, null, 0, () -> {});
+                ApiKeys.API_VERSIONS, new RequestHeaderData(), new ApiVersionsRequestData(), 0, client, 0, () -> {});
         Thread listener = new Thread(callers::await);
         long startNanos = System.nanoTime();
         listener.start();
