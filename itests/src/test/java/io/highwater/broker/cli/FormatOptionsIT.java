@@ -68,7 +68,9 @@ class FormatOptionsIT {
                     .get(feature);
             Clients.writeNumbered(address, "orders", 0, 1, Map.of());
 
-            assertThat(finalized.maxVersionLevel()).isEqualTo(level);
+            assertThat(finalized)
+                    .extracting(FinalizedVersionRange::maxVersionLevel)
+                    .isEqualTo(level);
             assertThat(Clients.readAll(address, "orders", Map.of())).hasSize(1);
         } finally {
             broker.stop();

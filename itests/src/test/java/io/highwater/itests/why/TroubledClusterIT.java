@@ -135,11 +135,8 @@ class TroubledClusterIT {
             member.close();
 
             assertThat(stage.why("group").out()).contains("with 1 member");
-            assertThat(admin.describeConsumerGroups(List.of("once"))
-                            .all()
-                            .get()
-                            .get("once")
-                            .members())
+            assertThat(admin.describeConsumerGroups(List.of("once")).all().get().values())
+                    .flatExtracting(group -> group.members())
                     .hasSize(1);
         }
     }
