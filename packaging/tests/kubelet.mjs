@@ -43,9 +43,12 @@ async function folderOf(pod, volume) {
     const folder = resolve('volumes', claim ? claim.metadata.uid : `${pod.metadata.uid}-${volume.name}`);
     mkdirSync(claim ? `${folder}/lost+found` : folder, { recursive: true });
     chownSync(folder, pod.spec.securityContext.runAsUser, 0);
-    if (volume.configMap || volume.secret) {
-        const { data } = await api(volume.secret ? `/secrets/${volume.secret.secretName}` : `/configmaps/${volume.configMap.name}`);
-        Object.entries(data).forEach(([key, value]) => writeFileSync(`${folder}/${key}`, value, volume.secret ? 'base64' : 'utf8'));
+    if (volume.secret) {
+        const { data } = await api(`/secrets/${volume.secret.secretName}`);
+        Object.entries(data).forEach(([key, value]) => writeFileSync(`${folder}/${key}`, value, 'base64'));
+    }
+    for (const { path, fieldRef } of volume.downwardAPI?.items ?? []) {
+        writeFileSync(`${folder}/${path}`, pod.metadata.annotations[fieldRef.fieldPath.split("'")[1]]);
     }
     return folder;
 }

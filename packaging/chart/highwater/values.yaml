@@ -1,6 +1,6 @@
 # The number of pods. Each is a broker.
 nodes: 3
-# So many of the first pods are also controllers. This cannot be changed later.
+# So many of the first pods are also controllers. An odd number, which cannot be changed later.
 controllers: 3
 # By default it follows from the namespace and the name of the release.
 clusterId: ""
@@ -13,7 +13,7 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# Lines of server.properties. They override those of the chart.
+# Lines of server.properties. They override those of the chart. Passwords belong in env.
 settings: {}
 # More variables of the container, such as KAFKA_OPTS.
 env: []

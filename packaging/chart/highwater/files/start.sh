@@ -10,6 +10,11 @@ if [ "$KAFKA_NODE_ID" -lt "$CONTROLLERS" ]; then
     KAFKA_LISTENERS+=,CONTROLLER://:9093
     KAFKA_ADVERTISED_LISTENERS+=,CONTROLLER://$pod.$DOMAIN:9093
 fi
+# Helm checks this only if it can see the installed release. Other voters could outvote those that have the metadata.
+first=/var/lib/kafka/data/controllers
+[ -s $first ] || echo "$CONTROLLERS" > $first
+[ "$(< $first)" = "$CONTROLLERS" ] || { echo "highwater: controllers must stay $(< $first), as $first says" >&2; exit 1; }
+
 # A restarted pod has a new address, and Java would keep the old one for 30 s.
 export JAVA_OPTS="-Dsun.net.inetaddr.ttl=2 ${JAVA_OPTS:-}"
 

@@ -1,8 +1,9 @@
 {{/* The settings that all nodes share. files/start.sh adds those of one pod. */}}
 {{- define "highwater.settings" -}}
 {{- $protocol := printf "%s%s" (ternary "SASL_" "" (not (empty .Values.logins.secretName))) (ternary "SSL" "PLAINTEXT" (not (empty .Values.tls.secretName))) -}}
-{{- $replicas := min 3 .Values.controllers -}}
+{{- $replicas := min 3 .Values.nodes -}}
 {{- $inSync := ternary 2 1 (eq $replicas 3) -}}
+{{- $own := .Values.settings | default dict -}}
 {{- $voters := list -}}
 {{- range until (int .Values.controllers) -}}
 {{- $voters = append $voters (printf "%d@%s-%d.%s:9093" . (include "highwater.name" $) . (include "highwater.domain" $)) -}}
@@ -13,6 +14,8 @@ inter.broker.listener.name=CLIENTS
 listener.security.protocol.map=CLIENTS:{{ $protocol }},CONTROLLER:{{ $protocol }}
 # The root of a volume can have a folder lost+found.
 log.dirs=/var/lib/kafka/data/logs
+# A node without a quorum stays up, so that pods with empty volumes find it and begin no second cluster.
+initial.broker.registration.timeout.ms=2147483647
 default.replication.factor={{ $replicas }}
 min.insync.replicas={{ $inSync }}
 offsets.topic.replication.factor={{ $replicas }}
@@ -21,7 +24,9 @@ transaction.state.log.min.isr={{ $inSync }}
 share.coordinator.state.topic.replication.factor={{ $replicas }}
 share.coordinator.state.topic.min.isr={{ $inSync }}
 {{- if .Values.tls.secretName }}
-config.providers=dir
+config.providers={{ append (include "highwater.value" (list "config.providers" $own) | splitList ",") "dir" | compact | uniq | join "," }}
+config.providers.dir.param.allowed.paths=/etc/highwater/tls
+{{- $own = omit $own "config.providers" }}
 config.providers.dir.class=org.apache.kafka.common.config.provider.DirectoryConfigProvider
 ssl.keystore.type=PEM
 ssl.keystore.certificate.chain=${dir:/etc/highwater/tls:tls.crt}
@@ -34,11 +39,33 @@ listener.name.controller.ssl.client.auth=required
 sasl.enabled.mechanisms=PLAIN
 sasl.mechanism.inter.broker.protocol=PLAIN
 sasl.mechanism.controller.protocol=PLAIN
-super.users=User:node
+super.users={{ append (include "highwater.value" (list "super.users" $own) | splitList ";") "User:node" | compact | uniq | join ";" }}
+{{- $own = omit $own "super.users" }}
 {{- end }}
-{{- range $name, $value := .Values.settings }}
-{{- /* Helm reads all numbers as floats, and would print a large one with an exponent. */}}
-{{- if and (kindIs "float64" $value) (eq (floor $value) $value) }}{{ $value = int64 $value }}{{ end }}
-{{ $name }}={{ $value | toString | replace "\\" "\\\\" | replace "\n" "\\n" }}
+{{- range $name, $value := $own }}
+{{- if not (kindIs "invalid" $value) }}
+{{ $name }}={{ include "highwater.value" (list $name $own) }}
 {{- end }}
+{{- end }}
+{{- end -}}
+
+{{/* Takes a name and the user's settings, and gives its value as a properties file has it. */}}
+{{- define "highwater.value" -}}
+{{- $name := first . -}}
+{{- $value := get (last .) $name -}}
+{{- if kindIs "map" $value -}}
+{{- fail (printf "settings.%s is a map: a setting's whole name is one key, so --set needs a backslash before each of its dots" $name) -}}
+{{- else if kindIs "slice" $value -}}
+{{- $value = join (ternary ";" "," (eq $name "super.users")) $value -}}
+{{- else if kindIs "invalid" $value -}}
+{{- $value = "" -}}
+{{- else if kindIs "float64" $value -}}
+{{- /* Helm reads all numbers as floats, which are exact below 2^53, and would print a large one with an exponent. */ -}}
+{{- if ge (maxf $value (mulf $value -1)) 9007199254740992.0 -}}
+{{- fail (printf "the setting %s is too large a number for Helm: put it in quotes" $name) -}}
+{{- else if eq (floor $value) $value -}}
+{{- $value = int64 $value -}}
+{{- end -}}
+{{- end -}}
+{{- $value | toString | replace "\\" "\\\\" | replace "\n" "\\n" -}}
 {{- end -}}

@@ -1,9 +1,14 @@
-{{- if or (lt (int .Values.controllers) 1) (lt (int .Values.nodes) (int .Values.controllers)) }}
-{{- fail "controllers must be from 1 to the number of nodes; for a single node, set both to 1" }}
+{{- $controllers := int .Values.controllers }}
+{{- if or (ne (mod $controllers 2) 1) (lt (int .Values.nodes) $controllers) }}
+{{- fail "controllers must be an odd number from 1 to the number of nodes; for a single node, set both to 1" }}
 {{- end }}
-{{- with lookup "v1" "ConfigMap" .Release.Namespace (include "highwater.name" .) }}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "highwater.name" .) }}
 {{- $installed := dig "metadata" "annotations" "highwater.io/controllers" "" . }}
-{{- if and $installed (ne (int $installed) (int $.Values.controllers)) }}
+{{- if and $installed (ne (int $installed) $controllers) }}
 {{- fail (printf "controllers must stay %s: the voters of the quorum are fixed" $installed) }}
 {{- end }}
+{{- end }}
+{{- $settings := .Values.settings | default dict }}
+{{- if and (get $settings "authorizer.class.name") (not .Values.logins.secretName) (not (get $settings "super.users")) }}
+{{- fail "an authorizer would lock out the nodes: set logins.secretName, or name them in the setting super.users" }}
 {{- end }}

@@ -4,6 +4,8 @@ metadata:
   name: {{ include "highwater.name" . }}
   labels:
     {{- include "highwater.labels" . | nindent 4 }}
+  annotations:
+    highwater.io/controllers: {{ .Values.controllers | quote }}
 spec:
   replicas: {{ .Values.nodes }}
   serviceName: {{ include "highwater.name" . }}
@@ -16,8 +18,12 @@ spec:
     metadata:
       labels:
         {{- include "highwater.labels" . | nindent 8 }}
+      # Not in a ConfigMap: there a bad setting would also reach the old pods, when one of them restarts.
       annotations:
-        highwater.io/settings: {{ cat (include "highwater.settings" .) (.Files.Get "files/start.sh") | sha256sum }}
+        highwater.io/server.properties: |
+          {{- include "highwater.settings" . | nindent 10 }}
+        highwater.io/start.sh: |
+          {{- .Files.Get "files/start.sh" | nindent 10 }}
     spec:
       automountServiceAccountToken: false
       # A service named kafka would add variables that look like settings.
@@ -88,7 +94,12 @@ spec:
             - {name: logins, mountPath: /etc/highwater/logins}
             {{- end }}
       volumes:
-        - {name: settings, configMap: {name: {{ include "highwater.name" . }}}}
+        - name: settings
+          downwardAPI:
+            items:
+              {{- range list "server.properties" "start.sh" }}
+              - {path: {{ . }}, fieldRef: {fieldPath: "metadata.annotations['highwater.io/{{ . }}']"}}
+              {{- end }}
         - {name: tmp, emptyDir: {}}
         {{- with .Values.tls.secretName }}
         - {name: tls, secret: {secretName: {{ quote . }}}}
