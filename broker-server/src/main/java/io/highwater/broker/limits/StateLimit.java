@@ -150,7 +150,7 @@ public final class StateLimit implements SeriesSource {
         if (nowMs >= nextSegmentsLogMs) {
             nextSegmentsLogMs = nowMs + LOG_INTERVAL_MS;
             LOG.warn(
-                    "logs with {} or more segments roll only those of 16 MiB, because {}",
+                    "in logs with {} or more segments, a new segment begins only when the last one has 16 MiB, because {}",
                     each,
                     isHeapFull
                             ? "the heap is almost full"

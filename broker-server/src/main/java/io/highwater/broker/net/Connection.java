@@ -80,6 +80,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     private final RequestDecoding decoding;
     private final EventLoopTimeSlice timeSlice = new EventLoopTimeSlice();
+    private final ClientTimeSlices slices;
+
+    /** Whether the last request waits for its client's next time slice. */
+    private boolean awaitsSlice;
+
     private final ConnectionQuota quota;
     private final FrameDecoder decoder;
     private final RecordsInUse recordsInUse = new RecordsInUse();
@@ -97,7 +102,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
      * @param workers decode and handle large requests
      */
     Connection(
-            Client client, RequestRouter router, NetworkContext network, Executor workers, RefusedClientLog refusals) {
+            Client client,
+            RequestRouter router,
+            NetworkContext network,
+            Executor workers,
+            ClientTimeSlices slices,
+            RefusedClientLog refusals) {
+        this.slices = slices;
         this.refusals = refusals;
         this.clock = network.clock();
         this.client = client;
@@ -173,7 +184,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 || !responses.mayBegin(apiKey)
                 || (responses.size() > 0 && isCostly && costs.isTight())
                 || !context().channel().isWritable()
-                || decoding.isBusy()
+                || isDecoding()
                 || recordsInUse.mustWait()
                 || (!decoder.isInsideFrame() && !quota.mayContinue(context().executor(), decoder::resume))
                 || !timeSlice.mayContinue(context().executor(), decoder::resume)) {
@@ -203,12 +214,40 @@ final class Connection extends ChannelInboundHandlerAdapter {
         timeouts.onRequest(nowNanos);
         timeSlice.begin(nowNanos);
         memory.received();
+        Client.Owner owner = client.owner();
+        if (slices.hasTime(owner)) {
+            decode(frame, owner, nowNanos);
+        } else {
+            awaitsSlice = true;
+            slices.await(owner, () -> {
+                awaitsSlice = false;
+                decodeLate(frame, owner);
+            });
+        }
+    }
+
+    /** A failure ends only this connection, as it does during a read. */
+    private void decodeLate(ByteBuf frame, Client.Owner owner) {
+        try {
+            decode(frame, owner, clock.nanos());
+            decoder.resume();
+        } catch (RuntimeException | Error e) {
+            exceptionCaught(context(), e);
+        }
+    }
+
+    private void decode(ByteBuf frame, Client.Owner owner, long nowNanos) {
         if (closed) {
             drop(frame);
         } else {
             // Only the decoded request shows whether a node has sent it.
             decoding.decode(frame, new RequestCost(mayBeNode ? nodeCosts : costs, client, responses.size()), nowNanos);
+            slices.charge(owner, clock.nanos() - nowNanos);
         }
+    }
+
+    private boolean isDecoding() {
+        return awaitsSlice || decoding.isBusy();
     }
 
     /** A frame is no valid request. */
@@ -255,7 +294,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             close(context(), request.describe() + " is refused: " + e.getMessage());
             return;
         }
-        route(inFlight, cost.isLarge());
+        route(inFlight, cost);
         if (request.refersToFrame()) {
             recordsInUse.add(inFlight);
         }
@@ -268,7 +307,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
                         || request.wouldAllow(Access.toCluster(AclOperation.CLUSTER_ACTION)));
     }
 
-    private void route(InFlightRequest inFlight, boolean isLarge) {
+    private void route(InFlightRequest inFlight, RequestCost cost) {
+        boolean isLarge = cost.isLarge();
         responses.add(inFlight);
         ApiRequest request = inFlight.toApiRequest();
         quota.onRequest(request, request.body(), clientId, request.sizeBytes(), request.arrivalNanos());
@@ -285,6 +325,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (future.isComplete()) {
             finish(inFlight, future);
         } else {
+            slices.chargeAhead(client.owner(), cost.countedBytes());
             future.onComplete(inFlight);
         }
     }
@@ -415,7 +456,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
      * another one. Then the socket is not read, so nothing else would notice that the client is gone.
      */
     boolean mayBeIdle() {
-        return responses.size() == 0 ? !decoder.isWaiting() && !decoding.isBusy() : decoder.isWaiting();
+        return responses.size() == 0 ? !decoder.isWaiting() && !isDecoding() : decoder.isWaiting();
     }
 
     void closeIdle(ChannelHandlerContext ctx) {

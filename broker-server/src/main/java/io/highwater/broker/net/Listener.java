@@ -146,7 +146,8 @@ public final class Listener {
         Promise<NetServer> started = Promise.promise();
         context.runOnContext(nothing -> {
             ThreadActivity.isEventLoop(loop, ((SingleThreadEventExecutor) loop)::pendingTasks);
-            NetServer server = vertx.createNetServer(options()).connectHandler(this::onConnected);
+            ClientTimeSlices slices = new ClientTimeSlices(loop);
+            NetServer server = vertx.createNetServer(options()).connectHandler(socket -> onConnected(socket, slices));
             server.listen(address).onSuccess(this::onOpened).onComplete(started);
         });
         return started.future();
@@ -238,7 +239,7 @@ public final class Listener {
     }
 
     /** Called on the event loop of the new connection, before anything is read from it. */
-    private void onConnected(NetSocket socket) {
+    private void onConnected(NetSocket socket, ClientTimeSlices slices) {
         ChannelHandlerContext vertxHandler = ((NetSocketInternal) socket).channelHandlerContext();
         Channel channel = vertxHandler.channel();
         if (closed || !(channel.remoteAddress() instanceof InetSocketAddress remote)) {
@@ -256,7 +257,7 @@ public final class Listener {
                         settings.name().value(),
                         network,
                         queue,
-                        () -> install(channel, vertxHandler.name(), remote))
+                        () -> install(channel, vertxHandler.name(), remote, slices))
                 .enqueue();
     }
 
@@ -270,9 +271,9 @@ public final class Listener {
     }
 
     /** Completes on the event loop; later only if a plugin makes the TLS engine. */
-    private Future<Connection> install(Channel channel, String vertxHandler, InetSocketAddress remote) {
+    private Future<Connection> install(Channel channel, String vertxHandler, InetSocketAddress remote, ClientTimeSlices slices) {
         if (!security.hasTlsPlugin()) {
-            return Future.succeededFuture(install(channel, vertxHandler, remote, security.tlsHandler(remote)));
+            return Future.succeededFuture(install(channel, vertxHandler, remote, slices, security.tlsHandler(remote)));
         }
         Promise<Connection> installed = Promise.promise();
         var unused = CompletableFuture.completedFuture(remote)
@@ -285,7 +286,7 @@ public final class Listener {
                                         remote.getAddress(), remote, "no TLS engine: " + PluginFailure.reason(failure));
                                 installed.fail(failure);
                             } else if (channel.isOpen()) {
-                                installed.complete(install(channel, vertxHandler, remote, tls));
+                                installed.complete(install(channel, vertxHandler, remote, slices, tls));
                             }
                         },
                         channel.eventLoop());
@@ -294,11 +295,11 @@ public final class Listener {
 
     @SuppressWarnings("deprecation") // Netty has no other way to choose the buffer to read into
     private Connection install(
-            Channel channel, String vertxHandler, InetSocketAddress remote, @Nullable SslHandler tls) {
+            Channel channel, String vertxHandler, InetSocketAddress remote, ClientTimeSlices slices, @Nullable SslHandler tls) {
         Promise<Void> closed = Promise.promise();
         channel.closeFuture().addListener(done -> closed.complete());
         Client client = client(channel, remote, tls, closed.future());
-        Connection connection = new Connection(client, router, network, this::runOnWorker, refusals);
+        Connection connection = new Connection(client, router, network, this::runOnWorker, slices, refusals);
         channel.config().setAllocator(PooledByteBufAllocator.DEFAULT).setWriteBufferWaterMark(UNSENT_BYTES);
         ChannelPipeline pipeline = channel.pipeline();
         if (tls == null) {

@@ -56,6 +56,10 @@ final class RequestCost implements RequestRoom {
         return takenBytes > 0;
     }
 
+    long countedBytes() {
+        return takenBytes;
+    }
+
     /** @throws LimitException if that account refuses it; then nothing has changed */
     void moveTo(CostAccount other) {
         other.take(owner(), takenBytes, freeBytes + takenBytes);

@@ -68,6 +68,9 @@ final class NetworkFixture implements AutoCloseable {
     /** If set, each handler throws it. */
     volatile @Nullable Error handlerError;
 
+    /** So long each handler seems to take. */
+    volatile long handlerMs;
+
     final SkippingClock clock = new SkippingClock();
     final Listener listener;
     final int port;
@@ -140,6 +143,9 @@ final class NetworkFixture implements AutoCloseable {
         promises.add(promise);
         if (handlerError != null) {
             throw handlerError;
+        }
+        if (handlerMs > 0) {
+            clock.skip(handlerMs);
         }
         calls.add(new Call(request, promise, Thread.currentThread()));
         return promise.future();

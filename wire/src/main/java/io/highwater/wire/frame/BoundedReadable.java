@@ -1,5 +1,6 @@
 package io.highwater.wire.frame;
 
+import org.apache.kafka.common.protocol.ApiKeys;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.apache.kafka.common.protocol.Readable;
@@ -11,7 +12,6 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
  * refused half-way. Records are not counted: they stay in the frame. Hot.
  */
 final class BoundedReadable implements Readable {
-    private static final int SCALAR_COST_BYTES = 64;
     private static final int OBJECT_COST_BYTES = 256;
 
     /** Bytes are read, and written again. */
@@ -25,6 +25,7 @@ final class BoundedReadable implements Readable {
 
     private final ByteBuffer bytes;
     private final RequestRoom room;
+    private int numberCostBytes = NumberCost.MIN_BYTES;
     private long costBytes;
     private long grantedBytes;
     private boolean handedOutSlices;
@@ -32,6 +33,11 @@ final class BoundedReadable implements Readable {
     BoundedReadable(ByteBuffer bytes, RequestRoom room) {
         this.bytes = bytes;
         this.room = room;
+    }
+
+    /** What follows is the body of such a request. */
+    void beginBody(ApiKeys api, short version) {
+        numberCostBytes = NumberCost.bytes(api, version);
     }
 
     /** Whether anything that was read is a view of the bytes rather than a copy. */
@@ -46,49 +52,49 @@ final class BoundedReadable implements Readable {
 
     @Override
     public byte readByte() {
-        spend(SCALAR_COST_BYTES);
+        spend(numberCostBytes);
         return bytes.get();
     }
 
     @Override
     public short readShort() {
-        spend(SCALAR_COST_BYTES);
+        spend(numberCostBytes);
         return bytes.getShort();
     }
 
     @Override
     public int readInt() {
-        spend(SCALAR_COST_BYTES);
+        spend(numberCostBytes);
         return bytes.getInt();
     }
 
     @Override
     public long readLong() {
-        spend(SCALAR_COST_BYTES);
+        spend(numberCostBytes);
         return bytes.getLong();
     }
 
     @Override
     public double readDouble() {
-        spend(SCALAR_COST_BYTES);
+        spend(numberCostBytes);
         return bytes.getDouble();
     }
 
     @Override
     public int readUnsignedVarint() {
-        spend(SCALAR_COST_BYTES);
+        spend(numberCostBytes);
         return ByteUtils.readUnsignedVarint(bytes);
     }
 
     @Override
     public int readVarint() {
-        spend(SCALAR_COST_BYTES);
+        spend(numberCostBytes);
         return ByteUtils.readVarint(bytes);
     }
 
     @Override
     public long readVarlong() {
-        spend(SCALAR_COST_BYTES);
+        spend(numberCostBytes);
         return ByteUtils.readVarlong(bytes);
     }
 

@@ -76,6 +76,7 @@ public final class RequestReader {
             }
             KeyedArrays.check(bytes, room, api, version);
             ApiMessage body = api.messageType.newRequest();
+            readable.beginBody(api, version);
             body.read(readable, version);
             if (api != ApiKeys.PRODUCE && api != ApiKeys.FETCH) {
                 ResponseKeys.check(body, readable);

@@ -1,5 +1,8 @@
 package io.highwater.wire.frame;
 
+import org.apache.kafka.common.message.FetchRequestData;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.Collections;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -229,6 +232,23 @@ class RequestReaderTest {
         Request request = brokerReader.read(Frames.request(body, 13));
 
         assertThat(((MetadataRequestData) request.body()).topics()).hasSize(100_000);
+    }
+
+    static List<ApiAndVersion> fetchVersions() {
+        return brokerVersions().stream().filter(each -> each.api() == ApiKeys.FETCH).toList();
+    }
+
+    /** A waiting fetch and its response have about 400 bytes of objects for each partition. */
+    @ParameterizedTest
+    @MethodSource("fetchVersions")
+    void aPartitionCostsAsMuchInAnOldVersionWithFewerFields(ApiAndVersion each) throws FrameException {
+        var fetch = new FetchRequestData();
+        fetch.topics().add(new FetchRequestData.FetchTopic().setPartitions(Collections.nCopies(1_000, new FetchRequestData.FetchPartition())));
+        AtomicLong cost = new AtomicLong();
+
+        brokerReader.read(Frames.request(fetch, each.version()), costBytes -> cost.accumulateAndGet(costBytes, Math::max));
+
+        assertThat(cost.get() / 1_000).isBetween(400L, 500L);
     }
 
     private static RequestReader reader(ListenerRole role) {

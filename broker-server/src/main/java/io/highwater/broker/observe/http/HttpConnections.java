@@ -1,5 +1,6 @@
 package io.highwater.broker.observe.http;
 
+import io.vertx.core.http.HttpServer;
 import io.highwater.broker.security.RefusedClientLog;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -100,11 +101,20 @@ final class HttpConnections {
         vertx.cancelTimer(timer);
     }
 
+    /** The port is open. */
+    void listening(HttpServer server, boolean isEncrypted) {
+        try {
+            shares.install(AcceptingSocket.of(server), isEncrypted);
+        } catch (ReflectiveOperationException | ClassCastException e) {
+            LOG.warn("One client can take all of the thread that serves HTTP, with this version of Vert.x: {}", e.toString());
+        }
+    }
+
     void opened(HttpConnection connection) {
         connection.exceptionHandler(
                 cause -> LOG.debug("{} broke its connection: {}", connection.remoteAddress(), cause.toString()));
         ChannelHandlerContext context = context(connection);
-        shares.onConnected(context.channel());
+        shares.meterAnswers(context);
         RequestMeter.install(context, new ClientAccount(context.channel(), memory, closings));
         if (open.size() >= limits.most && !makeRoom()) {
             close(connection, "there are " + limits.most + " connections already, and all are in use");

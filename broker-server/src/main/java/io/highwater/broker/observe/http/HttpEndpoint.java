@@ -141,6 +141,7 @@ public final class HttpEndpoint {
         context.runOnContext(there -> new HostResolver(vertx)
                 .resolve(host)
                 .compose(address -> newServer.listen(port, address))
+                .onSuccess(open -> connections.listening(open, options.isSsl()))
                 .onComplete(listening));
         return listening
                 .future()

@@ -1,5 +1,7 @@
 package io.highwater.broker.observe.http;
 
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.highwater.broker.security.RefusedClientLog;
@@ -16,18 +18,20 @@ import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
  * Limits each address to a share of the event loop that serves HTTP, which also serves a controller. What counts is the
- * loop's time for what an address has sent: connections, handshakes, parsing, and answers that are ready at once. When
- * an address has used up its share, what it sends waits. It loses connections only if it goes on without waiting.
+ * loop's time for an address: connections, handshakes, parsing, and encrypting and sending answers. When an address has
+ * used up its share, its requests and answers wait. It loses connections only if it goes on without waiting.
  */
 final class LoopShares extends ChannelInboundHandlerAdapter {
-    /** An address may use so much at once. */
+    /** After so much, an address lets the others have a turn. */
+    static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /** An address may use so much without a pause. */
     static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** After that, it gets one part in so many of the loop. */
@@ -42,7 +46,11 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
     /** For the waiting reads of all addresses. */
     static final int MAX_WAITING_BYTES = 4 << 20;
 
-    private static final int MIN_READ_BYTES = 2048;
+    /** So many of each address can wait beyond that. */
+    private static final int OWN_WAITING_BYTES = 64 << 10;
+
+    private static final int MIN_READ_BYTES = 2 << 10;
+    private static final int MAX_READ_BYTES = 16 << 10;
 
     /** For the setup and the end of a connection, which happen outside of its reads. */
     private static final long CONNECTION_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
@@ -56,7 +64,6 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
     private final LongSupplier monotonicNanos;
     private final RefusedClientLog closings;
     private final RefusedClientLog delays = new RefusedClientLog("delayed requests over HTTP from");
-    private boolean isInstalled;
     private boolean isEncrypted;
 
     /** For each address, when all that it has used will be paid back. */
@@ -65,12 +72,15 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
             .executor(Runnable::run)
             .build();
 
-    /** The reads of the addresses that have used up their share, in order. Only the loop uses these two. */
-    private final Map<InetAddress, Queue<WaitingRead>> waiting = new HashMap<>();
+    /** Only the loop uses these three. */
+    private final Map<InetAddress, Backlog> backlogs = new HashMap<>();
 
     private long waitingBytes;
 
-    private record WaitingRead(ChannelHandlerContext context, ByteBuf bytes, int cost) {}
+    private boolean isTiming;
+
+    /** @param discard runs instead if the connection has closed */
+    private record WaitingWork(ChannelHandlerContext context, int bytes, Runnable run, Runnable discard) {}
 
     LoopShares(RefusedClientLog closings) {
         this(closings, System::nanoTime);
@@ -81,13 +91,16 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
         this.monotonicNanos = monotonicNanos;
     }
 
-    /** Vert.x shows the accepting socket only as the parent of a connection, so the limit begins with the first one. */
-    void onConnected(Channel connection) {
-        if (!isInstalled) {
-            isInstalled = true;
-            isEncrypted = connection.pipeline().get(SslHandler.class) != null;
-            connection.parent().pipeline().addFirst(this);
-            meter(connection);
+    /** Meters the connections that this socket accepts from now on. */
+    void install(Channel accepting, boolean withTls) {
+        isEncrypted = withTls;
+        accepting.pipeline().addFirst(this);
+    }
+
+    /** @param ofVertx the last handler of a connection */
+    void meterAnswers(ChannelHandlerContext ofVertx) {
+        if (ofVertx.channel().remoteAddress() instanceof InetSocketAddress from) {
+            ofVertx.pipeline().addBefore(ofVertx.name(), null, flushMeter(from.getAddress()));
         }
     }
 
@@ -99,19 +112,21 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
             accepted.unsafe().closeForcibly();
             return;
         }
-        meter(accepted);
+        if (accepted.remoteAddress() instanceof InetSocketAddress from) {
+            charge(from.getAddress(), isEncrypted ? TLS_CONNECTION_NANOS : CONNECTION_NANOS);
+            accepted.pipeline().addFirst(meter(from.getAddress()));
+            // Small reads, because one is never interrupted, and more than one for each turn would pile up.
+            accepted.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES).maxMessagesPerRead(1));
+        }
         context.fireChannelRead(accepted);
     }
 
-    private void meter(Channel connection) {
-        if (connection.remoteAddress() instanceof InetSocketAddress from) {
-            charge(from.getAddress(), isEncrypted ? TLS_CONNECTION_NANOS : CONNECTION_NANOS);
-            connection.pipeline().addFirst(meter(from.getAddress()));
-        }
+    ChannelHandler meter(InetAddress address) {
+        return new ReadMeter(address);
     }
 
-    ChannelHandler meter(InetAddress address) {
-        return new Meter(address);
+    ChannelHandler flushMeter(InetAddress address) {
+        return new FlushMeter(address);
     }
 
     /** Whether a new connection of this address is refused. */
@@ -125,8 +140,12 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
 
     /** Until the address may use the loop again. */
     long waitNanos(InetAddress address) {
+        return Math.max(0, debtNanos(address) - BURST_NANOS * PARTS);
+    }
+
+    private long debtNanos(InetAddress address) {
         Long paidAt = paidAtNanos.getIfPresent(address);
-        return paidAt == null ? 0 : Math.max(0, paidAt - monotonicNanos.getAsLong() - BURST_NANOS * PARTS);
+        return paidAt == null ? 0 : paidAt - monotonicNanos.getAsLong();
     }
 
     void charge(InetAddress address, long usedNanos) {
@@ -136,11 +155,87 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
         paidAtNanos.put(address, fromNanos + Math.min(usedNanos, MAX_READ_NANOS) * PARTS);
     }
 
-    /** Before the handlers that parse HTTP. */
-    private final class Meter extends ChannelInboundHandlerAdapter {
+    private boolean mayRunAtOnce(InetAddress address) {
+        return !backlogs.containsKey(address) && debtNanos(address) < TURN_NANOS * PARTS;
+    }
+
+    private boolean hasRoom(InetAddress address, int bytes) {
+        Backlog own = backlogs.get(address);
+        return waitingBytes + bytes <= MAX_WAITING_BYTES || own == null || own.bytes < OWN_WAITING_BYTES;
+    }
+
+    private void postpone(InetAddress address, WaitingWork work) {
+        Backlog backlog = backlogs.get(address);
+        if (backlog == null) {
+            backlog = new Backlog(address, work.context.executor());
+            backlogs.put(address, backlog);
+            backlog.resumeLater();
+        }
+        backlog.queue.add(work);
+        backlog.bytes += work.bytes;
+        waitingBytes += work.bytes;
+    }
+
+    /** The waiting work of one address, in order. */
+    private final class Backlog {
+        private final InetAddress address;
+        private final EventExecutor loop;
+        private final Queue<WaitingWork> queue = new ArrayDeque<>();
+        private long bytes;
+
+        Backlog(InetAddress address, EventExecutor loop) {
+            this.address = address;
+            this.loop = loop;
+        }
+
+        void resumeLater() {
+            long waitNanos = waitNanos(address);
+            if (waitNanos > 0) {
+                delays.add(address, address.getHostAddress(), REASON);
+            }
+            // Also without a wait: a scheduled task runs only after the loop has read from its sockets.
+            var unused = loop.schedule(this::resume, waitNanos, TimeUnit.NANOSECONDS);
+        }
+
+        private void resume() {
+            long startNanos = monotonicNanos.getAsLong();
+            while (!queue.isEmpty()) {
+                if (!queue.element().context.channel().isActive()) {
+                    take().discard.run();
+                } else if (waitNanos(address) == 0 && monotonicNanos.getAsLong() - startNanos < TURN_NANOS) {
+                    timed(address, take().run);
+                } else {
+                    resumeLater();
+                    return;
+                }
+            }
+            backlogs.remove(address);
+        }
+
+        private WaitingWork take() {
+            WaitingWork work = queue.remove();
+            bytes -= work.bytes;
+            waitingBytes -= work.bytes;
+            return work;
+        }
+    }
+
+    private void timed(InetAddress address, Runnable work) {
+        long startNanos = monotonicNanos.getAsLong();
+        isTiming = true;
+        try {
+            work.run();
+        } finally {
+            isTiming = false;
+        }
+        charge(address, monotonicNanos.getAsLong() - startNanos);
+    }
+
+    /** Before the handlers that decrypt and parse. */
+    private final class ReadMeter extends ChannelInboundHandlerAdapter {
         private final InetAddress address;
 
-        Meter(InetAddress address) {
+        ReadMeter(InetAddress address) {
             this.address = address;
         }
 
@@ -148,57 +243,43 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
         public void channelRead(ChannelHandlerContext context, Object message) {
             ByteBuf bytes = (ByteBuf) message;
             int cost = Math.max(MIN_READ_BYTES, bytes.capacity());
-            if (!waiting.containsKey(address) && waitNanos(address) == 0) {
-                timed(() -> context.fireChannelRead(bytes));
-            } else if (waitingBytes + cost > MAX_WAITING_BYTES) {
+            if (mayRunAtOnce(address)) {
+                timed(address, () -> context.fireChannelRead(bytes));
+            } else if (!hasRoom(address, cost)) {
                 closings.add(address, address.getHostAddress(), REASON);
                 bytes.release();
                 ChannelFuture unused = context.close();
             } else {
-                if (!waiting.containsKey(address)) {
-                    delays.add(address, address.getHostAddress(), REASON);
-                    waiting.put(address, new ArrayDeque<>());
-                    resumeLater(context.executor());
-                }
-                Objects.requireNonNull(waiting.get(address)).add(new WaitingRead(context, bytes, cost));
-                waitingBytes += cost;
+                Runnable read = () -> context.fireChannelRead(bytes).fireChannelReadComplete();
+                postpone(address, new WaitingWork(context, cost, read, bytes::release));
+            }
+        }
+    }
+
+    /** Answers are encrypted when they are flushed. Until then they count in {@link HttpMemory}. */
+    private final class FlushMeter extends ChannelOutboundHandlerAdapter {
+        private final InetAddress address;
+        private boolean isWaiting;
+
+        FlushMeter(InetAddress address) {
+            this.address = address;
+        }
+
+        @Override
+        public void flush(ChannelHandlerContext context) {
+            if (isTiming) {
+                context.flush();
+            } else if (mayRunAtOnce(address)) {
+                timed(address, context::flush);
+            } else if (!isWaiting) {
+                isWaiting = true;
+                postpone(address, new WaitingWork(context, 0, () -> flushLate(context), () -> {}));
             }
         }
 
-        private void resumeLater(EventExecutor loop) {
-            var unused = loop.schedule(() -> resume(loop), waitNanos(address), TimeUnit.NANOSECONDS);
-        }
-
-        /** One read for each turn of the loop. Those of closed connections cost nothing. */
-        private void resume(EventExecutor loop) {
-            Queue<WaitingRead> reads = Objects.requireNonNull(waiting.get(address));
-            while (!reads.isEmpty() && !reads.element().context.channel().isActive()) {
-                take(reads).bytes.release();
-            }
-            if (!reads.isEmpty() && waitNanos(address) == 0) {
-                WaitingRead read = take(reads);
-                timed(() -> {
-                    read.context.fireChannelRead(read.bytes);
-                    read.context.fireChannelReadComplete();
-                });
-            }
-            if (reads.isEmpty()) {
-                waiting.remove(address);
-            } else {
-                resumeLater(loop);
-            }
-        }
-
-        private WaitingRead take(Queue<WaitingRead> reads) {
-            WaitingRead read = reads.remove();
-            waitingBytes -= read.cost;
-            return read;
-        }
-
-        private void timed(Runnable work) {
-            long startNanos = monotonicNanos.getAsLong();
-            work.run();
-            charge(address, monotonicNanos.getAsLong() - startNanos);
+        private void flushLate(ChannelHandlerContext context) {
+            isWaiting = false;
+            context.flush();
         }
     }
 }

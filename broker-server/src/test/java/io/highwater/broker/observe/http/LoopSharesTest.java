@@ -1,5 +1,11 @@
 package io.highwater.broker.observe.http;
 
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import java.net.InetSocketAddress;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.Vertx;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.security.RefusedClientLog;
@@ -96,6 +102,65 @@ class LoopSharesTest {
         connection.advanceTimeBy(1, TimeUnit.MINUTES);
         connection.runScheduledPendingTasks();
         assertThat(first.refCnt()).isZero();
+    }
+
+    @Test
+    void withinItsBurstAnAddressStillLetsOthersHaveATurn() {
+        EmbeddedChannel connection = new EmbeddedChannel(shares.meter(greedy));
+        use(1);
+
+        connection.pipeline().fireChannelRead(Unpooled.copyInt(1));
+
+        assertThat(connection.inboundMessages()).isEmpty();
+        connection.runScheduledPendingTasks();
+        assertThat(connection.inboundMessages()).hasSize(1);
+    }
+
+    @Test
+    void theWaitingBytesOfOneAddressCostAnotherNoConnection() {
+        use(16);
+        new EmbeddedChannel(shares.meter(greedy)).writeInbound(Unpooled.buffer(LoopShares.MAX_WAITING_BYTES).writeInt(1));
+        EmbeddedChannel connection = new EmbeddedChannel(shares.meter(other));
+        shares.charge(other, LoopShares.MAX_READ_NANOS);
+
+        connection.writeInbound(Unpooled.copyInt(1), Unpooled.copyInt(2));
+
+        assertThat(connection.inboundMessages()).hasSize(2);
+    }
+
+    @Test
+    void encryptingAnswersCountsAndWaitsToo() {
+        var encryption = new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void flush(ChannelHandlerContext context) {
+                nowNanos.addAndGet(LoopShares.MAX_READ_NANOS);
+                context.flush();
+            }
+        };
+        EmbeddedChannel connection = new EmbeddedChannel(encryption, shares.flushMeter(greedy));
+
+        for (int answer = 0; answer < 30; answer++) {
+            ChannelFuture unused = connection.writeAndFlush(answer);
+            connection.runScheduledPendingTasks();
+        }
+
+        assertThat(connection.outboundMessages()).hasSizeBetween(10, 20);
+        nowNanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
+        connection.advanceTimeBy(1, TimeUnit.SECONDS);
+        connection.runScheduledPendingTasks();
+        assertThat(connection.outboundMessages()).hasSize(30);
+    }
+
+    @Test
+    void theListeningSocketIsFoundBeforeAnyConnection() throws Exception {
+        Vertx vertx = Vertx.vertx();
+        try {
+            HttpServer server = vertx.createHttpServer(new HttpServerOptions()).requestHandler(request -> {}).listen(0, "127.0.0.1").await();
+
+            assertThat(AcceptingSocket.of(server).localAddress()).isEqualTo(new InetSocketAddress("127.0.0.1", server.actualPort()));
+        } finally {
+            vertx.close().await();
+        }
     }
 
     private void use(int longestReads) {

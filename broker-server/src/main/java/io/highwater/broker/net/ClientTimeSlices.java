@@ -1,0 +1,85 @@
+package io.highwater.broker.net;
+
+import io.highwater.broker.api.Client.Owner;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Divides one event loop among clients, as {@link EventLoopTimeSlice} does among connections. A client that has used
+ * its slice goes on in the next round, after the loop has read from all other sockets. So a client with a thousand busy
+ * connections delays another one no longer than it could with one. Used on the event loop. Hot.
+ */
+final class ClientTimeSlices {
+    /** Checked between two requests, so one long request may take more. */
+    static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /** About 2 microseconds for a partition of a fetch. */
+    private static final int NANOS_PER_COST_BYTE = 4;
+
+    private final EventExecutor loop;
+    private final Map<Owner, Slice> slices = new HashMap<>();
+    private long roundNanos;
+    private boolean isRoundEnding;
+
+    private static final class Slice {
+        /** At most one request of each connection. */
+        final Queue<Runnable> waiting = new ArrayDeque<>(0);
+
+        long usedNanos;
+    }
+
+    ClientTimeSlices(EventExecutor loop) {
+        this.loop = loop;
+    }
+
+    /** Whether a request of this client may be handled now. If not, it must {@link #await} its turn. */
+    boolean hasTime(Owner owner) {
+        Slice slice = slices.get(owner);
+        return slice == null || (slice.usedNanos < MAX_NANOS && slice.waiting.isEmpty());
+    }
+
+    /** Runs the request in a later round, after the earlier ones of its client. */
+    void await(Owner owner, Runnable request) {
+        sliceOf(owner).waiting.add(request);
+    }
+
+    /** The loop has worked for this client. */
+    void charge(Owner owner, long nanos) {
+        sliceOf(owner).usedNanos += nanos;
+        roundNanos += nanos;
+        // Before a slice is used up, so that nobody waits on a loop that keeps up.
+        if (roundNanos >= MAX_NANOS / 2 && !isRoundEnding) {
+            isRoundEnding = true;
+            // Not execute(): the event loop would run the task before it reads from its sockets again.
+            var unused = loop.schedule(this::beginRound, 0, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    /** A request waits. The rest of its work comes in tasks that do not know their client, so it is estimated. */
+    void chargeAhead(Owner owner, long costBytes) {
+        if (costBytes > 0) {
+            charge(owner, costBytes * NANOS_PER_COST_BYTE);
+        }
+    }
+
+    private Slice sliceOf(Owner owner) {
+        return slices.computeIfAbsent(owner, first -> new Slice());
+    }
+
+    private void beginRound() {
+        isRoundEnding = false;
+        roundNanos = 0;
+        slices.values().removeIf(slice -> slice.waiting.isEmpty());
+        for (Slice slice : List.copyOf(slices.values())) {
+            slice.usedNanos = 0;
+            while (slice.usedNanos < MAX_NANOS && !slice.waiting.isEmpty()) {
+                slice.waiting.remove().run();
+            }
+        }
+    }
+}
