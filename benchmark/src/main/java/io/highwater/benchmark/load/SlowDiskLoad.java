@@ -11,7 +11,7 @@ import org.HdrHistogram.Histogram;
 /** Three nodes get 5,000 records/s. Then the disk of the last one becomes slow. Has one turn, which ends the nodes. */
 public final class SlowDiskLoad implements MeasuredLoad {
     private static final int PER_SECOND = 5_000;
-    private static final long WARM_UP_MS = 60_000;
+    private static final int MAX_WARM_UPS = 10;
     private static final long PHASE_MS = 30_000;
 
     private final MeasuredCluster cluster;
@@ -28,7 +28,11 @@ public final class SlowDiskLoad implements MeasuredLoad {
         var writer = new CountingWriter(
                 cluster.createTopic(12, Map.of()), List.of(cluster.clients().producer(Map.of())), CountingWriter.KIB);
         writer.connect();
-        var unused = write(writer, WARM_UP_MS);
+        Turn.warmUp(MAX_WARM_UPS, () -> {
+            Stopwatch warming = cluster.stopwatch();
+            var unused = write(writer, PHASE_MS);
+            return Turn.warm(warming.stop());
+        });
         Stopwatch watch = cluster.stopwatch();
         Histogram healthy = write(writer, PHASE_MS);
         Stopwatch.Cost cost = watch.stop();

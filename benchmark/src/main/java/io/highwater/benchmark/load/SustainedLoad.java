@@ -15,7 +15,11 @@ import org.apache.kafka.common.config.ConfigResource;
  */
 public final class SustainedLoad implements MeasuredLoad {
     private static final int PARTITIONS = 12;
-    private static final long WARM_UP_MS_PER_NODE = 20_000;
+    private static final long WARM_UP_MS = 20_000;
+
+    /** The warm-up is not repeated if the replicas would then have more. */
+    private static final long MAX_BYTES = 22_000_000_000L;
+
     private static final long FLOOR_MS = 10_000;
     private static final long ASK_EVERY_NANOS = 10_000_000;
 
@@ -42,7 +46,8 @@ public final class SustainedLoad implements MeasuredLoad {
                 List.of(cluster.clients().producer(LARGE_BATCHES)),
                 CountingWriter.KIB);
         writer.connect();
-        var unused = run(writer, isFirst() ? WARM_UP_MS_PER_NODE * cluster.size() : WARM_UP_MS_PER_NODE / 2);
+        double freeSeconds = MAX_BYTES / ((double) perSecond * CountingWriter.KIB * cluster.size()) - seconds;
+        Turn.warmUp((int) (freeSeconds * 1000 / WARM_UP_MS), () -> run(writer, WARM_UP_MS));
         Turn turn = run(writer, (long) (seconds * 1000));
         writer.verify();
         cluster.clear();

@@ -6,16 +6,12 @@ import java.util.concurrent.Callable;
 
 /**
  * Lets two clusters take turns: first to warm up, then to be measured. A round is one turn of each. A phase ends when
- * it has had both its rounds and its seconds. A warm-up that has seconds goes on until the JIT compilers rest.
+ * it has had both its rounds and its seconds. After a warm-up that has seconds, a measurement in which the JIT
+ * compilers were busy counts as more warm-up, and is repeated.
  */
 public record Alternation(int warmUpRounds, double warmUpSeconds, int rounds, double seconds) {
-    /** Brokers are warm when their compilers took less in the last rounds. Half of what marks a figure, for a margin. */
-    private static final double WARM_JIT_CORES = 0.05;
-
-    private static final int WARM_ROUNDS = 8;
-
-    /** A warm-up takes at most so many times its seconds. */
-    private static final int MAX_WARM_UP_FACTOR = 8;
+    /** After so many, figures are given with a mark. */
+    private static final int MAX_MEASUREMENTS = 12;
 
     public record Rounds(List<Turn> baseline, List<Turn> highwater) {}
 
@@ -35,7 +31,12 @@ public record Alternation(int warmUpRounds, double warmUpSeconds, int rounds, do
 
     private List<List<Turn>> run(List<Callable<Turn>> clusters, RoundListener listener) throws Exception {
         phase(true, clusters, listener);
-        return phase(false, clusters, listener);
+        List<List<Turn>> turns = phase(false, clusters, listener);
+        int max = warmUpSeconds > 0 ? MAX_MEASUREMENTS : 1;
+        for (int done = 1; done < max && !turns.stream().allMatch(Turn::areWarm); done++) {
+            turns = phase(false, clusters, listener);
+        }
+        return turns;
     }
 
     private List<List<Turn>> phase(boolean warmUp, List<Callable<Turn>> clusters, RoundListener listener)
@@ -47,10 +48,7 @@ public record Alternation(int warmUpRounds, double warmUpSeconds, int rounds, do
             double elapsed = (System.nanoTime() - startNanos) / 1e9;
             double done = Math.min(
                     share(round, warmUp ? warmUpRounds : rounds), share(elapsed, warmUp ? warmUpSeconds : seconds));
-            boolean isCold = warmUp
-                    && elapsed < MAX_WARM_UP_FACTOR * warmUpSeconds
-                    && result.stream().anyMatch(Alternation::isCold);
-            if (done >= 1 && !isCold) {
+            if (done >= 1) {
                 return result;
             }
             listener.onRound(warmUp ? "warming up" : "measuring", (int) Math.min(99, done * 100));
@@ -60,10 +58,6 @@ public record Alternation(int warmUpRounds, double warmUpSeconds, int rounds, do
                 result.get(next).add(clusters.get(next).call());
             }
         }
-    }
-
-    private static boolean isCold(List<Turn> turns) {
-        return Turn.jitCores(turns.subList(Math.max(0, turns.size() - WARM_ROUNDS), turns.size())) > WARM_JIT_CORES;
     }
 
     private static double share(double part, double whole) {

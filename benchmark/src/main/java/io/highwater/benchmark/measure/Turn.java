@@ -1,5 +1,6 @@
 package io.highwater.benchmark.measure;
 
+import java.util.concurrent.Callable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,8 @@ import org.HdrHistogram.Histogram;
 public final class Turn {
     /** How long a steady load runs in a turn. Short, so that both clusters meet the same speed of the machine. */
     public static final double SECONDS = 0.4;
+
+    private static final double MAX_WARM_JIT_CORES = 0.1;
 
     private final Map<String, Reading> readings = new LinkedHashMap<>();
     private double jitCores;
@@ -44,8 +47,21 @@ public final class Turn {
         return List.copyOf(readings.keySet());
     }
 
+    /** Whether the JIT compilers rested during these turns. */
+    public static boolean areWarm(List<Turn> turns) {
+        return jitCores(turns) <= MAX_WARM_JIT_CORES;
+    }
+
     public static double jitCores(List<Turn> turns) {
         return turns.stream().mapToDouble(turn -> turn.jitCores).average().orElse(0);
+    }
+
+    /** Repeats a warm-up until the JIT compilers rest during it. */
+    public static void warmUp(int maxRuns, Callable<Turn> run) throws Exception {
+        int runs = 1;
+        while (!areWarm(List.of(run.call())) && runs < maxRuns) {
+            runs++;
+        }
     }
 
     Reading reading(String figure) {

@@ -12,8 +12,6 @@ public record FigureRow(String scenario, String figure, String baseline, String 
     /** Marks the figures of brokers whose JIT compilers were still busy. */
     static final String NOT_WARM = "†";
 
-    private static final double MAX_WARM_JIT_CORES = 0.1;
-
     public static List<FigureRow> of(String scenario, Alternation.Rounds rounds) {
         List<FigureRow> rows = new ArrayList<>();
         for (String figure : rounds.baseline().get(0).figures()) {
@@ -47,7 +45,7 @@ public record FigureRow(String scenario, String figure, String baseline, String 
     }
 
     private static String cell(double value, List<Turn> turns) {
-        return number(value) + (Turn.jitCores(turns) > MAX_WARM_JIT_CORES ? NOT_WARM : "");
+        return number(value) + (Turn.areWarm(turns) ? "" : NOT_WARM);
     }
 
     private static String factor(double ratio) {
