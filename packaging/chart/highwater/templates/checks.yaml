@@ -1,3 +1,6 @@
+{{- if not (regexMatch "^[a-z][-a-z0-9]*$" .Release.Name) }}
+{{- fail "the release's name becomes that of a Service, so it must begin with a letter and have no dot" }}
+{{- end }}
 {{- $controllers := int .Values.controllers }}
 {{- if or (ne (mod $controllers 2) 1) (lt (int .Values.nodes) $controllers) }}
 {{- fail "controllers must be an odd number from 1 to the number of nodes; for a single node, set both to 1" }}

@@ -1,7 +1,7 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ include "highwater.name" . }}
+  name: {{ include "highwater.name" . | quote }}
   labels:
     {{- include "highwater.labels" . | nindent 4 }}
 spec:

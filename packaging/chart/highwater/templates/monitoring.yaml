@@ -10,7 +10,7 @@
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  name: {{ include "highwater.name" . }}
+  name: {{ include "highwater.name" . | quote }}
   labels:
     {{- include "highwater.monitoringLabels" . | nindent 4 }}
 spec:
@@ -31,7 +31,7 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  name: {{ include "highwater.name" . }}
+  name: {{ include "highwater.name" . | quote }}
   labels:
     {{- include "highwater.monitoringLabels" . | nindent 4 }}
 spec:

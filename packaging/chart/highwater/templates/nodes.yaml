@@ -1,14 +1,14 @@
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ include "highwater.name" . }}
+  name: {{ include "highwater.name" . | quote }}
   labels:
     {{- include "highwater.labels" . | nindent 4 }}
   annotations:
     highwater.io/controllers: {{ .Values.controllers | quote }}
 spec:
   replicas: {{ .Values.nodes }}
-  serviceName: {{ include "highwater.name" . }}
+  serviceName: {{ include "highwater.name" . | quote }}
   # No pod is ready without a quorum, so all must start together. An update still takes one pod at a time.
   podManagementPolicy: Parallel
   selector:

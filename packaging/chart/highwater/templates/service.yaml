@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ include "highwater.name" . }}
+  name: {{ include "highwater.name" . | quote }}
   labels:
     {{- include "highwater.labels" . | nindent 4 }}
 spec:

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds what would stop a start, with the start's own code. Leaves the node's directories as they are. */
 public final class StartChecks {
+    private static final String OWNER_HINT = ": if another user has created it, give it to this one with chown -R";
     private static final String CLUSTER_ID = "highwater.cluster.id";
 
     /** Enough to format a directory, and then to start with it. */
@@ -170,9 +171,9 @@ public final class StartChecks {
         } else if (!Files.isDirectory(directory)) {
             findings.add("the log directory " + directory + " is not a directory");
         } else if (!Files.isWritable(directory)) {
-            findings.add("the log directory " + directory + " is not writable");
+            findings.add("the log directory " + directory + " is not writable" + OWNER_HINT);
         } else if (Files.exists(directory.resolve(".lock")) && !Files.isWritable(directory.resolve(".lock"))) {
-            findings.add("the file .lock in the log directory " + directory + " is not writable");
+            findings.add("the file .lock in the log directory " + directory + " is not writable" + OWNER_HINT);
         } else if (isLocked(directory.resolve(".lock"))) {
             findings.add("the log directory " + directory + " is locked: it is in use by another broker");
         }
