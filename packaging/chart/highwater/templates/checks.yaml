@@ -12,6 +12,11 @@
 {{- end }}
 {{- end }}
 {{- $settings := .Values.settings | default dict }}
+{{- range list "node.id" "process.roles" "listeners" "advertised.listeners" }}
+{{- if hasKey $settings . }}
+{{- fail (printf "the setting %s differs from pod to pod, so only the chart can set it" .) }}
+{{- end }}
+{{- end }}
 {{- if and (get $settings "authorizer.class.name") (not .Values.logins.secretName) (not (get $settings "super.users")) }}
 {{- fail "an authorizer would lock out the nodes: set logins.secretName, or name them in the setting super.users" }}
 {{- end }}
