@@ -10,7 +10,7 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Divides one event loop among clients, as {@link EventLoopTimeSlice} does among connections. A client that has used
+ * Divides one event loop among the clients of a listener, as {@link EventLoopTimeSlice} does among connections. A client that has used
  * its slice goes on in the next round, after the loop has read from all other sockets. So a client with a thousand busy
  * connections delays another one no longer than it could with one. Used on the event loop. Hot.
  */

@@ -1,5 +1,6 @@
 package io.highwater.broker.net;
 
+import org.apache.kafka.common.protocol.ApiKeys;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.Client;
 import io.highwater.broker.api.RequestRouter;
@@ -72,6 +73,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Anonymous until it has logged in. */
     private Client client;
 
+    private Client.Owner owner;
+
     /** Whether the client may be another node, whose requests have memory of their own. */
     private boolean mayBeNode;
 
@@ -82,8 +85,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final EventLoopTimeSlice timeSlice = new EventLoopTimeSlice();
     private final ClientTimeSlices slices;
 
-    /** Whether the last request waits for its client's next time slice. */
-    private boolean awaitsSlice;
+    /** The last request, from when it has to wait for its client's next time slice until it is decoded. */
+    private @Nullable ByteBuf lateFrame;
 
     private final ConnectionQuota quota;
     private final FrameDecoder decoder;
@@ -112,18 +115,19 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.refusals = refusals;
         this.clock = network.clock();
         this.client = client;
+        this.owner = client.owner();
         this.mayBeNode = client.privileged();
         this.router = router;
         this.decoding = new RequestDecoding(this, router.support(), workers);
         this.metrics = network.metrics();
         this.software = new ClientSoftware(metrics, client.listener());
-        this.memory = new FrameMemory(network.memory(), client.owner(), metrics, this::retryAdmission);
+        this.memory = new FrameMemory(network.memory(), owner, metrics, this::retryAdmission);
         this.workers = workers;
         this.nodeCosts = network.nodeCosts();
         this.costs = network.costs();
         this.turn = new ConnectionTurn(network.turns());
         this.writer = new ResponseWriter(
-                metrics, network.memory().unreadResponses(), () -> client().owner(), this::closeUnread, clock);
+                metrics, network.memory().unreadResponses(), () -> owner, this::closeUnread, clock);
         this.quota = new ConnectionQuota(network.clientRates(), clock);
         this.decoder = new FrameDecoder(network.sockets().maxRequestBytes(), this::admit);
         this.timeouts = new TimeoutChecks(this, decoder, memory, network.sockets(), clock);
@@ -154,8 +158,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** The client has logged in. */
     void loggedIn(Client known) {
         client = known;
+        owner = known.owner();
         mayBeNode = known.privileged();
-        memory.onLogin(known.owner());
+        memory.onLogin(owner);
     }
 
     /** Whether to stop reading, because the last frame belongs to a login and is still being handled. */
@@ -214,29 +219,29 @@ final class Connection extends ChannelInboundHandlerAdapter {
         timeouts.onRequest(nowNanos);
         timeSlice.begin(nowNanos);
         memory.received();
-        Client.Owner owner = client.owner();
         if (slices.hasTime(owner)) {
-            decode(frame, owner, nowNanos);
+            decode(frame, nowNanos);
         } else {
-            awaitsSlice = true;
-            slices.await(owner, () -> {
-                awaitsSlice = false;
-                decodeLate(frame, owner);
-            });
+            lateFrame = frame;
+            slices.await(owner, this::decodeLate);
         }
     }
 
-    /** A failure ends only this connection, as it does during a read. */
-    private void decodeLate(ByteBuf frame, Client.Owner owner) {
-        try {
-            decode(frame, owner, clock.nanos());
+    /** The next request must not begin inside this one. A failure ends only this connection, as it does during a read. */
+    private void decodeLate() {
+        ByteBuf frame = lateFrame;
+        if (frame != null) {
+            try {
+                decode(frame, clock.nanos());
+            } catch (RuntimeException | Error e) {
+                exceptionCaught(context(), e);
+            }
+            lateFrame = null;
             decoder.resume();
-        } catch (RuntimeException | Error e) {
-            exceptionCaught(context(), e);
         }
     }
 
-    private void decode(ByteBuf frame, Client.Owner owner, long nowNanos) {
+    private void decode(ByteBuf frame, long nowNanos) {
         if (closed) {
             drop(frame);
         } else {
@@ -247,7 +252,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private boolean isDecoding() {
-        return awaitsSlice || decoding.isBusy();
+        return lateFrame != null || decoding.isBusy();
     }
 
     /** A frame is no valid request. */
@@ -325,14 +330,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (future.isComplete()) {
             finish(inFlight, future);
         } else {
-            slices.chargeAhead(client.owner(), cost.countedBytes());
+            slices.chargeAhead(owner, cost.countedBytes());
             future.onComplete(inFlight);
         }
     }
 
     private Future<@Nullable ApiMessage> routeInTurn(ApiRequest request, Executor thread) {
         Promise<@Nullable ApiMessage> response = Promise.promise();
-        turn.await(client.owner(), context().executor(), () -> {
+        turn.await(owner, context().executor(), () -> {
             if (closed) {
                 response.complete(null);
             } else {
@@ -508,6 +513,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
+        // A producer with acks=0 may close right after its last request.
+        if (lateFrame != null && lateFrame.getShort(lateFrame.readerIndex()) == ApiKeys.PRODUCE.id) {
+            decodeLate();
+        }
         cleanUp();
         // The decoder has released its incomplete frame.
         memory.cleanUp();

@@ -73,8 +73,8 @@ final class RequestDecoding {
         }
         Runnable onLoop = next;
         boolean mayContinue = connection.onLoop(() -> {
-            isBusy = false;
             onLoop.run();
+            isBusy = false; // not before, or the next request could begin inside this one
             connection.decoder().resume();
         });
         if (!mayContinue) {

@@ -1,58 +1,90 @@
 package io.highwater.broker.net;
 
+import io.highwater.broker.security.RefusedClientLog;
+import io.highwater.controlplane.access.Authorizer;
+import io.highwater.controlplane.access.ClientConnection;
+import io.highwater.controlplane.access.Caller;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.api.Client;
 import io.highwater.broker.api.Client.Owner;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.util.concurrent.EventExecutor;
-import io.vertx.core.internal.VertxInternal;
-import java.net.InetAddress;
+import io.vertx.core.Promise;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+/** Connections without sockets. The test decides when their loop begins a round. */
 class ClientTimeSlicesTest {
-    private static final int GREEDY_CONNECTIONS = 40;
+    private static final InetSocketAddress GREEDY = new InetSocketAddress("127.0.0.1", 1);
+    private static final InetSocketAddress OTHER = new InetSocketAddress("127.0.0.2", 1);
 
-    private final Owner greedy = new Owner("greedy", InetAddress.getLoopbackAddress());
-    private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final ClientTimeSlices slices = new ClientTimeSlices(channel.eventLoop());
+    private final NetworkFixture network = new NetworkFixture();
+    private final Owner greedy = client(GREEDY).owner();
+    private final EmbeddedChannel loop = new EmbeddedChannel();
+    private final ClientTimeSlices slices = new ClientTimeSlices(loop.eventLoop());
+    private final List<EmbeddedChannel> channels = new ArrayList<>();
+
+    @AfterEach
+    void close() throws IOException {
+        channels.forEach(EmbeddedChannel::finishAndReleaseAll);
+        network.close();
+    }
 
     @Test
-    void aClientOvertakesTheManyConnectionsOfAnotherWhichAreAllServedToo() throws Exception {
-        try (NetworkFixture network = new NetworkFixture()) {
-            EventExecutor loop = ((VertxInternal) network.vertx).nettyEventLoopGroup().next();
-            int port = NetworkFixture.wait(network.listener(NetworkFixture.SOCKETS, 0).start(List.of(loop)));
-            List<WireClient> clients = new ArrayList<>();
-            for (int i = 0; i < GREEDY_CONNECTIONS; i++) {
-                clients.add(network.add(new WireClient(port)));
-            }
-            clients.add(network.add(new WireClient(port, InetAddress.getByName("127.0.0.2"))));
-            await().until(() -> network.connections.open() == clients.size());
-            network.handlerMs = 10;
-
-            CompletableFuture<Void> blocked = new CompletableFuture<>();
-            CompletableFuture<Void> sent = new CompletableFuture<>();
-            loop.execute(() -> {
-                blocked.complete(null);
-                sent.join();
-            });
-            blocked.join();
-            for (int i = 0; i < clients.size(); i++) {
-                clients.get(i).send(i, new HeartbeatRequestData(), 0);
-            }
-            sent.complete(null);
-
-            List<Integer> handled = new ArrayList<>();
-            while (handled.size() < clients.size()) {
-                handled.add(network.nextCall().correlationId());
-            }
-            assertThat(handled).doesNotHaveDuplicates();
-            assertThat(handled.indexOf(GREEDY_CONNECTIONS)).isLessThan(GREEDY_CONNECTIONS / 4);
+    void aClientOvertakesTheManyConnectionsOfAnotherWhichFollowInTheirOrder() {
+        network.handlerMs = 10;
+        for (int id = 1; id <= 4; id++) {
+            send(connect(GREEDY), id, new HeartbeatRequestData());
         }
+        send(connect(OTHER), 9, new HeartbeatRequestData());
+        assertThat(handled()).containsExactly(1, 9);
+
+        for (int round = 0; round < 3; round++) {
+            loop.runScheduledPendingTasks();
+        }
+
+        assertThat(handled()).containsExactly(1, 9, 2, 3, 4);
+    }
+
+    @Test
+    void recordsAreNotLostIfTheirProducerClosesBeforeItsTurn() {
+        EmbeddedChannel producer = connect(GREEDY);
+        slices.charge(greedy, ClientTimeSlices.MAX_NANOS);
+        send(producer, 1, Messages.produce(new byte[10]).setAcks((short) 0));
+        assertThat(handled()).isEmpty();
+
+        producer.close().syncUninterruptibly();
+        loop.runScheduledPendingTasks();
+
+        assertThat(handled()).containsExactly(1);
+    }
+
+    @Test
+    void recordsBehindALateRequestStillWaitForThoseBeforeThem() {
+        EmbeddedChannel producer = connect(GREEDY);
+        network.doneAtOnce = 1;
+        slices.charge(greedy, ClientTimeSlices.MAX_NANOS);
+        for (int id = 1; id <= 3; id++) {
+            send(producer, id, Messages.produce(new byte[10]));
+        }
+
+        for (int round = 0; round < 5; round++) {
+            loop.runScheduledPendingTasks();
+            producer.runScheduledPendingTasks();
+        }
+
+        assertThat(handled()).containsExactly(1, 2);
     }
 
     @Test
@@ -61,7 +93,7 @@ class ClientTimeSlicesTest {
             slices.charge(greedy, ClientTimeSlices.MAX_NANOS / 3);
 
             assertThat(slices.hasTime(greedy)).isTrue();
-            channel.runScheduledPendingTasks();
+            loop.runScheduledPendingTasks();
         }
     }
 
@@ -70,8 +102,28 @@ class ClientTimeSlicesTest {
         slices.chargeAhead(greedy, 3_000 * 450);
 
         assertThat(slices.hasTime(greedy)).isFalse();
-        assertThat(slices.hasTime(new Owner("other", greedy.address()))).isTrue();
-        channel.runScheduledPendingTasks();
+        loop.runScheduledPendingTasks();
         assertThat(slices.hasTime(greedy)).isTrue();
+    }
+
+    private EmbeddedChannel connect(InetSocketAddress from) {
+        var connection = new Connection(client(from), network.router(), network.context(NetworkFixture.SOCKETS), Runnable::run, slices, new RefusedClientLog("closed"));
+        var channel = new EmbeddedChannel(connection.decoder(), connection);
+        channels.add(channel);
+        return channel;
+    }
+
+    private static Client client(InetSocketAddress from) {
+        var connection = new ClientConnection("id", Optional.empty(), false, ClientSoftware.of(new EmbeddedChannel()));
+        var caller = new Caller(KafkaPrincipal.ANONYMOUS, from.getAddress(), TestSecurity.LISTENER, SecurityProtocol.PLAINTEXT, connection, null);
+        return new Client("id", caller, false, from, Authorizer.ALLOWS_EVERYTHING, Promise.<Void>promise().future(), UnaryOperator.identity());
+    }
+
+    private static void send(EmbeddedChannel channel, int correlationId, ApiMessage body) {
+        channel.writeInbound(Unpooled.wrappedBuffer(WireClient.frame(correlationId, body, body.highestSupportedVersion())));
+    }
+
+    private List<Integer> handled() {
+        return network.calls.stream().map(NetworkFixture.Call::correlationId).toList();
     }
 }

@@ -71,6 +71,9 @@ final class NetworkFixture implements AutoCloseable {
     /** So long each handler seems to take. */
     volatile long handlerMs;
 
+    /** The correlation id of requests that get no response, and are done when their handler returns. */
+    volatile int doneAtOnce = -1;
+
     final SkippingClock clock = new SkippingClock();
     final Listener listener;
     final int port;
@@ -111,31 +114,24 @@ final class NetworkFixture implements AutoCloseable {
     }
 
     Listener listener(SocketSettings sockets, int onPort) {
-        RequestRouter router = RequestRouter.builder(ListenerRole.BROKER)
+        RequestRouter router = router();
+        ListenerSettings settings = new ListenerSettings(
+                new ListenerName(TestSecurity.LISTENER), security.protocol(), HOST, onPort, true, true);
+        return new Listener(vertx, settings, router, context(sockets), security.of(router));
+    }
+
+    RequestRouter router() {
+        return RequestRouter.builder(ListenerRole.BROKER)
                 .handle(ApiKeys.PRODUCE, ProduceRequestData.class, AccessRule.everybody(), this::ask)
                 .handle(ApiKeys.FETCH, FetchRequestData.class, AccessRule.everybody(), this::ask)
                 .handle(ApiKeys.METADATA, MetadataRequestData.class, AccessRule.everybody(), this::ask)
                 .handle(ApiKeys.DESCRIBE_GROUPS, DescribeGroupsRequestData.class, AccessRule.everybody(), this::ask)
                 .handle(ApiKeys.HEARTBEAT, HeartbeatRequestData.class, AccessRule.everybody(), this::ask)
                 .build(() -> new BrokerVersions("cluster", 1, Map.of(), Map.of(), -1));
-        ListenerSettings settings = new ListenerSettings(
-                new ListenerName(TestSecurity.LISTENER), security.protocol(), HOST, onPort, true, true);
-        return new Listener(
-                vertx,
-                settings,
-                router,
-                new NetworkContext(
-                        sockets,
-                        memory,
-                        costs,
-                        nodeCosts,
-                        turns,
-                        connections,
-                        clientRates,
-                        metrics.network(),
-                        Authorizer.ALLOWS_EVERYTHING,
-                        clock),
-                security.of(router));
+    }
+
+    NetworkContext context(SocketSettings sockets) {
+        return new NetworkContext(sockets, memory, costs, nodeCosts, turns, connections, clientRates, metrics.network(), Authorizer.ALLOWS_EVERYTHING, clock);
     }
 
     private Future<@Nullable ApiMessage> ask(ApiRequest request, ApiMessage body) {
@@ -146,6 +142,9 @@ final class NetworkFixture implements AutoCloseable {
         }
         if (handlerMs > 0) {
             clock.skip(handlerMs);
+        }
+        if (request.header().correlationId() == doneAtOnce) {
+            promise.complete(null);
         }
         calls.add(new Call(request, promise, Thread.currentThread()));
         return promise.future();

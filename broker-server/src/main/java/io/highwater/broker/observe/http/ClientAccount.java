@@ -90,7 +90,7 @@ public final class ClientAccount {
         // Past all handlers: those of Vert.x and TLS would first wait until their bytes are written.
         ChannelHandlerContext first = channel.pipeline().firstContext();
         if (first != null) {
-            channel.flush();
+            LoopShares.flushAtOnce(channel);
             ChannelFuture unused = first.close();
         }
     }

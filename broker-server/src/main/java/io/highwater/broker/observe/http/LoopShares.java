@@ -104,6 +104,12 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** For a connection that is about to be closed, whatever its address has used. */
+    static void flushAtOnce(Channel connection) {
+        ChannelHandlerContext meter = connection.pipeline().context(FlushMeter.class);
+        (meter == null ? connection : meter).flush();
+    }
+
     /** The message is a new connection. */
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {

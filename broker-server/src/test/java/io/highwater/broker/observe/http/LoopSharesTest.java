@@ -152,6 +152,17 @@ class LoopSharesTest {
     }
 
     @Test
+    void theReasonForAClosingIsSentBeyondTheShareToo() {
+        EmbeddedChannel connection = new EmbeddedChannel(shares.flushMeter(greedy));
+        use(16);
+        ChannelFuture unused = connection.writeAndFlush("no room");
+
+        LoopShares.flushAtOnce(connection);
+
+        assertThat(connection.outboundMessages()).containsExactly("no room");
+    }
+
+    @Test
     void theListeningSocketIsFoundBeforeAnyConnection() throws Exception {
         Vertx vertx = Vertx.vertx();
         try {
