@@ -1,10 +1,10 @@
 package io.highwater.benchmark.measure;
 
-import java.util.concurrent.Callable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import org.HdrHistogram.Histogram;
 
 /** The figures of one turn of one cluster, by their names in the table. */

@@ -5,6 +5,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
+import io.highwater.broker.coordinator.share.SharePartition;
 import io.highwater.broker.security.LogEscaping;
 import io.highwater.controlplane.quota.RateBucket;
 import java.util.Map;
@@ -14,13 +15,17 @@ import java.util.function.LongSupplier;
 
 /**
  * The console, with a limit for the lines that clients can cause at will: denials in the audit log, and the warnings and
- * errors of libraries. It says when it leaves lines out, and later how many. Highwater's own classes limit theirs.
+ * errors of libraries and of share partitions. It says when it leaves lines out, and later how many. Highwater's other
+ * classes limit theirs.
  */
 final class LimitedConsole extends ConsoleAppender<ILoggingEvent> {
     /** For each logger. */
     static final int BYTES_PER_SECOND = 8 << 10;
 
     static final int BURST_SECONDS = 64;
+
+    /** One fetch can have a line for each of thousands of partitions. */
+    private static final String SHARE_PARTITIONS = SharePartition.class.getPackageName();
 
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int HEAD_BYTES = 60;
@@ -46,7 +51,8 @@ final class LimitedConsole extends ConsoleAppender<ILoggingEvent> {
         return event.getLoggerName().equals(Logging.AUDIT)
                 ? event.getLevel().isGreaterOrEqual(Level.INFO)
                 : event.getLevel().isGreaterOrEqual(Level.WARN)
-                        && !event.getLoggerName().startsWith("io.highwater");
+                        && (!event.getLoggerName().startsWith("io.highwater")
+                                || event.getLoggerName().startsWith(SHARE_PARTITIONS));
     }
 
     /** The lines of one logger. */

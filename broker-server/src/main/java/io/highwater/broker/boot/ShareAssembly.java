@@ -13,6 +13,7 @@ import io.highwater.broker.coordinator.share.DeadLetterTopics;
 import io.highwater.broker.coordinator.share.DeliveryRoom;
 import io.highwater.broker.coordinator.share.GroupConnections;
 import io.highwater.broker.coordinator.share.LeaderOffsets;
+import io.highwater.broker.coordinator.share.LoadRoom;
 import io.highwater.broker.coordinator.share.ShareMetrics;
 import io.highwater.broker.coordinator.share.SharePartitions;
 import io.highwater.broker.coordinator.share.ShareServices;
@@ -82,8 +83,16 @@ final class ShareAssembly {
                 deadlines,
                 metrics);
         DeliveryRoom room = new DeliveryRoom(Runtime.getRuntime().maxMemory(), Clock.SYSTEM);
-        ShareServices services =
-                new ShareServices(settings, states, deadLetters, disk, deadlines, Clock.SYSTEM, metrics, room);
+        ShareServices services = new ShareServices(
+                settings,
+                states,
+                deadLetters,
+                disk,
+                deadlines,
+                Clock.SYSTEM,
+                metrics,
+                room,
+                new LoadRoom(Runtime.getRuntime().maxMemory()));
         SharePartitions shared = new SharePartitions(services);
         ShareSessions sessions = new ShareSessions(
                 atStart.getInt("group.share.max.share.sessions"),

@@ -1,6 +1,5 @@
 package io.highwater.broker.net;
 
-import org.apache.kafka.common.protocol.ApiKeys;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.Client;
 import io.highwater.broker.api.RequestRouter;
@@ -34,6 +33,7 @@ import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -126,8 +126,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.nodeCosts = network.nodeCosts();
         this.costs = network.costs();
         this.turn = new ConnectionTurn(network.turns());
-        this.writer = new ResponseWriter(
-                metrics, network.memory().unreadResponses(), () -> owner, this::closeUnread, clock);
+        this.writer =
+                new ResponseWriter(metrics, network.memory().unreadResponses(), () -> owner, this::closeUnread, clock);
         this.quota = new ConnectionQuota(network.clientRates(), clock);
         this.decoder = new FrameDecoder(network.sockets().maxRequestBytes(), this::admit);
         this.timeouts = new TimeoutChecks(this, decoder, memory, network.sockets(), clock);

@@ -271,7 +271,8 @@ public final class Listener {
     }
 
     /** Completes on the event loop; later only if a plugin makes the TLS engine. */
-    private Future<Connection> install(Channel channel, String vertxHandler, InetSocketAddress remote, ClientTimeSlices slices) {
+    private Future<Connection> install(
+            Channel channel, String vertxHandler, InetSocketAddress remote, ClientTimeSlices slices) {
         if (!security.hasTlsPlugin()) {
             return Future.succeededFuture(install(channel, vertxHandler, remote, slices, security.tlsHandler(remote)));
         }
@@ -295,7 +296,11 @@ public final class Listener {
 
     @SuppressWarnings("deprecation") // Netty has no other way to choose the buffer to read into
     private Connection install(
-            Channel channel, String vertxHandler, InetSocketAddress remote, ClientTimeSlices slices, @Nullable SslHandler tls) {
+            Channel channel,
+            String vertxHandler,
+            InetSocketAddress remote,
+            ClientTimeSlices slices,
+            @Nullable SslHandler tls) {
         Promise<Void> closed = Promise.promise();
         channel.closeFuture().addListener(done -> closed.complete());
         Client client = client(channel, remote, tls, closed.future());

@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import io.highwater.broker.coordinator.share.SharePartition;
 import io.highwater.broker.security.LogEscaping;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -50,6 +51,15 @@ class LimitedConsoleTest {
                         "this logger writes over 8 KiB/s, so its lines are left out for 10 s",
                         (10_000 - written) + " lines of this logger were left out",
                         "a later one");
+    }
+
+    @Test
+    void soAreTheWarningsOfSharePartitions() {
+        for (int i = 0; i < 10_000; i++) {
+            context.getLogger(SharePartition.class).warn("x".repeat(200));
+        }
+
+        assertThat(output.size()).isLessThan(LimitedConsole.BYTES_PER_SECOND * LimitedConsole.BURST_SECONDS);
     }
 
     @Test

@@ -1,13 +1,13 @@
 package io.highwater.broker.net;
 
-import io.highwater.broker.security.RefusedClientLog;
-import io.highwater.controlplane.access.Authorizer;
-import io.highwater.controlplane.access.ClientConnection;
-import io.highwater.controlplane.access.Caller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.api.Client;
 import io.highwater.broker.api.Client.Owner;
+import io.highwater.broker.security.RefusedClientLog;
+import io.highwater.controlplane.access.Authorizer;
+import io.highwater.controlplane.access.Caller;
+import io.highwater.controlplane.access.ClientConnection;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.vertx.core.Promise;
@@ -107,7 +107,13 @@ class ClientTimeSlicesTest {
     }
 
     private EmbeddedChannel connect(InetSocketAddress from) {
-        var connection = new Connection(client(from), network.router(), network.context(NetworkFixture.SOCKETS), Runnable::run, slices, new RefusedClientLog("closed"));
+        var connection = new Connection(
+                client(from),
+                network.router(),
+                network.context(NetworkFixture.SOCKETS),
+                Runnable::run,
+                slices,
+                new RefusedClientLog("closed"));
         var channel = new EmbeddedChannel(connection.decoder(), connection);
         channels.add(channel);
         return channel;
@@ -115,12 +121,26 @@ class ClientTimeSlicesTest {
 
     private static Client client(InetSocketAddress from) {
         var connection = new ClientConnection("id", Optional.empty(), false, ClientSoftware.of(new EmbeddedChannel()));
-        var caller = new Caller(KafkaPrincipal.ANONYMOUS, from.getAddress(), TestSecurity.LISTENER, SecurityProtocol.PLAINTEXT, connection, null);
-        return new Client("id", caller, false, from, Authorizer.ALLOWS_EVERYTHING, Promise.<Void>promise().future(), UnaryOperator.identity());
+        var caller = new Caller(
+                KafkaPrincipal.ANONYMOUS,
+                from.getAddress(),
+                TestSecurity.LISTENER,
+                SecurityProtocol.PLAINTEXT,
+                connection,
+                null);
+        return new Client(
+                "id",
+                caller,
+                false,
+                from,
+                Authorizer.ALLOWS_EVERYTHING,
+                Promise.<Void>promise().future(),
+                UnaryOperator.identity());
     }
 
     private static void send(EmbeddedChannel channel, int correlationId, ApiMessage body) {
-        channel.writeInbound(Unpooled.wrappedBuffer(WireClient.frame(correlationId, body, body.highestSupportedVersion())));
+        channel.writeInbound(
+                Unpooled.wrappedBuffer(WireClient.frame(correlationId, body, body.highestSupportedVersion())));
     }
 
     private List<Integer> handled() {

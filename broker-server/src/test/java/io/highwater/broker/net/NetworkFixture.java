@@ -131,7 +131,17 @@ final class NetworkFixture implements AutoCloseable {
     }
 
     NetworkContext context(SocketSettings sockets) {
-        return new NetworkContext(sockets, memory, costs, nodeCosts, turns, connections, clientRates, metrics.network(), Authorizer.ALLOWS_EVERYTHING, clock);
+        return new NetworkContext(
+                sockets,
+                memory,
+                costs,
+                nodeCosts,
+                turns,
+                connections,
+                clientRates,
+                metrics.network(),
+                Authorizer.ALLOWS_EVERYTHING,
+                clock);
     }
 
     private Future<@Nullable ApiMessage> ask(ApiRequest request, ApiMessage body) {

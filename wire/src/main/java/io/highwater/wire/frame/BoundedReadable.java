@@ -1,8 +1,8 @@
 package io.highwater.wire.frame;
 
-import org.apache.kafka.common.protocol.ApiKeys;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 

@@ -1,12 +1,12 @@
 package io.highwater.wire.frame;
 
-import org.jspecify.annotations.Nullable;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.Schema;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The heap that one number in a request stands for. An element of an array becomes the same objects in every version,

@@ -1,8 +1,5 @@
 package io.highwater.wire.frame;
 
-import org.apache.kafka.common.message.FetchRequestData;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.Collections;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -16,10 +13,13 @@ import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
@@ -235,7 +235,9 @@ class RequestReaderTest {
     }
 
     static List<ApiAndVersion> fetchVersions() {
-        return brokerVersions().stream().filter(each -> each.api() == ApiKeys.FETCH).toList();
+        return brokerVersions().stream()
+                .filter(each -> each.api() == ApiKeys.FETCH)
+                .toList();
     }
 
     /** A waiting fetch and its response have about 400 bytes of objects for each partition. */
@@ -243,10 +245,13 @@ class RequestReaderTest {
     @MethodSource("fetchVersions")
     void aPartitionCostsAsMuchInAnOldVersionWithFewerFields(ApiAndVersion each) throws FrameException {
         var fetch = new FetchRequestData();
-        fetch.topics().add(new FetchRequestData.FetchTopic().setPartitions(Collections.nCopies(1_000, new FetchRequestData.FetchPartition())));
+        fetch.topics()
+                .add(new FetchRequestData.FetchTopic()
+                        .setPartitions(Collections.nCopies(1_000, new FetchRequestData.FetchPartition())));
         AtomicLong cost = new AtomicLong();
 
-        brokerReader.read(Frames.request(fetch, each.version()), costBytes -> cost.accumulateAndGet(costBytes, Math::max));
+        brokerReader.read(
+                Frames.request(fetch, each.version()), costBytes -> cost.accumulateAndGet(costBytes, Math::max));
 
         assertThat(cost.get() / 1_000).isBetween(400L, 500L);
     }

@@ -17,23 +17,31 @@ record Retries(Deadlines deadlines, Clock clock, long maxMs) {
 
     /** Completes with the first result that need not be repeated, or the last one. */
     <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> attempt, Predicate<T> isRepeated) {
-        return run(attempt, isRepeated, clock.monotonicMs() + maxMs, FIRST_PAUSE_MS);
+        CompletableFuture<T> last = new CompletableFuture<>();
+        run(attempt, isRepeated, clock.monotonicMs() + maxMs, FIRST_PAUSE_MS, last);
+        return last;
     }
 
-    private <T> CompletableFuture<T> run(
-            Supplier<CompletableFuture<T>> attempt, Predicate<T> isRepeated, long endMs, long pauseMs) {
-        return attempt.get().thenCompose(result -> {
-            if (!isRepeated.test(result) || clock.monotonicMs() + pauseMs >= endMs) {
-                return CompletableFuture.completedFuture(result);
-            }
-            long nextPauseMs = Math.min(MAX_PAUSE_MS, 2 * pauseMs);
-            return pause(pauseMs).thenCompose(over -> run(attempt, isRepeated, endMs, nextPauseMs));
-        });
-    }
-
-    private CompletableFuture<Void> pause(long pauseMs) {
-        CompletableFuture<Void> over = new CompletableFuture<>();
-        deadlines.set(new Alarm(() -> over.complete(null)), pauseMs);
-        return over;
+    /** All attempts complete the same future: a chain of them would grow with each. */
+    private <T> void run(
+            Supplier<CompletableFuture<T>> attempt,
+            Predicate<T> isRepeated,
+            long endMs,
+            long pauseMs,
+            CompletableFuture<T> last) {
+        var unused = CompletableFuture.completedFuture(attempt)
+                .thenCompose(Supplier::get)
+                .thenAccept(result -> {
+                    if (isRepeated.test(result) && clock.monotonicMs() + pauseMs < endMs) {
+                        long nextPauseMs = Math.min(MAX_PAUSE_MS, 2 * pauseMs);
+                        deadlines.set(new Alarm(() -> run(attempt, isRepeated, endMs, nextPauseMs, last)), pauseMs);
+                    } else {
+                        last.complete(result);
+                    }
+                })
+                .exceptionally(failure -> {
+                    last.completeExceptionally(failure);
+                    return null;
+                });
     }
 }

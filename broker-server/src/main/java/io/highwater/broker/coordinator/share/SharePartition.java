@@ -220,9 +220,15 @@ public final class SharePartition {
     // -- the share coordinator and the dead-letter queue
 
     private void load() {
+        LoadRoom loads = services.loads();
+        if (!loads.take(client)) {
+            update(tasks -> end(new ApiError(Errors.OFFSET_NOT_AVAILABLE, loads.limit()), tasks));
+            return;
+        }
         var unused = new ShareStateLoader(id, partition, leaderEpoch, services)
                 .load()
                 .thenAccept(stored -> update(tasks -> {
+                    loads.release(client);
                     isReading = false;
                     if (stored.error().isFailure()) {
                         if (ShareErrors.isPassing(stored.error())) { // others could come with each fetch

@@ -19,4 +19,5 @@ public record ShareServices(
         Deadlines deadlines,
         Clock clock,
         ShareMetrics metrics,
-        DeliveryRoom room) {}
+        DeliveryRoom room,
+        LoadRoom loads) {}

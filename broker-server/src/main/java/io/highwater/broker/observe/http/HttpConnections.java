@@ -1,11 +1,11 @@
 package io.highwater.broker.observe.http;
 
-import io.vertx.core.http.HttpServer;
 import io.highwater.broker.security.RefusedClientLog;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.util.Map;
@@ -106,7 +106,9 @@ final class HttpConnections {
         try {
             shares.install(AcceptingSocket.of(server), isEncrypted);
         } catch (ReflectiveOperationException | ClassCastException e) {
-            LOG.warn("One client can take all of the thread that serves HTTP, with this version of Vert.x: {}", e.toString());
+            LOG.warn(
+                    "One client can take all of the thread that serves HTTP, with this version of Vert.x: {}",
+                    e.toString());
         }
     }
 

@@ -1,17 +1,16 @@
 package io.highwater.broker.observe.http;
 
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.highwater.broker.security.RefusedClientLog;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.ssl.SslHandler;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.util.concurrent.EventExecutor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -122,7 +121,10 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
             charge(from.getAddress(), isEncrypted ? TLS_CONNECTION_NANOS : CONNECTION_NANOS);
             accepted.pipeline().addFirst(meter(from.getAddress()));
             // Small reads, because one is never interrupted, and more than one for each turn would pile up.
-            accepted.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES).maxMessagesPerRead(1));
+            accepted.config()
+                    .setRecvByteBufAllocator(
+                            new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES)
+                                    .maxMessagesPerRead(1));
         }
         context.fireChannelRead(accepted);
     }

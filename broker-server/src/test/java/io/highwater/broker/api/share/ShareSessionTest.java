@@ -2,6 +2,8 @@ package io.highwater.broker.api.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.api.Client;
+import io.highwater.broker.coordinator.share.LoadRoom;
 import io.highwater.broker.coordinator.share.SharePartitions;
 import io.highwater.broker.coordinator.share.ShareServices;
 import io.highwater.broker.coordinator.share.ShareSettings;
@@ -9,23 +11,50 @@ import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionRoom;
 import io.highwater.coordination.delivery.DeliveryLimits;
 import io.highwater.coordination.share.SharePartitionId;
+import io.highwater.coordination.share.ShareState;
+import io.highwater.coordination.share.ShareStates;
+import java.net.InetAddress;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ShareSessionTest {
     private static final String MEMBER = "member";
+    private static final Client.Owner OWNER = new Client.Owner("user", InetAddress.getLoopbackAddress());
+    private static final int MAX_LOADS = 100;
+
+    /** The answers of a coordinator that hangs. */
+    private final List<CompletableFuture<ShareState>> asked = new ArrayList<>();
+
+    private final SharePartitions all = sharePartitions();
+
+    @Test
+    void loadsThatOutliveTheirSessionsHaveALimitAndLeaveOthersRoom(@TempDir Path directory) throws Exception {
+        try (PartitionRoom room = new PartitionRoom(directory)) {
+            Partition partition = room.alone();
+            for (int group = 0; group < 10 * MAX_LOADS; group++) {
+                all.join("group-" + group, partition, MEMBER, "greedy").leave(MEMBER);
+            }
+
+            assertThat(asked).hasSize(MAX_LOADS / 2);
+            assertThat(all.join("next", partition, MEMBER, "greedy").ended())
+                    .asString()
+                    .contains("OFFSET_NOT_AVAILABLE", "at most 100 share partitions");
+            assertThat(all.join("next", partition, MEMBER, "other").ended()).isNull();
+            List.copyOf(asked).forEach(answer -> answer.completeExceptionally(new GroupIdNotFoundException("unknown")));
+            assertThat(all.join("later", partition, MEMBER, "greedy").ended()).isNull();
+        }
+    }
 
     /** The two connections can be on different event loops. */
     @Test
-    @SuppressWarnings("NullAway") // while its state loads, a share partition uses nothing else
     void aMemberStaysIfItsFormerSessionClosesAfterTheNextHasFetched(@TempDir Path directory) throws Exception {
-        var settings = new ShareSettings(new DeliveryLimits(5, 100, 1000, true, false), null, "latest", "", false);
-        var all = new SharePartitions(new ShareServices(
-                group -> settings, (request, state) -> new CompletableFuture<>(), null, null, null, null, null, null));
         try (PartitionRoom room = new PartitionRoom(directory)) {
             Partition partition = room.alone();
             var id = new SharePartitionId("group", partition.topicId(), 0);
@@ -33,12 +62,26 @@ class ShareSessionTest {
             ShareSession next = new ShareSession(new ShareSessions.Member("group", MEMBER), new SessionUse(null));
             for (ShareSession session : List.of(former, next)) {
                 session.update(true, Map.of(id, true), List.of());
-                session.joined(id, partition, all, null);
+                session.joined(id, partition, all, OWNER);
             }
 
             former.close();
 
-            assertThat(next.joined(id, partition, all, null).has(MEMBER)).isTrue();
+            assertThat(Objects.requireNonNull(next.joined(id, partition, all, OWNER))
+                            .has(MEMBER))
+                    .isTrue();
         }
+    }
+
+    @SuppressWarnings("NullAway") // while its state loads, a share partition uses nothing else
+    private SharePartitions sharePartitions() {
+        var settings = new ShareSettings(new DeliveryLimits(5, 100, 1000, true, false), null, "latest", "", false);
+        ShareStates states = (request, state) -> {
+            CompletableFuture<ShareState> answer = new CompletableFuture<>();
+            asked.add(answer);
+            return answer;
+        };
+        return new SharePartitions(new ShareServices(
+                group -> settings, states, null, null, null, null, null, null, new LoadRoom(MAX_LOADS * (32L << 10))));
     }
 }

@@ -1,19 +1,19 @@
 package io.highwater.broker.observe.http;
 
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
-import java.net.InetSocketAddress;
-import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.http.HttpServer;
-import io.vertx.core.Vertx;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.security.RefusedClientLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerOptions;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -119,7 +119,8 @@ class LoopSharesTest {
     @Test
     void theWaitingBytesOfOneAddressCostAnotherNoConnection() {
         use(16);
-        new EmbeddedChannel(shares.meter(greedy)).writeInbound(Unpooled.buffer(LoopShares.MAX_WAITING_BYTES).writeInt(1));
+        new EmbeddedChannel(shares.meter(greedy))
+                .writeInbound(Unpooled.buffer(LoopShares.MAX_WAITING_BYTES).writeInt(1));
         EmbeddedChannel connection = new EmbeddedChannel(shares.meter(other));
         shares.charge(other, LoopShares.MAX_READ_NANOS);
 
@@ -166,9 +167,13 @@ class LoopSharesTest {
     void theListeningSocketIsFoundBeforeAnyConnection() throws Exception {
         Vertx vertx = Vertx.vertx();
         try {
-            HttpServer server = vertx.createHttpServer(new HttpServerOptions()).requestHandler(request -> {}).listen(0, "127.0.0.1").await();
+            HttpServer server = vertx.createHttpServer(new HttpServerOptions())
+                    .requestHandler(request -> {})
+                    .listen(0, "127.0.0.1")
+                    .await();
 
-            assertThat(AcceptingSocket.of(server).localAddress()).isEqualTo(new InetSocketAddress("127.0.0.1", server.actualPort()));
+            assertThat(AcceptingSocket.of(server).localAddress())
+                    .isEqualTo(new InetSocketAddress("127.0.0.1", server.actualPort()));
         } finally {
             vertx.close().await();
         }
