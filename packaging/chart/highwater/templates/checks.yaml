@@ -17,6 +17,13 @@
 {{- fail (printf "the setting %s differs from pod to pod, so only the chart can set it" .) }}
 {{- end }}
 {{- end }}
+{{- $variables := list }}
+{{- range .Values.env }}{{ $variables = append $variables .name }}{{ end }}
+{{- range list "log.dirs" "log.dir" "metadata.log.dir" }}
+{{- if or (hasKey $settings .) (has (printf "KAFKA_%s" . | upper | replace "." "_") $variables) }}
+{{- fail (printf "only the chart can set %s: anywhere but on a pod's volume, the data would end with the pod" .) }}
+{{- end }}
+{{- end }}
 {{- if and (get $settings "authorizer.class.name") (not .Values.logins.secretName) (not (get $settings "super.users")) }}
 {{- fail "an authorizer would lock out the nodes: set logins.secretName, or name them in the setting super.users" }}
 {{- end }}
