@@ -46,8 +46,12 @@ final class Defaults {
             own = CONTROLLER_ADDRESS;
             all.merge(LISTENERS, controllerName + "://" + own, (given, added) -> given + "," + added);
         }
-        if (own != null && !said.containsKey(Quorum.BOOTSTRAP_SERVERS) && !said.containsKey(Quorum.VOTERS)) {
-            all.put(Quorum.BOOTSTRAP_SERVERS, reachable(own));
+        if (!said.containsKey(Quorum.BOOTSTRAP_SERVERS)) {
+            if (said.containsKey(Quorum.VOTERS)) {
+                all.remove(Quorum.BOOTSTRAP_SERVERS); // it would be asked instead of the voters
+            } else if (own != null) {
+                all.put(Quorum.BOOTSTRAP_SERVERS, reachable(own));
+            }
         }
         return all;
     }
