@@ -532,9 +532,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void cleanUp() {
-        closed = true;
+        // Only the first time: after that no request is known here, although its handler may still have the turn.
+        if (!closed) {
+            closed = true;
+            endTurnIfSent();
+        }
         writer.cleanUp();
-        endTurnIfSent();
         responses.cleanUp();
         turn.cancel();
         timeouts.end();

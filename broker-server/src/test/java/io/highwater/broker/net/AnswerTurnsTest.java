@@ -5,7 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.api.Client;
 import io.highwater.broker.net.NetworkFixture.Call;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -81,6 +84,26 @@ class AnswerTurnsTest {
             assertThat(network.nextCall().request().body()).isEqualTo(describing("later"));
             call.promise().complete(new DescribeGroupsResponseData());
             assertThat(staying.receive(1, ApiKeys.DESCRIBE_GROUPS, VERSION)).isNotNull();
+        }
+    }
+
+    @Test
+    void aHandlerKeepsItsTurnWhenItsConnectionIsReset() throws Exception {
+        try (NetworkFixture network = new NetworkFixture()) {
+            EmbeddedChannel loop = new EmbeddedChannel();
+            var connections = new EmbeddedConnections(network, new ClientTimeSlices(loop.eventLoop()));
+
+            for (int id = 0; id < 10; id++) {
+                EmbeddedChannel connection = connections.open(new InetSocketAddress("127.0.0.1", 1));
+                EmbeddedConnections.send(connection, id, describing("group"));
+                loop.runScheduledPendingTasks();
+                connection.runPendingTasks();
+                connection.pipeline().fireExceptionCaught(new IOException("Connection reset"));
+                connection.runPendingTasks();
+            }
+
+            assertThat(network.calls).hasSize(AnswerTurns.PER_CLIENT);
+            connections.close();
         }
     }
 

@@ -1,26 +1,14 @@
 package io.highwater.broker.net;
 
+import static io.highwater.broker.net.EmbeddedConnections.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.api.Client;
 import io.highwater.broker.api.Client.Owner;
-import io.highwater.broker.security.RefusedClientLog;
-import io.highwater.controlplane.access.Authorizer;
-import io.highwater.controlplane.access.Caller;
-import io.highwater.controlplane.access.ClientConnection;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.vertx.core.Promise;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.UnaryOperator;
 import org.apache.kafka.common.message.HeartbeatRequestData;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -30,14 +18,14 @@ class ClientTimeSlicesTest {
     private static final InetSocketAddress OTHER = new InetSocketAddress("127.0.0.2", 1);
 
     private final NetworkFixture network = new NetworkFixture();
-    private final Owner greedy = client(GREEDY).owner();
+    private final Owner greedy = new Owner("ANONYMOUS", GREEDY.getAddress());
     private final EmbeddedChannel loop = new EmbeddedChannel();
     private final ClientTimeSlices slices = new ClientTimeSlices(loop.eventLoop());
-    private final List<EmbeddedChannel> channels = new ArrayList<>();
+    private final EmbeddedConnections connections = new EmbeddedConnections(network, slices);
 
     @AfterEach
     void close() throws IOException {
-        channels.forEach(EmbeddedChannel::finishAndReleaseAll);
+        connections.close();
         network.close();
     }
 
@@ -45,9 +33,9 @@ class ClientTimeSlicesTest {
     void aClientOvertakesTheManyConnectionsOfAnotherWhichFollowInTheirOrder() {
         network.handlerMs = 10;
         for (int id = 1; id <= 4; id++) {
-            send(connect(GREEDY), id, new HeartbeatRequestData());
+            send(connections.open(GREEDY), id, new HeartbeatRequestData());
         }
-        send(connect(OTHER), 9, new HeartbeatRequestData());
+        send(connections.open(OTHER), 9, new HeartbeatRequestData());
         assertThat(handled()).containsExactly(1, 9);
 
         for (int round = 0; round < 3; round++) {
@@ -59,7 +47,7 @@ class ClientTimeSlicesTest {
 
     @Test
     void recordsAreNotLostIfTheirProducerClosesBeforeItsTurn() {
-        EmbeddedChannel producer = connect(GREEDY);
+        EmbeddedChannel producer = connections.open(GREEDY);
         slices.charge(greedy, ClientTimeSlices.MAX_NANOS);
         send(producer, 1, Messages.produce(new byte[10]).setAcks((short) 0));
         assertThat(handled()).isEmpty();
@@ -72,7 +60,7 @@ class ClientTimeSlicesTest {
 
     @Test
     void recordsBehindALateRequestStillWaitForThoseBeforeThem() {
-        EmbeddedChannel producer = connect(GREEDY);
+        EmbeddedChannel producer = connections.open(GREEDY);
         network.doneAtOnce = 1;
         slices.charge(greedy, ClientTimeSlices.MAX_NANOS);
         for (int id = 1; id <= 3; id++) {
@@ -104,43 +92,6 @@ class ClientTimeSlicesTest {
         assertThat(slices.hasTime(greedy)).isFalse();
         loop.runScheduledPendingTasks();
         assertThat(slices.hasTime(greedy)).isTrue();
-    }
-
-    private EmbeddedChannel connect(InetSocketAddress from) {
-        var connection = new Connection(
-                client(from),
-                network.router(),
-                network.context(NetworkFixture.SOCKETS),
-                Runnable::run,
-                slices,
-                new RefusedClientLog("closed"));
-        var channel = new EmbeddedChannel(connection.decoder(), connection);
-        channels.add(channel);
-        return channel;
-    }
-
-    private static Client client(InetSocketAddress from) {
-        var connection = new ClientConnection("id", Optional.empty(), false, ClientSoftware.of(new EmbeddedChannel()));
-        var caller = new Caller(
-                KafkaPrincipal.ANONYMOUS,
-                from.getAddress(),
-                TestSecurity.LISTENER,
-                SecurityProtocol.PLAINTEXT,
-                connection,
-                null);
-        return new Client(
-                "id",
-                caller,
-                false,
-                from,
-                Authorizer.ALLOWS_EVERYTHING,
-                Promise.<Void>promise().future(),
-                UnaryOperator.identity());
-    }
-
-    private static void send(EmbeddedChannel channel, int correlationId, ApiMessage body) {
-        channel.writeInbound(
-                Unpooled.wrappedBuffer(WireClient.frame(correlationId, body, body.highestSupportedVersion())));
     }
 
     private List<Integer> handled() {

@@ -4,6 +4,7 @@ import io.highwater.coordination.runtime.StateRoom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.protocol.Errors;
@@ -29,11 +30,21 @@ import org.apache.kafka.server.share.persister.WriteShareGroupStateResult;
 
 /** Lets Kafka's group coordinator create, describe and delete the state of share groups. Any thread. */
 public final class StatePersister implements Persister {
+    /** A quarter of the heap, with 2 KiB for each share partition that waits for the share coordinator. */
+    private static final int HEAP_BYTES_PER_PARTITION = 8 << 10;
+
     private final ShareStates states;
     private final StateRoom room;
+    private final long maxWaiting;
+    private final AtomicLong waiting = new AtomicLong();
 
     /** @param room for new share partitions, which need it on this broker too until they are stored */
     public StatePersister(ShareStates states, StateRoom room) {
+        this(states, room, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_PARTITION);
+    }
+
+    StatePersister(ShareStates states, StateRoom room, long maxWaiting) {
+        this.maxWaiting = maxWaiting;
         this.room = room;
         this.states = states;
     }
@@ -49,7 +60,7 @@ public final class StatePersister implements Persister {
 
     @Override
     public CompletableFuture<DeleteShareGroupStateResult> deleteState(DeleteShareGroupStateParameters request) {
-        return askAll(StateRequest.DELETE, request.groupTopicPartitionData(), (id, one) -> ShareState.of(id, 0))
+        return askIfRoom(StateRequest.DELETE, request.groupTopicPartitionData(), (id, one) -> ShareState.of(id, 0))
                 .thenApply(answers -> new DeleteShareGroupStateResult.Builder()
                         .setTopicsData(StateRequest.byTopic(answers, StatePersister::error, TopicData::new))
                         .build());
@@ -58,7 +69,7 @@ public final class StatePersister implements Persister {
     @Override
     public CompletableFuture<ReadShareGroupStateSummaryResult> readSummary(
             ReadShareGroupStateSummaryParameters request) {
-        return askAll(
+        return askIfRoom(
                         StateRequest.SUMMARY,
                         request.groupTopicPartitionData(),
                         (id, one) -> ShareState.of(id, one.leaderEpoch()))
@@ -96,12 +107,7 @@ public final class StatePersister implements Persister {
                                             asked.groupId().length()),
                             StateRoom.Need.EXTENSION);
         } catch (PolicyViolationException noRoom) {
-            ApiError error = new ApiError(Errors.POLICY_VIOLATION, noRoom.getMessage());
-            return CompletableFuture.completedFuture(asked.topicsData().stream()
-                    .flatMap(topic -> topic.partitions().stream()
-                            .map(one -> new SharePartitionId(asked.groupId(), topic.topicId(), one.partition())))
-                    .map(id -> ShareState.of(id, error))
-                    .toList());
+            return refuse(asked, new ApiError(Errors.POLICY_VIOLATION, noRoom.getMessage()));
         }
         return askAll(
                         StateRequest.INITIALIZE,
@@ -109,6 +115,30 @@ public final class StatePersister implements Persister {
                         (id, one) ->
                                 new ShareState(id, ApiError.NONE, one.stateEpoch(), 0, one.startOffset(), 0, List.of()))
                 .whenComplete((answers, failure) -> reservation.release());
+    }
+
+    /** A small request can name all partitions of many groups, and they wait for seconds if their coordinator is away. */
+    private <P extends PartitionIdData> CompletableFuture<List<ShareState>> askIfRoom(
+            StateRequest request, GroupTopicPartitionData<P> asked, BiFunction<SharePartitionId, P, ShareState> state) {
+        if (waiting.get() >= maxWaiting) {
+            String why = "The broker waits for the state of " + maxWaiting
+                    + " share partitions already; a larger heap has room for more.";
+            return refuse(asked, new ApiError(Errors.COORDINATOR_NOT_AVAILABLE, why));
+        }
+        long count = asked.topicsData().stream()
+                .mapToLong(topic -> topic.partitions().size())
+                .sum();
+        waiting.addAndGet(count);
+        return askAll(request, asked, state).whenComplete((answers, failure) -> waiting.addAndGet(-count));
+    }
+
+    private static CompletableFuture<List<ShareState>> refuse(
+            GroupTopicPartitionData<? extends PartitionIdData> asked, ApiError error) {
+        return CompletableFuture.completedFuture(asked.topicsData().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .map(one -> new SharePartitionId(asked.groupId(), topic.topicId(), one.partition())))
+                .map(id -> ShareState.of(id, error))
+                .toList());
     }
 
     private <P extends PartitionIdData> CompletableFuture<List<ShareState>> askAll(

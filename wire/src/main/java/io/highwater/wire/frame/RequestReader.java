@@ -80,7 +80,7 @@ public final class RequestReader {
             body.read(readable, version);
             if (api != ApiKeys.PRODUCE && api != ApiKeys.FETCH) {
                 ResponseKeys.check(body, readable);
-                readable.spend(CopiedGroupId.costBytes(body));
+                readable.spend(GroupPartitionsCost.costBytes(body));
             }
             return new Request(header, api, body, true, readable.handedOutSlices(), sizeBytes);
         } catch (LimitException e) {

@@ -19,6 +19,9 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -254,6 +257,20 @@ class RequestReaderTest {
                 Frames.request(fetch, each.version()), costBytes -> cost.accumulateAndGet(costBytes, Math::max));
 
         assertThat(cost.get() / 1_000).isBetween(400L, 500L);
+    }
+
+    @Test
+    void eachPartitionOfAShareGroupCostsARequestToItsCoordinator() throws FrameException {
+        var topic = new DescribeShareGroupOffsetsRequestTopic().setPartitions(Collections.nCopies(1_000, 0));
+        var describe = new DescribeShareGroupOffsetsRequestData()
+                .setGroups(List.of(
+                        new DescribeShareGroupOffsetsRequestGroup().setTopics(List.of(topic)),
+                        new DescribeShareGroupOffsetsRequestGroup().setTopics(null)));
+        AtomicLong cost = new AtomicLong();
+
+        brokerReader.read(Frames.request(describe, 0), costBytes -> cost.accumulateAndGet(costBytes, Math::max));
+
+        assertThat(cost.get() / 1_000).isBetween(2_000L, 2_500L);
     }
 
     private static RequestReader reader(ListenerRole role) {
