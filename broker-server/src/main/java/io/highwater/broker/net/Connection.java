@@ -83,6 +83,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     private final RequestDecoding decoding;
     private final EventLoopTimeSlice timeSlice = new EventLoopTimeSlice();
+    private final AbandonedRequests abandoned;
     private final ClientTimeSlices slices;
 
     /** The last request, from when it has to wait for its client's next time slice until it is decoded. */
@@ -110,8 +111,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
             NetworkContext network,
             Executor workers,
             ClientTimeSlices slices,
+            AbandonedRequests abandoned,
             RefusedClientLog refusals) {
         this.slices = slices;
+        this.abandoned = abandoned;
         this.refusals = refusals;
         this.clock = network.clock();
         this.client = client;
@@ -291,6 +294,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
         isCostly = cost.isCounted();
         try {
+            if (abandoned.areTooMany(owner) && !(mayBeNode && isOfNode(inFlight.toApiRequest()))) {
+                throw new LimitException(abandoned.limit());
+            }
             if (isCostly && mayBeNode && !isOfNode(inFlight.toApiRequest())) {
                 cost.moveTo(costs);
             }
@@ -391,6 +397,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
         } catch (RejectedExecutionException e) {
             return false;
         }
+    }
+
+    /** A request goes on although the connection has ended, until the result is run. */
+    Runnable countAbandoned() {
+        abandoned.add(owner);
+        return () -> abandoned.remove(owner);
     }
 
     /** A frame has been released. Any thread. */

@@ -37,6 +37,11 @@ final class InFlightRequest implements Runnable, Handler<AsyncResult<@Nullable A
     /** Null before the response is ready, and if there is none. Event loop only. */
     private @Nullable ApiMessage answer;
 
+    private boolean hasEnded;
+
+    /** Null unless it counts among the {@link AbandonedRequests}. */
+    private @Nullable Runnable uncount;
+
     private volatile boolean isFollowed;
     private volatile @Nullable Runnable followedAction;
     private volatile boolean isAbandoned;
@@ -66,6 +71,11 @@ final class InFlightRequest implements Runnable, Handler<AsyncResult<@Nullable A
     void end() {
         run();
         cost.release();
+        hasEnded = true;
+        if (uncount != null) {
+            uncount.run();
+            uncount = null;
+        }
     }
 
     /** Whether the records are still needed. Any thread. */
@@ -133,6 +143,9 @@ final class InFlightRequest implements Runnable, Handler<AsyncResult<@Nullable A
 
     /** The connection has ended before the response. */
     void onAbandoned() {
+        if (!hasEnded) {
+            uncount = connection.countAbandoned();
+        }
         isAbandoned = true;
         Runnable action = abandonedAction;
         if (action != null) {

@@ -78,6 +78,7 @@ public final class Listener {
     private final RefusedClientLog failedLogins = new RefusedClientLog("closed connection");
     private final RefusedClientLog refusals = new RefusedClientLog(Connection.LOG, "closed connection");
     private final List<NetServer> servers = new CopyOnWriteArrayList<>();
+    private final AbandonedRequests abandoned = AbandonedRequests.ofHeap();
     private final ConnectionGate gate = new ConnectionGate();
     private final ConnectionQueue.ListenerQueue queue;
     private volatile int port;
@@ -304,7 +305,7 @@ public final class Listener {
         Promise<Void> closed = Promise.promise();
         channel.closeFuture().addListener(done -> closed.complete());
         Client client = client(channel, remote, tls, closed.future());
-        Connection connection = new Connection(client, router, network, this::runOnWorker, slices, refusals);
+        Connection connection = new Connection(client, router, network, this::runOnWorker, slices, abandoned, refusals);
         channel.config().setAllocator(PooledByteBufAllocator.DEFAULT).setWriteBufferWaterMark(UNSENT_BYTES);
         ChannelPipeline pipeline = channel.pipeline();
         if (tls == null) {

@@ -19,6 +19,9 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /** Connections to the handlers of a fixture, without sockets or threads. Their time stands still. */
 final class EmbeddedConnections {
+    static final int MAX_ABANDONED = 20;
+
+    private final AbandonedRequests abandoned = new AbandonedRequests(MAX_ABANDONED);
     private final NetworkFixture network;
     private final ClientTimeSlices slices;
     private final List<EmbeddedChannel> channels = new ArrayList<>();
@@ -35,6 +38,7 @@ final class EmbeddedConnections {
                 network.context(NetworkFixture.SOCKETS),
                 Runnable::run,
                 slices,
+                abandoned,
                 new RefusedClientLog("closed"));
         var channel = new EmbeddedChannel(connection.decoder(), connection);
         channel.freezeTime();

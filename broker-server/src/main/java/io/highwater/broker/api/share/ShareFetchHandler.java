@@ -71,13 +71,14 @@ final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData> {
         if (epoch == ShareSessions.OPENING_EPOCH) {
             answer.addAll(session.fetched());
         }
-        List<SharePartitionRead> reads = body.isRenewAck() ? List.of() : reads(share, session, epoch, answer);
+        CompletableFuture<Map<SharePartitionId, ApiError>> acknowledged = share.acknowledged();
+        boolean fetches = !body.isRenewAck() && session.mayFetch(acknowledged);
+        List<SharePartitionRead> reads = fetches ? reads(share, session, epoch, answer) : List.of();
         AcquireRequest wanted = new AcquireRequest(
                 share.member().id(), body.maxRecords(), body.batchSize(), body.shareAcquireMode() == WHOLE_BATCHES);
         ShareFetchOperation fetch =
                 new ShareFetchOperation(services, searches, request, body, wanted, share.settings(), reads, loop);
         session.onFetch(fetch::endWait);
-        CompletableFuture<Map<SharePartitionId, ApiError>> acknowledged = share.acknowledged();
         CompletableFuture<Void> fetched = fetch.start(answer.namesOtherLeader());
         return Future.fromCompletionStage(
                 fetched.thenCombineAsync(acknowledged, (done, results) -> answer.with(reads, results), loop));

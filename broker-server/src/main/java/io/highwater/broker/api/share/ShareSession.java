@@ -10,6 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /** The partitions that one member of a share group fetches from this broker. Any thread; guarded by itself. */
@@ -26,6 +28,7 @@ final class ShareSession {
     private int removals;
 
     private Runnable endWait = () -> {};
+    private Future<?> lastAcknowledged = CompletableFuture.completedFuture(null);
     private boolean closed;
 
     private static final class Entry {
@@ -117,6 +120,18 @@ final class ShareSession {
     synchronized void onFetch(Runnable newEndWait) {
         endWait.run();
         endWait = newEndWait;
+    }
+
+    /**
+     * Whether a request may fetch. Not while an earlier one waits for its acknowledgements, because each keeps an answer as
+     * large as the session. Ordinary clients wait for that answer.
+     */
+    synchronized boolean mayFetch(Future<?> acknowledged) {
+        if (!lastAcknowledged.isDone()) {
+            return false;
+        }
+        lastAcknowledged = acknowledged;
+        return true;
     }
 
     /** Releases all that the member holds. */

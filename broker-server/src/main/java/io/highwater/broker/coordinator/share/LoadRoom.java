@@ -11,6 +11,9 @@ public final class LoadRoom {
     /** A sixteenth of the heap, with 2 KiB for a share partition and its request. */
     private static final int HEAP_BYTES_PER_LOAD = 32 << 10;
 
+    /** So many characters of a group id need the heap of one more. */
+    private static final int ID_CHARS_PER_LOAD = 1 << 10;
+
     private final long max;
     private final Map<Object, Integer> byClient = new HashMap<>();
     private long used;
@@ -20,18 +23,22 @@ public final class LoadRoom {
     }
 
     /** If true, {@link #release} must be called later. */
-    synchronized boolean take(Object client) {
+    synchronized boolean take(Object client, String group) {
         if (byClient.getOrDefault(client, 0) >= max - used) {
             return false;
         }
-        byClient.merge(client, 1, Integer::sum);
-        used++;
+        byClient.merge(client, loads(group), Integer::sum);
+        used += loads(group);
         return true;
     }
 
-    synchronized void release(Object client) {
-        byClient.computeIfPresent(client, (same, loads) -> loads == 1 ? null : loads - 1);
-        used--;
+    synchronized void release(Object client, String group) {
+        byClient.computeIfPresent(client, (same, had) -> had == loads(group) ? null : had - loads(group));
+        used -= loads(group);
+    }
+
+    private static int loads(String group) {
+        return 1 + group.length() / ID_CHARS_PER_LOAD;
     }
 
     /** A sentence for clients. */

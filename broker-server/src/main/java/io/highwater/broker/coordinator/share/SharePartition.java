@@ -221,14 +221,14 @@ public final class SharePartition {
 
     private void load() {
         LoadRoom loads = services.loads();
-        if (!loads.take(client)) {
+        if (!loads.take(client, id.group())) {
             update(tasks -> end(new ApiError(Errors.OFFSET_NOT_AVAILABLE, loads.limit()), tasks));
             return;
         }
         var unused = new ShareStateLoader(id, partition, leaderEpoch, services)
                 .load()
                 .thenAccept(stored -> update(tasks -> {
-                    loads.release(client);
+                    loads.release(client, id.group());
                     isReading = false;
                     if (stored.error().isFailure()) {
                         if (ShareErrors.isPassing(stored.error())) { // others could come with each fetch

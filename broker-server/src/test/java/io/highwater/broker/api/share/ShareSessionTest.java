@@ -52,6 +52,30 @@ class ShareSessionTest {
         }
     }
 
+    @Test
+    void aLongGroupIdCountsAsSeveralLoads(@TempDir Path directory) throws Exception {
+        try (PartitionRoom room = new PartitionRoom(directory)) {
+            Partition partition = room.alone();
+            for (int group = 0; group < MAX_LOADS; group++) {
+                all.join("g".repeat(32_000) + group, partition, MEMBER, "greedy")
+                        .leave(MEMBER);
+            }
+
+            assertThat(asked).hasSize(2);
+        }
+    }
+
+    @Test
+    void onlyOneFetchAtATimeWaitsForItsAcknowledgements() {
+        ShareSession session = new ShareSession(new ShareSessions.Member("group", MEMBER), new SessionUse(null));
+        CompletableFuture<Void> first = new CompletableFuture<>();
+
+        assertThat(session.mayFetch(first)).isTrue();
+        assertThat(session.mayFetch(new CompletableFuture<>())).isFalse();
+        first.complete(null);
+        assertThat(session.mayFetch(new CompletableFuture<>())).isTrue();
+    }
+
     /** The two connections can be on different event loops. */
     @Test
     void aMemberStaysIfItsFormerSessionClosesAfterTheNextHasFetched(@TempDir Path directory) throws Exception {
