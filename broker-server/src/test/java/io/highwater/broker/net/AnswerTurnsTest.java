@@ -94,7 +94,8 @@ class AnswerTurnsTest {
             var connections = new EmbeddedConnections(network, new ClientTimeSlices(loop.eventLoop()));
 
             for (int id = 0; id < 10; id++) {
-                EmbeddedChannel connection = connections.open(new InetSocketAddress("127.0.0.1", 1));
+                EmbeddedChannel connection =
+                        connections.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1));
                 EmbeddedConnections.send(connection, id, describing("group"));
                 loop.runScheduledPendingTasks();
                 connection.runPendingTasks();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.api.Client.Owner;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -14,8 +15,10 @@ import org.junit.jupiter.api.Test;
 
 /** Connections without sockets. The test decides when their loop begins a round. */
 class ClientTimeSlicesTest {
-    private static final InetSocketAddress GREEDY = new InetSocketAddress("127.0.0.1", 1);
-    private static final InetSocketAddress OTHER = new InetSocketAddress("127.0.0.2", 1);
+    private static final InetSocketAddress GREEDY =
+            new InetSocketAddress(NetUtil.createInetAddressFromIpAddressString("127.0.0.1"), 1);
+    private static final InetSocketAddress OTHER =
+            new InetSocketAddress(NetUtil.createInetAddressFromIpAddressString("127.0.0.2"), 1);
 
     private final NetworkFixture network = new NetworkFixture();
     private final Owner greedy = new Owner("ANONYMOUS", GREEDY.getAddress());

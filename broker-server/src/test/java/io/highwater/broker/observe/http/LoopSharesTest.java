@@ -9,6 +9,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.util.NetUtil;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
@@ -173,7 +174,7 @@ class LoopSharesTest {
                     .await();
 
             assertThat(AcceptingSocket.of(server).localAddress())
-                    .isEqualTo(new InetSocketAddress("127.0.0.1", server.actualPort()));
+                    .isEqualTo(new InetSocketAddress(NetUtil.LOCALHOST4, server.actualPort()));
         } finally {
             vertx.close().await();
         }
