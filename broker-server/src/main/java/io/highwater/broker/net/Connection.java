@@ -494,7 +494,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Closes the connection because of an error in the broker. Later calls do nothing. */
     private void fail(ChannelHandlerContext ctx, String what, Throwable cause) {
         if (!closed) {
-            LOG.error("closed connection {}: {}", this, what, cause);
+            refusals.addError(client.address().getAddress(), this, what, cause);
             closeNow(ctx);
         }
     }

@@ -26,7 +26,8 @@ final class ConnectionQueue {
     private final Clock clock;
     private Limits limits;
     private Rate rate;
-    private int open;
+    /** Changed under the lock, and read without it before each read of a socket. */
+    private volatile int open;
 
     /** An accepted connection. The methods may be called by any thread. */
     interface QueuedConnection {
@@ -259,7 +260,7 @@ final class ConnectionQueue {
     }
 
     /** The number of admitted connections. */
-    synchronized int open() {
+    int open() {
         return open;
     }
 }

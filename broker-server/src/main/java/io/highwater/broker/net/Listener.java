@@ -308,11 +308,14 @@ public final class Listener {
         Connection connection = new Connection(client, router, network, this::runOnWorker, slices, abandoned, refusals);
         channel.config().setAllocator(PooledByteBufAllocator.DEFAULT).setWriteBufferWaterMark(UNSENT_BYTES);
         ChannelPipeline pipeline = channel.pipeline();
+        var reads = new BoundedReads(
+                new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(tls == null ? 1 : TLS_READS_PER_TURN),
+                network.connections()::open,
+                connection.decoder()::isWaiting);
         if (tls == null) {
-            channel.config().setRecvByteBufAllocator(new FrameReceiveAllocator(connection.decoder()));
+            channel.config().setRecvByteBufAllocator(new FrameReceiveAllocator(connection.decoder(), reads));
         } else {
-            channel.config()
-                    .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(TLS_READS_PER_TURN));
+            channel.config().setRecvByteBufAllocator(reads);
             pipeline.addBefore(vertxHandler, "tls", tls);
             pipeline.addBefore(vertxHandler, "window", new EncryptionWindow());
         }

@@ -203,7 +203,7 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         if (context().channel().isOpen()) {
-            memory.onFrame(connection.client().owner(), sizeBytes);
+            memory.onFrame(connection.client().owner(), token.array());
         }
         connection.hold(true);
         onLoginThread(() -> step(token, isFirstOfRepeated), sizeBytes);

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Logs why clients were refused or disconnected. Each reason has a line once in ten seconds for an address, and the
@@ -54,6 +55,15 @@ public final class RefusedClientLog {
      * @param client the connection
      */
     public void add(InetAddress address, Object client, String reason) {
+        add(log.atWarn(), address, client, reason);
+    }
+
+    /** A client was refused because of an error in the node. */
+    public void addError(InetAddress address, Object client, String what, Throwable cause) {
+        add(log.atError().setCause(cause), address, client, what);
+    }
+
+    private void add(LoggingEventBuilder line, InetAddress address, Object client, String reason) {
         String text = LogText.of(reason);
         int others = 0;
         synchronized (this) {
@@ -69,6 +79,6 @@ public final class RefusedClientLog {
             }
         }
         String more = others == 0 ? "" : "; " + others + " more from this address since the last line";
-        log.warn("{} {}: {}{}", beginning, client, text, more);
+        line.log("{} {}: {}{}", beginning, client, text, more);
     }
 }

@@ -27,6 +27,15 @@ class RefusedClientLogTest {
     }
 
     @Test
+    void norWithErrorsOfTheNode() {
+        for (int i = 0; i < 1_000; i++) {
+            log.addError(address, "client", "no memory for " + i + " bytes", new IllegalStateException());
+        }
+
+        assertThat(lines.lines()).isNotEmpty().hasSizeLessThanOrEqualTo(10);
+    }
+
+    @Test
     void longReasonsAreCut() {
         log.add(address, "client", "Unsupported SASL mechanism " + "X".repeat(30_000));
 

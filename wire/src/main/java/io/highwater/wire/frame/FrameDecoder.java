@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,9 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
     public static final int MIN_FRAME_BYTES = Short.BYTES + Short.BYTES + Integer.BYTES;
 
     private static final int NO_LENGTH = -1;
+
+    /** After reading has stopped: the read that stopped it, one that was due, and one when the peer closes. */
+    private static final int MAX_LATE_READS = 3;
 
     private final FrameGate gate;
     private int minFrameBytes = MIN_FRAME_BYTES;
@@ -48,6 +52,12 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
     private int lengthSoFar;
     /** Size of the frame that is being received; {@link #NO_LENGTH} until the four bytes of its length are there. */
     private int frameBytes = NO_LENGTH;
+
+    /** Whether the current read has brought bytes while the gate was closed. */
+    private boolean isLateRead;
+
+    /** How many such reads there were since reading stopped. */
+    private int lateReads;
 
     private boolean gateClosed;
     private boolean inCutting;
@@ -89,10 +99,22 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
             filled(ctx, bytes);
         } else if (gateClosed || inCutting) {
             // A TLS handler may deliver more of one read after autoRead was switched off.
+            isLateRead = gateClosed;
             keep(bytes);
         } else {
             cut(ctx, bytes);
         }
+    }
+
+    /** A socket that was reset is read to its end although reading has stopped, which can be megabytes. */
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) {
+        if (isLateRead && ++lateReads > MAX_LATE_READS && !closed) {
+            close();
+            ctx.fireExceptionCaught(new IOException("the connection was reset while a request waited"));
+        }
+        isLateRead = false;
+        ctx.fireChannelReadComplete();
     }
 
     /** Asks the gate again, and reads on if it has room. Only while {@link #isWaiting()}; else does nothing. */
@@ -108,6 +130,7 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
         }
         ctx.fireChannelReadComplete();
         if (!gateClosed && !closed) {
+            lateReads = 0;
             ctx.channel().config().setAutoRead(true);
         }
     }

@@ -13,12 +13,18 @@ import io.netty.util.UncheckedBooleanSupplier;
  */
 @SuppressWarnings("deprecation") // deprecated by Netty without a replacement
 public final class FrameReceiveAllocator implements RecvByteBufAllocator {
-    private final RecvByteBufAllocator ordinary = new AdaptiveRecvByteBufAllocator();
+    private final RecvByteBufAllocator ordinary;
     private final FrameDecoder decoder;
 
     /** An allocator for the channel that this decoder is on. */
     public FrameReceiveAllocator(FrameDecoder decoder) {
+        this(decoder, new AdaptiveRecvByteBufAllocator());
+    }
+
+    /** The same, with this source of ordinary buffers. */
+    public FrameReceiveAllocator(FrameDecoder decoder, RecvByteBufAllocator ordinary) {
         this.decoder = decoder;
+        this.ordinary = ordinary;
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -264,6 +265,27 @@ class FrameDecoderTest {
         int newBytes = Math.min(to - from, target.writableBytes());
         channel.writeInbound(target.writeBytes(stream, from, newBytes));
         return from + newBytes;
+    }
+
+    @Test
+    void aSocketThatIsReadOnWhileTheGateIsClosedIsBroken() {
+        byte[] stream = frame("one of many");
+        for (int wait = 0; wait < 2; wait++) {
+            open = false;
+            for (int read = 0; read < 4; read++) {
+                send(stream, 0, stream.length);
+            }
+            open = true;
+            decoder.resume();
+            assertThat(received()).hasSize(4);
+        }
+        open = false;
+        for (int read = 0; read < 4; read++) {
+            send(stream, 0, stream.length);
+        }
+
+        assertThatThrownBy(() -> send(stream, 0, stream.length)).isInstanceOf(IOException.class);
+        assertThat(allocator.metric().usedDirectMemory()).isZero();
     }
 
     private void send(byte[] stream, int from, int to) {

@@ -1,0 +1,38 @@
+package io.highwater.broker.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.FixedRecvByteBufAllocator;
+import org.junit.jupiter.api.Test;
+
+class BoundedReadsTest {
+    private static final int WANTED_BYTES = 64 << 10;
+
+    @Test
+    void oneReadOfEachConnectionFitsIntoAnEighthOfTheMemory() {
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        int most = ConnectionCapacity.of(Long.MAX_VALUE, 0, heapBytes, false);
+
+        for (int connections = 1; connections <= most; connections *= 2) {
+            assertThat((long) connections * readBytes(connections, false)).isLessThanOrEqualTo(heapBytes / 8);
+        }
+    }
+
+    @Test
+    void fewConnectionsReadAllTheyWantUnlessTheyWait() {
+        assertThat(readBytes(100, false)).isEqualTo(WANTED_BYTES);
+        assertThat(readBytes(100, true)).isEqualTo(BoundedReads.MIN_BYTES);
+    }
+
+    private static int readBytes(int connections, boolean isWaiting) {
+        ByteBuf buffer = new BoundedReads(
+                        new FixedRecvByteBufAllocator(WANTED_BYTES), () -> connections, () -> isWaiting)
+                .newHandle()
+                .allocate(UnpooledByteBufAllocator.DEFAULT);
+        int bytes = buffer.capacity();
+        buffer.release();
+        return bytes;
+    }
+}
