@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,7 @@ final class ConnectionQueue {
     private Limits limits;
     private Rate rate;
     /** Changed under the lock, and read without it before each read of a socket. */
-    private volatile int open;
+    private final AtomicInteger open = new AtomicInteger();
 
     /** An accepted connection. The methods may be called by any thread. */
     interface QueuedConnection {
@@ -116,7 +117,7 @@ final class ConnectionQueue {
 
         private boolean remove(QueuedConnection connection) {
             boolean wasAdmitted = admitted.remove(connection);
-            open -= wasAdmitted ? 1 : 0;
+            open.addAndGet(wasAdmitted ? -1 : 0);
             return wasAdmitted;
         }
 
@@ -130,7 +131,7 @@ final class ConnectionQueue {
                 }
                 waiting.remove();
                 admitted.add(next);
-                open++;
+                open.incrementAndGet();
                 ownRate.count(nowNanos);
                 if (!own.ofBrokers()) {
                     rate.count(nowNanos);
@@ -216,7 +217,7 @@ final class ConnectionQueue {
 
     /** Those that {@code max.connections} counts. */
     private int openAtBroker() {
-        int count = open;
+        int count = open();
         for (ListenerQueue queue : listeners) {
             count -= queue.own.ofController() ? queue.admitted.size() : 0;
         }
@@ -238,18 +239,25 @@ final class ConnectionQueue {
     void keepWithin(int capacity) {
         List<QueuedConnection> closing;
         synchronized (this) {
-            if (open <= capacity) {
+            if (open() <= capacity) {
                 return;
             }
-            // Listeners of nodes are spared, unless most connections are theirs, as on a controller.
-            List<QueuedConnection> clients = admitted(queue -> !queue.own.ofBrokers());
-            closing = ConnectionCapacity.toClose(
-                    clients.size() > open / 2 ? clients : admitted(queue -> true), System.nanoTime());
+            closing = ConnectionCapacity.toClose(evictable(), System.nanoTime());
             listeners.forEach(queue -> closing.forEach(queue::remove));
         }
         closing.forEach(
                 idle -> idle.evict("the node has room for " + capacity + " connections; raise ulimit -n or the heap"));
         admitWaiting();
+    }
+
+    /** Listeners of brokers are spared, and that of the controller even more, unless most connections are theirs. */
+    private List<QueuedConnection> evictable() {
+        List<QueuedConnection> clients = admitted(queue -> !queue.own.ofBrokers());
+        if (clients.size() > open() / 2) {
+            return clients;
+        }
+        List<QueuedConnection> atBroker = admitted(queue -> !queue.own.ofController());
+        return atBroker.size() > open() / 2 ? atBroker : admitted(queue -> true);
     }
 
     private List<QueuedConnection> admitted(Predicate<ListenerQueue> by) {
@@ -261,6 +269,6 @@ final class ConnectionQueue {
 
     /** The number of admitted connections. */
     int open() {
-        return open;
+        return open.get();
     }
 }

@@ -187,6 +187,22 @@ class ConnectionQueueTest {
     }
 
     @Test
+    void theControllerIsSparedWhenClientsUseTheListenerOfBrokers() {
+        ConnectionQueue queue = queue(
+                ANY,
+                ANY,
+                Map.of("BROKERS", new OfListener(ANY, ANY, true), "CONTROLLER", new OfListener(ANY, ANY, true, true)));
+        TestConnection voter = new TestConnection(0);
+        queue.add("CONTROLLER", () -> {}).accepted(voter);
+        LongStream.of(1, 2).mapToObj(TestConnection::new).forEach(queue.add("BROKERS", () -> {})::accepted);
+
+        queue.keepWithin(2);
+
+        assertThat(voter.isEvicted).isFalse();
+        assertThat(queue.open()).isEqualTo(2);
+    }
+
+    @Test
     void theCapacityLeavesFilesForSegmentsAndHeapForTheRest() {
         assertThat(ConnectionCapacity.of(20_000, 6_666, 1L << 30, false)).isEqualTo(11_334);
         assertThat(ConnectionCapacity.of(20_000, 6_666, 1L << 30, true)).isEqualTo(8_192);
