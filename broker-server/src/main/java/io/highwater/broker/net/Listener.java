@@ -317,6 +317,7 @@ public final class Listener {
         } else {
             channel.config().setRecvByteBufAllocator(reads);
             pipeline.addBefore(vertxHandler, "tls", tls);
+            TlsClosing.install(pipeline, tls, connection.decoder());
             pipeline.addBefore(vertxHandler, "window", new EncryptionWindow());
         }
         pipeline.addBefore(vertxHandler, "frames", connection.decoder());

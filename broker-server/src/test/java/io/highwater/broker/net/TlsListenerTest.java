@@ -12,6 +12,8 @@ import io.highwater.broker.security.RefusedClientLog;
 import io.highwater.broker.security.TestCertificate;
 import io.highwater.broker.security.TestCertificates;
 import io.highwater.wire.frame.LeasedRecords;
+import io.netty.handler.ssl.SslHandler;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -48,6 +50,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** BoringSSL is only used without client certificates, and if its library is on the class path, as in Maven's build. */
@@ -227,12 +231,45 @@ class TlsListenerTest {
     @Test
     void encryptedPortionsThatAreNotReadAddUp() throws Exception {
         ByteBuffer records = Messages.direct(new byte[50_000_000]);
-        for (long bytes = 0; bytes <= NetworkFixture.LIMIT_BYTES; bytes += EncryptionWindow.PORTION_BYTES) {
-            connect(null).send(1, new FetchRequestData(), Messages.FETCH);
-            network.nextCall().promise().complete(Messages.fetch(LeasedRecords.mapped(records.duplicate(), () -> {})));
+        long clients = NetworkFixture.LIMIT_BYTES / EncryptionWindow.PORTION_BYTES + 1;
+        try (LogLines ofNetty = new LogLines(SslHandler.class.getName())) {
+            for (int i = 0; i < clients; i++) {
+                connect(null).send(1, new FetchRequestData(), Messages.FETCH);
+                network.nextCall()
+                        .promise()
+                        .complete(Messages.fetch(LeasedRecords.mapped(records.duplicate(), () -> {})));
+            }
+
+            await().until(() -> network.connections.open() < clients);
+            assertThat(network.log.lines().toString()).contains("does not read its responses");
+            assertThat(ofNetty.lines()).as("a wait for the client when closing").isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TLSv1.2, 1", "TLSv1.2, 20", "TLSv1.3, 1", "TLSv1.3, 20"})
+    void requestsThatWaitAreHandledAfterTheirClientHasClosed(String protocol, int requestsInOneWrite) throws Exception {
+        SSLSocket socket = socket(null);
+        socket.setEnabledProtocols(new String[] {protocol});
+        try (WireClient client = network.add(new WireClient(socket))) {
+            assertThat(principal(client)).isNotNull();
+            ByteArrayOutputStream frames = new ByteArrayOutputStream();
+            for (int i = 0; i < 20; i++) {
+                frames.writeBytes(WireClient.frame(i, Messages.produce(new byte[10]), Messages.PRODUCE));
+                if ((i + 1) % requestsInOneWrite == 0) {
+                    client.sendRaw(frames.toByteArray());
+                    frames.reset();
+                }
+            }
+            // With a timeout, the JDK's close would wait for the broker.
+            socket.setSoTimeout(0);
         }
 
-        await().until(() -> network.log.lines().toString().contains("does not read its responses"));
+        for (int i = 0; i < 20; i++) {
+            Call call = network.nextCall();
+            assertThat(call.correlationId()).isEqualTo(i);
+            call.promise().complete(null);
+        }
     }
 
     @Test
