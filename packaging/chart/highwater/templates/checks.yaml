@@ -24,6 +24,9 @@
 {{- fail (printf "only the chart can set %s: anywhere but on a pod's volume, the data would end with the pod" .) }}
 {{- end }}
 {{- end }}
+{{- if or (hasKey $settings "highwater.http.port") (has "KAFKA_HIGHWATER_HTTP_PORT" $variables) }}
+{{- fail "only the chart can set highwater.http.port: the probes and the Service use 9404" }}
+{{- end }}
 {{- if and (get $settings "authorizer.class.name") (not .Values.logins.secretName) (not (get $settings "super.users")) }}
 {{- fail "an authorizer would lock out the nodes: set logins.secretName, or name them in the setting super.users" }}
 {{- end }}
