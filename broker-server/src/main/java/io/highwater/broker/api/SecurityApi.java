@@ -103,6 +103,7 @@ public final class SecurityApi {
                 request.api(),
                 request.version(),
                 body,
-                new IllegalSaslStateException("SASL is not used on this listener.")));
+                new IllegalSaslStateException(
+                        "No login is expected: this listener has no SASL, or this connection has logged in already.")));
     }
 }

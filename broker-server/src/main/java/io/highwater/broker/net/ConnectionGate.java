@@ -9,9 +9,11 @@ import java.io.IOException;
 import java.nio.channels.NotYetConnectedException;
 import java.nio.channels.SocketChannel;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The connections of a listener, from the moment they are accepted. It can turn all clients away without the event loops
@@ -20,7 +22,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class ConnectionGate extends ChannelInboundHandlerAdapter {
     private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isInstalled = new AtomicBoolean();
+    private final String listener;
+    private final NetworkContext network;
     private volatile boolean isClosed;
+
+    /** Null until the gate is installed. */
+    private volatile @Nullable AcceptQueue accepted;
+
+    ConnectionGate(String listener, NetworkContext network) {
+        this.listener = listener;
+        this.network = network;
+    }
 
     /** Vert.x shows the accepting socket only as the parent of a connection, so the gate begins with the first one. */
     void onConnected(Channel channel) {
@@ -41,22 +53,42 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
         isClosed = closed;
         if (closes) {
             channels.forEach(ConnectionGate::endOutput);
+            AcceptQueue queue = accepted;
+            if (queue != null) {
+                queue.clear();
+            }
         }
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        accepted = new AcceptQueue(listener, network, ctx.executor(), channel -> handOver(ctx, channel));
+    }
+
+    /** The accepting socket has closed. */
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        Objects.requireNonNull(accepted).clear();
+        ctx.fireChannelInactive();
     }
 
     /** On the loop that accepts; the message is a new connection. */
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        Channel accepted = (Channel) message;
+        Channel channel = (Channel) message;
         if (isClosed) {
-            accepted.unsafe().closeForcibly();
-            return;
+            channel.unsafe().closeForcibly();
+        } else {
+            Objects.requireNonNull(accepted).add(channel);
         }
-        ctx.fireChannelRead(accepted);
-        if (accepted.isOpen()) {
-            add(accepted);
+    }
+
+    private void handOver(ChannelHandlerContext ctx, Channel channel) {
+        ctx.fireChannelRead(channel);
+        if (channel.isOpen()) {
+            add(channel);
             if (isClosed) {
-                endOutput(accepted);
+                endOutput(channel);
             }
         }
     }

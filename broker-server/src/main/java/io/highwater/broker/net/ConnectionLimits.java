@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,7 @@ public final class ConnectionLimits {
     private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Map<Origin, Integer> openByOrigin = new ConcurrentHashMap<>();
+    private final AtomicInteger waitingForLoop = new AtomicInteger();
     private final int capacity;
     private final RefusedClientLog evictions = new RefusedClientLog(Connection.LOG, "closed connection");
     private final ConnectionQueue queue;
@@ -111,6 +113,15 @@ public final class ConnectionLimits {
     /** Limits how fast one address opens connections. */
     public AddressRates addressRates() {
         return addressRates;
+    }
+
+    /** A socket joins an {@link AcceptQueue}, until {@link #endsWaiting}. Returns whether the node has room for it. */
+    boolean beginsToWait() {
+        return waitingForLoop.incrementAndGet() <= capacity - open();
+    }
+
+    void endsWaiting() {
+        waitingForLoop.decrementAndGet();
     }
 
     /** What a connection counts for. */

@@ -79,7 +79,7 @@ public final class Listener {
     private final RefusedClientLog refusals = new RefusedClientLog(Connection.LOG, "closed connection");
     private final List<NetServer> servers = new CopyOnWriteArrayList<>();
     private final AbandonedRequests abandoned = AbandonedRequests.ofHeap();
-    private final ConnectionGate gate = new ConnectionGate();
+    private final ConnectionGate gate;
     private final ConnectionQueue.ListenerQueue queue;
     private volatile int port;
     private volatile boolean closed;
@@ -108,6 +108,7 @@ public final class Listener {
         this.router = router;
         this.network = network;
         this.security = security;
+        this.gate = new ConnectionGate(settings.name().value(), network);
         this.queue = network.connections().queue().add(settings.name().value(), this::acceptOrNot);
         network.metrics().logins().add(settings.name().value());
     }

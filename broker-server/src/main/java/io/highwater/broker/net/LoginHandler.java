@@ -247,6 +247,8 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
                     result = () -> onStep(step);
                 } catch (AuthenticationException e) {
                     result = () -> fail(reason(e), true);
+                } catch (StackOverflowError e) { // Kafka reads SCRAM messages with regular expressions
+                    result = () -> fail("its login message has too many parts to parse (stack overflow)", false);
                 } catch (Exception | Error e) {
                     result = () -> fail(reason(e), false);
                 }

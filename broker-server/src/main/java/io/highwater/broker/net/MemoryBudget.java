@@ -1,11 +1,10 @@
 package io.highwater.broker.net;
 
-import java.util.ArrayDeque;
+import io.highwater.broker.net.MemoryWaiters.Waiter;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -71,7 +70,7 @@ public final class MemoryBudget {
     /** Guarded by the budget. */
     private static final class Share {
         final long maxBytes;
-        final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
+        final MemoryWaiters waiters = new MemoryWaiters();
 
         /** The connection that may exceed the limit, by its client. */
         final Map<Object, Object> exempt = new HashMap<>();
@@ -83,8 +82,6 @@ public final class MemoryBudget {
             this.maxExempt = maxExempt;
         }
     }
-
-    private record Waiter(Object connection, Object client, int sizeBytes, Runnable wakeUp) {}
 
     /** @param limitBytes above 0 */
     public MemoryBudget(long limitBytes) {
@@ -191,7 +188,7 @@ public final class MemoryBudget {
     /** The connection no longer waits. */
     void forget(Object connection) {
         synchronized (this) {
-            shares.values().forEach(share -> share.waiters.removeIf(waiter -> waiter.connection == connection));
+            shares.values().forEach(share -> share.waiters.remove(connection));
             countWaiting();
         }
         wakeWaiting();
@@ -238,17 +235,20 @@ public final class MemoryBudget {
     private static long takeWaiters(Share share, long usedNowBytes, List<Runnable> woken) {
         long expectedBytes = usedNowBytes;
         Set<Object> exempt = new HashSet<>(share.exempt.keySet());
-        boolean isInOrder = true;
-        for (Iterator<Waiter> all = share.waiters.iterator(); all.hasNext(); ) {
-            Waiter next = all.next();
-            boolean fits = isInOrder && expectedBytes + next.sizeBytes <= share.maxBytes;
-            if (fits || (exempt.size() < share.maxExempt && exempt.add(next.client))) {
-                expectedBytes += next.sizeBytes;
-                woken.add(next.wakeUp);
-                all.remove();
-            } else {
-                isInOrder = false;
+        Waiter next;
+        while ((next = share.waiters.first()) != null) {
+            if (expectedBytes + next.sizeBytes() > share.maxBytes) {
+                if (exempt.contains(next.client())) {
+                    next = share.waiters.firstExcept(exempt);
+                }
+                if (next == null || exempt.size() == share.maxExempt) {
+                    break;
+                }
+                exempt.add(next.client());
             }
+            expectedBytes += next.sizeBytes();
+            woken.add(next.wakeUp());
+            share.waiters.remove(next.connection());
         }
         return expectedBytes;
     }

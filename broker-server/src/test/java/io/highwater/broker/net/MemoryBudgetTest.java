@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.highwater.broker.net.MemoryBudget.Use;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class MemoryBudgetTest {
@@ -104,6 +105,44 @@ class MemoryBudgetTest {
         budget.endExemption(exempt);
 
         assertThat(woken).containsExactly("a");
+    }
+
+    @Test
+    void anotherClientGetsAnExemptionPastTheWaitingOnes() {
+        exhaust(Use.ORDINARY, 1);
+        budget.onRoom("a", "client", Use.ORDINARY, 1_000, () -> woken.add("a"));
+
+        budget.onRoom("b", "other", Use.ORDINARY, 1_000, () -> woken.add("b"));
+
+        assertThat(woken).containsExactly("b");
+    }
+
+    @Test
+    void aReleaseDoesNotLookAtEachWaitingConnection() {
+        AtomicInteger looks = new AtomicInteger();
+        Object client = new Object() {
+            @Override
+            public int hashCode() {
+                looks.incrementAndGet();
+                return 0;
+            }
+
+            @Override
+            public boolean equals(Object other) {
+                return other == this;
+            }
+        };
+        assertThat(budget.tryReserve("exempt", client, Use.ORDINARY, 0, 2 * LIMIT))
+                .isTrue();
+        for (int i = 0; i < 1_000; i++) {
+            budget.onRoom(new Object(), client, Use.ORDINARY, 1_000, () -> woken.add("one"));
+        }
+        looks.set(0);
+
+        budget.release(1);
+
+        assertThat(woken).isEmpty();
+        assertThat(looks).hasValueLessThan(10);
     }
 
     @Test

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * all memory and connections must have been released; {@link BufferLeaks} checks the buffers.
  */
 final class NetworkFixture implements AutoCloseable {
+    static final int LOOPS = 2;
     static final long LIMIT_BYTES = 1 << 20;
     static final long COST_LIMIT_BYTES = 64 << 20;
     static final long DAY_MS = 24 * SkippingClock.HOUR_MS;
@@ -58,7 +59,7 @@ final class NetworkFixture implements AutoCloseable {
     final MemoryBudget memory = new MemoryBudget(LIMIT_BYTES);
     final CostAccount costs = new CostAccount(COST_LIMIT_BYTES);
     final CostAccount nodeCosts = new CostAccount(COST_LIMIT_BYTES);
-    final ConnectionLimits connections = new ConnectionLimits(ConnectionLimits.Limits.none(), Integer.MAX_VALUE);
+    final ConnectionLimits connections;
     final ClientRates clientRates = new ClientRates(new QuotaWindows(2, 1));
     final LogLines log = new LogLines(Connection.class.getName());
     final LinkedBlockingQueue<Call> calls = new LinkedBlockingQueue<>();
@@ -102,7 +103,12 @@ final class NetworkFixture implements AutoCloseable {
     }
 
     NetworkFixture(SocketSettings sockets, TestSecurity security, boolean prefersEpoll) {
-        vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2).setPreferNativeTransport(prefersEpoll));
+        this(sockets, security, prefersEpoll, Integer.MAX_VALUE);
+    }
+
+    NetworkFixture(SocketSettings sockets, TestSecurity security, boolean prefersEpoll, int capacity) {
+        connections = new ConnectionLimits(ConnectionLimits.Limits.none(), capacity);
+        vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(LOOPS).setPreferNativeTransport(prefersEpoll));
         this.security = security;
         BufferLeaks.track();
         listener = listener(sockets, 0);

@@ -125,6 +125,18 @@ class SaslLoginTest {
         assertThat(principal(ordinary).getName()).isEqualTo("alice");
     }
 
+    @Test
+    void aTokenThatOverflowsTheParserIsNamedInTheLog() throws Exception {
+        WireClient client = network.connect();
+        client.call(1, handshake("SCRAM-SHA-256"), 1);
+        byte[] first = ("n,,n=" + "=2C".repeat(20_000) + ",r=a").getBytes(UTF_8);
+
+        client.send(2, new SaslAuthenticateRequestData().setAuthBytes(first), 2);
+
+        assertThat(client.isClosedByServer()).isTrue();
+        assertThat(log.lines()).singleElement().asString().contains("too many parts to parse");
+    }
+
     private KafkaPrincipal principal(WireClient client) throws Exception {
         client.send(9, Messages.metadataRequest(), Messages.METADATA);
         Call call = network.nextCall();

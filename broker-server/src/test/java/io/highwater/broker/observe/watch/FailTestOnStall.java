@@ -29,7 +29,7 @@ public class FailTestOnStall implements AfterEachCallback, AfterAllCallback {
     }
 
     /** Ignores the stalls that a test has caused on purpose. */
-    static void forget() {
+    public static void forget() {
         STALLS.clear();
     }
 

@@ -1,0 +1,126 @@
+package io.highwater.broker.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.highwater.broker.observe.watch.FailTestOnStall;
+import io.netty.util.concurrent.EventExecutor;
+import io.vertx.core.Future;
+import io.vertx.core.internal.VertxInternal;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One address opens connections while the event loops are busy. Each test runs with epoll and without. */
+class AcceptQueueTest {
+    private static final int CAPACITY = 100;
+
+    /** With the first connection, which is open. */
+    private static final int FITTING = CAPACITY - 1 + AcceptQueue.MAX_HANDED_OVER;
+
+    private static final int TOO_MANY = 50;
+
+    private final CompletableFuture<Void> loopsGoOn = new CompletableFuture<>();
+    private final List<WireClient> flood = new ArrayList<>();
+    private NetworkFixture network;
+
+    @AfterEach
+    void checkThatNothingLeaked() throws IOException {
+        loopsGoOn.complete(null);
+        network.close();
+        FailTestOnStall.forget();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFloodLosesItsOldestConnectionsAndOthersKeepTheirs(boolean epoll) throws Exception {
+        floodBusyLoops(epoll, AcceptQueue.MAX_HANDED_OVER);
+        WireClient bystander = network.connect();
+
+        flood(FITTING - AcceptQueue.MAX_HANDED_OVER - 1 + TOO_MANY);
+
+        assertClosed(flood.subList(AcceptQueue.MAX_HANDED_OVER, AcceptQueue.MAX_HANDED_OVER + TOO_MANY));
+        assertThat(network.log.lines())
+                .singleElement()
+                .asString()
+                .contains("from 127.0.0.2", "opens connections faster than the node can set them up");
+        loopsGoOn.complete(null);
+        assertServed(bystander);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aBurstThatFitsIsServedWhole(boolean epoll) throws Exception {
+        floodBusyLoops(epoll, CAPACITY - 1);
+
+        loopsGoOn.complete(null);
+
+        for (WireClient client : flood) {
+            assertServed(client);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void waitingClientsAreTurnedAwayToo(boolean epoll) throws Exception {
+        floodBusyLoops(epoll, FITTING + 1);
+        assertClosed(List.of(flood.get(AcceptQueue.MAX_HANDED_OVER))); // so all are accepted
+
+        network.listener.turnClientsAway(true);
+
+        assertClosed(flood);
+        loopsGoOn.complete(null);
+        network.listener.turnClientsAway(false);
+        assertServed(network.connect());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void waitingConnectionsCloseWithTheListener(boolean epoll) throws Exception {
+        floodBusyLoops(epoll, FITTING + 1);
+        assertClosed(List.of(flood.get(AcceptQueue.MAX_HANDED_OVER)));
+
+        Future<Void> closed = network.listener.close();
+
+        assertClosed(flood.subList(AcceptQueue.MAX_HANDED_OVER, flood.size()));
+        loopsGoOn.complete(null);
+        NetworkFixture.wait(closed);
+    }
+
+    private void floodBusyLoops(boolean epoll, int connections) throws Exception {
+        network = new NetworkFixture(NetworkFixture.SOCKETS, TestSecurity.plaintext(), epoll, CAPACITY);
+        assertServed(network.connect());
+        CountDownLatch busy = new CountDownLatch(NetworkFixture.LOOPS);
+        for (EventExecutor loop : ((VertxInternal) network.vertx).nettyEventLoopGroup()) {
+            loop.execute(() -> {
+                busy.countDown();
+                loopsGoOn.join();
+            });
+        }
+        await().until(() -> busy.getCount() == 0);
+        flood(connections);
+    }
+
+    private void flood(int connections) throws IOException {
+        for (int i = 0; i < connections; i++) {
+            flood.add(network.add(new WireClient(network.port, InetAddress.getByName("127.0.0.2"))));
+        }
+    }
+
+    private static void assertServed(WireClient client) throws IOException {
+        assertThat(client.call(1, new ApiVersionsRequestData(), 0)).isNotNull();
+    }
+
+    private static void assertClosed(List<WireClient> clients) throws IOException {
+        for (WireClient client : clients) {
+            assertThat(client.isClosedByServer()).isTrue();
+        }
+    }
+}
