@@ -4,13 +4,19 @@ import io.highwater.broker.security.RefusedClientLog;
 import io.netty.channel.Channel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Hands accepted sockets to the event loops no faster than these take them. Addresses take turns, so a flood of connections
- * delays only itself. The listener goes on accepting meanwhile, because in the queue of the operating system all
+ * Hands accepted sockets to the event loops no faster than these take them. Addresses take turns, so that others
+ * do not wait behind one that floods the node. The listener goes on accepting meanwhile, because in the queue of the operating system all
  * addresses would wait behind the flood. Used on the loop that accepts.
  */
 final class AcceptQueue {
@@ -20,22 +26,31 @@ final class AcceptQueue {
     /** So many may wait even if the node has no room for more connections. */
     static final int MIN_WAITING = 32;
 
+    /** After this time, sockets that one stuck event loop has not taken no longer keep new ones from the other loops. */
+    private static final long STUCK_MS = 250;
+
+    private final Set<Channel> handedOver = new HashSet<>();
+
+    /** The sockets that each loop has not taken yet, with those that no longer count as handed over. */
+    private final Map<Executor, Integer> untaken = new HashMap<>();
+
     private final ClientQueues<Accepted> waiting = new ClientQueues<>();
     private final RefusedClientLog refusals = new RefusedClientLog(Connection.LOG, "refused connection");
     private final String listener;
     private final NetworkContext network;
-    private final Executor acceptor;
-    private final Consumer<Channel> handOver;
-    private int handedOver;
+    private final ScheduledExecutorService acceptor;
+    private final Consumer<Channel> register;
+    private boolean isCheckScheduled;
 
     private record Accepted(Channel channel, InetAddress address) {}
 
-    /** @param handOver gives a socket its event loop, or closes it */
-    AcceptQueue(String listener, NetworkContext network, Executor acceptor, Consumer<Channel> handOver) {
+    /** @param register gives a socket its event loop, or closes it */
+    AcceptQueue(
+            String listener, NetworkContext network, ScheduledExecutorService acceptor, Consumer<Channel> register) {
         this.listener = listener;
         this.network = network;
         this.acceptor = acceptor;
-        this.handOver = handOver;
+        this.register = register;
     }
 
     void add(Channel channel) {
@@ -44,11 +59,8 @@ final class AcceptQueue {
             return;
         }
         waiting.add(remote.getAddress(), new Accepted(channel, remote.getAddress()));
-        boolean hasRoom = network.connections().beginsToWait();
-        handOverWaiting();
-        if (!hasRoom && waiting.size() > MIN_WAITING) {
-            refuse(waiting.removeFromLongest());
-        }
+        network.connections().beginsToWait();
+        advance();
     }
 
     /** Closes the sockets that wait. Any thread. */
@@ -61,28 +73,50 @@ final class AcceptQueue {
         });
     }
 
-    private void handOverWaiting() {
+    private void advance() {
         Accepted next;
-        while (handedOver < MAX_HANDED_OVER && (next = waiting.poll()) != null) {
-            network.connections().endsWaiting();
-            handOver.accept(next.channel);
-            // The loop runs this after it has set up the connection.
-            if (next.channel.isOpen() && tryRun(next.channel.eventLoop(), () -> tryRun(acceptor, this::onTaken))) {
-                handedOver++;
-            }
+        while (handedOver.size() < MAX_HANDED_OVER && (next = waiting.poll()) != null) {
+            handOver(next.channel);
+        }
+        while (waiting.size() > MIN_WAITING && network.connections().areTooManyWaiting()) {
+            refuse(waiting.removeFromLongest());
+        }
+        if (waiting.size() > 0 && !isCheckScheduled) {
+            isCheckScheduled = true;
+            var unused = acceptor.schedule(this::passStuckLoops, STUCK_MS, TimeUnit.MILLISECONDS);
         }
     }
 
-    private void onTaken() {
-        handedOver--;
-        handOverWaiting();
+    private void handOver(Channel channel) {
+        network.connections().endsWaiting();
+        register.accept(channel);
+        // The loop runs this after it has set up the connection.
+        if (channel.isOpen() && tryRun(channel.eventLoop(), () -> tryRun(acceptor, () -> onTaken(channel)))) {
+            handedOver.add(channel);
+            untaken.merge(channel.eventLoop(), 1, Integer::sum);
+        }
+    }
+
+    private void onTaken(Channel channel) {
+        handedOver.remove(channel);
+        untaken.merge(channel.eventLoop(), -1, Integer::sum);
+        advance();
+    }
+
+    /** Vert.x uses the loops in turn, whatever their state, so a stuck one would soon have all places. */
+    private void passStuckLoops() {
+        isCheckScheduled = false;
+        if (untaken.containsValue(0)) {
+            handedOver.clear();
+        }
+        advance();
     }
 
     private void refuse(Accepted accepted) {
         refusals.add(
                 accepted.address,
                 "from " + accepted.address.getHostAddress() + " on " + listener,
-                "this address opens connections faster than the node can set them up, and there is no room for more");
+                "connections arrive faster than the event loops take them, and this address has most of those that wait");
         network.metrics().refused();
         close(accepted);
     }

@@ -137,7 +137,8 @@ final class AcceptedConnection implements ConnectionQueue.QueuedConnection {
     public void evict(String reason) {
         network.connections().evictions().add(remote.getAddress(), this + " on " + listener, reason);
         network.metrics().evicted();
-        ChannelFuture unused = channel.close();
+        Connection installed = connection;
+        ChannelFuture unused = installed == null ? channel.close() : installed.closeSocket();
     }
 
     @Override

@@ -535,6 +535,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
         ctx.fireChannelInactive();
     }
 
+    /** Closing the channel instead would wait, in Vert.x, until the client has read its responses. Any thread. */
+    ChannelFuture closeSocket() {
+        return context().close();
+    }
+
     /** Closes the connection of a client that does not read its responses. Any thread. */
     private void closeUnread() {
         onLoop(

@@ -115,9 +115,14 @@ public final class ConnectionLimits {
         return addressRates;
     }
 
-    /** A socket joins an {@link AcceptQueue}, until {@link #endsWaiting}. Returns whether the node has room for it. */
-    boolean beginsToWait() {
-        return waitingForLoop.incrementAndGet() <= capacity - open();
+    /** A socket joins an {@link AcceptQueue}, until {@link #endsWaiting}. */
+    void beginsToWait() {
+        waitingForLoop.incrementAndGet();
+    }
+
+    /** Whether the node has no room for all sockets that wait for an event loop. */
+    boolean areTooManyWaiting() {
+        return waitingForLoop.get() > capacity - open();
     }
 
     void endsWaiting() {

@@ -343,7 +343,7 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
                     connection.client().address().getAddress(),
                     connection,
                     "its login is large, and those of all clients exceed half of queued.max.request.bytes");
-            ChannelFuture unused = context().channel().close();
+            ChannelFuture unused = context().close();
         });
     }
 

@@ -1,6 +1,5 @@
 package io.highwater.broker.net;
 
-import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -13,28 +12,16 @@ import org.jspecify.annotations.Nullable;
  * of memory comes here. Not thread-safe.
  */
 final class MemoryWaiters {
-    private final Set<Waiter> inOrder = new LinkedHashSet<>();
-    private final Map<Object, Waiter> byConnection = new IdentityHashMap<>(2);
+    private final Map<Object, Waiter> byConnection = new LinkedHashMap<>();
 
     /** No set is empty. */
     private final Map<Object, Set<Waiter>> byClient = new LinkedHashMap<>();
 
-    record Waiter(Object connection, Object client, int sizeBytes, Runnable wakeUp) {
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Waiter waiter && waiter.connection == connection;
-        }
-
-        @Override
-        public int hashCode() {
-            return System.identityHashCode(connection);
-        }
-    }
+    record Waiter(Object connection, Object client, int sizeBytes, Runnable wakeUp) {}
 
     /** A connection waits at most once. */
     void add(Waiter waiter) {
         remove(waiter.connection);
-        inOrder.add(waiter);
         byConnection.put(waiter.connection, waiter);
         byClient.computeIfAbsent(waiter.client, same -> new LinkedHashSet<>()).add(waiter);
     }
@@ -43,7 +30,6 @@ final class MemoryWaiters {
     void remove(Object connection) {
         Waiter waiter = byConnection.remove(connection);
         if (waiter != null) {
-            inOrder.remove(waiter);
             Set<Waiter> ofClient = Objects.requireNonNull(byClient.remove(waiter.client));
             ofClient.remove(waiter);
             if (!ofClient.isEmpty()) {
@@ -54,7 +40,7 @@ final class MemoryWaiters {
 
     @Nullable
     Waiter first() {
-        return inOrder.isEmpty() ? null : inOrder.iterator().next();
+        return byConnection.isEmpty() ? null : byConnection.values().iterator().next();
     }
 
     /** The first one of the next client that is not among these. */
@@ -69,6 +55,6 @@ final class MemoryWaiters {
     }
 
     int size() {
-        return inOrder.size();
+        return byConnection.size();
     }
 }

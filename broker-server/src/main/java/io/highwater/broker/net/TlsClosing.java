@@ -49,7 +49,7 @@ final class TlsClosing {
         }
     }
 
-    /** Tries once to send close_notify, as Kafka does. The TLS handler would wait for the client, and log each time. */
+    /** Tries at most once to send close_notify, as Kafka does. The TLS handler would wait for the client, and log each time. */
     private static final class ByBroker extends ChannelOutboundHandlerAdapter {
         @Override
         public void close(ChannelHandlerContext ctx, ChannelPromise promise) {

@@ -10,6 +10,7 @@ import io.vertx.core.internal.VertxInternal;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -29,6 +30,8 @@ class AcceptQueueTest {
 
     private final CompletableFuture<Void> loopsGoOn = new CompletableFuture<>();
     private final List<WireClient> flood = new ArrayList<>();
+
+    @SuppressWarnings("NullAway.Init") // by each test
     private NetworkFixture network;
 
     @AfterEach
@@ -50,7 +53,7 @@ class AcceptQueueTest {
         assertThat(network.log.lines())
                 .singleElement()
                 .asString()
-                .contains("from 127.0.0.2", "opens connections faster than the node can set them up");
+                .contains("from 127.0.0.2", "faster than the event loops take them");
         loopsGoOn.complete(null);
         assertServed(bystander);
     }
@@ -94,18 +97,39 @@ class AcceptQueueTest {
         NetworkFixture.wait(closed);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void oneStuckLoopDoesNotStopTheOther(boolean epoll) throws Exception {
+        startWithBusyLoops(epoll, 1);
+        flood(2 * AcceptQueue.MAX_HANDED_OVER + 10);
+
+        List<WireClient> oneOnEachLoop = flood.subList(flood.size() - 2, flood.size());
+        for (WireClient client : oneOnEachLoop) {
+            client.send(1, new ApiVersionsRequestData(), 0);
+        }
+
+        await().until(() ->
+                oneOnEachLoop.get(0).hasUnread() || oneOnEachLoop.get(1).hasUnread());
+    }
+
     private void floodBusyLoops(boolean epoll, int connections) throws Exception {
+        startWithBusyLoops(epoll, NetworkFixture.LOOPS);
+        flood(connections);
+    }
+
+    private void startWithBusyLoops(boolean epoll, int loops) throws Exception {
         network = new NetworkFixture(NetworkFixture.SOCKETS, TestSecurity.plaintext(), epoll, CAPACITY);
         assertServed(network.connect());
-        CountDownLatch busy = new CountDownLatch(NetworkFixture.LOOPS);
-        for (EventExecutor loop : ((VertxInternal) network.vertx).nettyEventLoopGroup()) {
-            loop.execute(() -> {
+        CountDownLatch busy = new CountDownLatch(loops);
+        Iterator<EventExecutor> all =
+                ((VertxInternal) network.vertx).nettyEventLoopGroup().iterator();
+        for (int i = 0; i < loops; i++) {
+            all.next().execute(() -> {
                 busy.countDown();
                 loopsGoOn.join();
             });
         }
         await().until(() -> busy.getCount() == 0);
-        flood(connections);
     }
 
     private void flood(int connections) throws IOException {

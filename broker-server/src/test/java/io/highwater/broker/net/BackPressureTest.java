@@ -167,6 +167,26 @@ class BackPressureTest {
     }
 
     @Test
+    void aConnectionThatIsClosedForRoomDoesNotWaitForItsReader() throws Exception {
+        var sockets = new SocketSettings(1 << 20, 4 << 10, -1, 50, -1);
+        try (NetworkFixture full = new NetworkFixture(sockets, TestSecurity.plaintext(), true, 2)) {
+            Socket socket = new Socket();
+            socket.setReceiveBufferSize(4 << 10);
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), full.port));
+            WireClient slow = full.add(new WireClient(socket));
+            slow.send(1, Messages.metadataRequest(), Messages.METADATA);
+            NetworkFixture.Call call = full.nextCall();
+            call.promise().complete(PreEncodedMessage.of(response(20), Messages.METADATA));
+            await().until(slow::hasUnread);
+            full.connect().call(1, new ApiVersionsRequestData(), 0);
+
+            full.connect().call(1, new ApiVersionsRequestData(), 0);
+
+            await().until(call.request().client().closed()::isComplete);
+        }
+    }
+
+    @Test
     void anUnreadResponseDoesNotKeepItsRequestOnTheHeap() throws Exception {
         WireClient slow = network.connect();
         slow.send(1, Messages.metadataRequest(), Messages.METADATA);
