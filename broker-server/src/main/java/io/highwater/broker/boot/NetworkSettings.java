@@ -51,14 +51,14 @@ final class NetworkSettings {
                 CostAccount.ofHeap(),
                 CostAccount.ofHeap(),
                 new AnswerTurns(),
-                new ConnectionLimits(limits(config), connectionCapacity(config)),
+                connectionLimits(config),
                 new ClientRates(quotaWindows(config)),
                 metrics.network(),
                 authorizer,
                 Clock.SYSTEM);
     }
 
-    private static int connectionCapacity(BrokerConfig config) {
+    private static ConnectionLimits connectionLimits(BrokerConfig config) {
         int segments = OpenSegmentLimit.of(config);
         if (segments < config.getInt("highwater.log.max.open.segments")) {
             LOG.warn(
@@ -67,8 +67,10 @@ final class NetworkSettings {
         boolean hasTls = config.listeners().stream()
                 .map(ListenerEndpoint::protocol)
                 .anyMatch(protocol -> protocol == SecurityProtocol.SSL || protocol == SecurityProtocol.SASL_SSL);
-        return ConnectionCapacity.of(
-                OpenSegmentLimit.maxFiles(), segments, Runtime.getRuntime().maxMemory(), hasTls);
+        long files = OpenSegmentLimit.maxFiles();
+        int capacity =
+                ConnectionCapacity.of(files, segments, Runtime.getRuntime().maxMemory(), hasTls);
+        return new ConnectionLimits(limits(config), capacity, ConnectionCapacity.maxSockets(files, segments, capacity));
     }
 
     /** Applies changes of the connection limits. After an invalid change, the old limits remain. */

@@ -1,6 +1,5 @@
 package io.highwater.broker.net;
 
-import io.highwater.broker.security.RefusedClientLog;
 import io.netty.channel.Channel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,7 +34,6 @@ final class AcceptQueue {
     private final Map<Executor, Integer> untaken = new HashMap<>();
 
     private final ClientQueues<Accepted> waiting = new ClientQueues<>();
-    private final RefusedClientLog refusals = new RefusedClientLog(Connection.LOG, "refused connection");
     private final String listener;
     private final NetworkContext network;
     private final ScheduledExecutorService acceptor;
@@ -59,7 +57,6 @@ final class AcceptQueue {
             return;
         }
         waiting.add(remote.getAddress(), new Accepted(channel, remote.getAddress()));
-        network.connections().beginsToWait();
         advance();
     }
 
@@ -68,8 +65,9 @@ final class AcceptQueue {
         tryRun(acceptor, () -> {
             Accepted next;
             while ((next = waiting.poll()) != null) {
-                close(next);
+                next.channel.unsafe().closeForcibly();
             }
+            network.connections().setWaiting(this, 0);
         });
     }
 
@@ -78,8 +76,11 @@ final class AcceptQueue {
         while (handedOver.size() < MAX_HANDED_OVER && (next = waiting.poll()) != null) {
             handOver(next.channel);
         }
-        while (waiting.size() > MIN_WAITING && network.connections().areTooManyWaiting()) {
+        ConnectionLimits limits = network.connections();
+        limits.setWaiting(this, waiting.size());
+        while (waiting.size() > MIN_WAITING && limits.areTooManyWaiting(waiting.size())) {
             refuse(waiting.removeFromLongest());
+            limits.setWaiting(this, waiting.size());
         }
         if (waiting.size() > 0 && !isCheckScheduled) {
             isCheckScheduled = true;
@@ -88,7 +89,6 @@ final class AcceptQueue {
     }
 
     private void handOver(Channel channel) {
-        network.connections().endsWaiting();
         register.accept(channel);
         // The loop runs this after it has set up the connection.
         if (channel.isOpen() && tryRun(channel.eventLoop(), () -> tryRun(acceptor, () -> onTaken(channel)))) {
@@ -113,16 +113,13 @@ final class AcceptQueue {
     }
 
     private void refuse(Accepted accepted) {
-        refusals.add(
-                accepted.address,
-                "from " + accepted.address.getHostAddress() + " on " + listener,
-                "connections arrive faster than the event loops take them, and this address has most of those that wait");
+        network.connections()
+                .refusals()
+                .add(
+                        accepted.address,
+                        "from " + accepted.address.getHostAddress() + " on " + listener,
+                        "connections arrive faster than the event loops take them, and this address has most of those that wait");
         network.metrics().refused();
-        close(accepted);
-    }
-
-    private void close(Accepted accepted) {
-        network.connections().endsWaiting();
         accepted.channel.unsafe().closeForcibly();
     }
 

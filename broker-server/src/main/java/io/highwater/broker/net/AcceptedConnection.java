@@ -10,16 +10,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A connection that was accepted. It is not read before the {@link ConnectionQueue} admits it, and closed if its
  * address has too many. Fields belong to its event loop.
  */
 final class AcceptedConnection implements ConnectionQueue.QueuedConnection {
-    private static final Logger LOG = LoggerFactory.getLogger(AcceptedConnection.class);
-
     private final Channel channel;
     private final InetSocketAddress remote;
     private final String listener;
@@ -94,7 +90,7 @@ final class AcceptedConnection implements ConnectionQueue.QueuedConnection {
         ConnectionLimits.Origin origin = network.connections().origin(address, listener);
         String refusal = network.connections().opened(origin);
         if (refusal != null) {
-            LOG.warn("refused connection {} on {}: {}", this, listener, refusal);
+            network.connections().refusals().add(address, this + " on " + listener, refusal);
             network.metrics().refused();
             ChannelFuture unused = channel.close();
             return;

@@ -24,6 +24,9 @@ public final class ConnectionCapacity {
 
     private static final int MIN_CONNECTIONS = 32;
 
+    /** So many sockets can wait for an event loop when all connections are open. They need files, but little heap. */
+    private static final int WAITING_SOCKETS = 2_000;
+
     /** This part is closed at once, because choosing looks at all. */
     private static final int CLOSED_PART = 100;
 
@@ -40,10 +43,19 @@ public final class ConnectionCapacity {
 
     /** The max number of connections. */
     public static int of(long maxFiles, int maxOpenSegments, long heapBytes, boolean hasTls) {
-        long files = maxFiles - maxOpenSegments - Math.max(MIN_OTHER_FILES, maxFiles / OTHER_FILES_PART);
+        long files = files(maxFiles, maxOpenSegments);
         return (int) Math.max(
                 MIN_CONNECTIONS,
                 Math.min(files, heapBytes / (hasTls ? HEAP_BYTES_WITH_TLS : HEAP_BYTES_PER_CONNECTION)));
+    }
+
+    /** The max number of connections together with the sockets in the {@link AcceptQueue}s. */
+    public static int maxSockets(long maxFiles, int maxOpenSegments, int capacity) {
+        return (int) Math.max(capacity, Math.min(files(maxFiles, maxOpenSegments), (long) capacity + WAITING_SOCKETS));
+    }
+
+    private static long files(long maxFiles, int maxOpenSegments) {
+        return maxFiles - maxOpenSegments - Math.max(MIN_OTHER_FILES, maxFiles / OTHER_FILES_PART);
     }
 
     /** Those that have been idle longest: of a source that leaks, or else of all. */

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Limits the number and the rate of connections, and keeps enough file descriptors for the logs. Shared by all
@@ -22,9 +22,12 @@ public final class ConnectionLimits {
     private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Map<Origin, Integer> openByOrigin = new ConcurrentHashMap<>();
-    private final AtomicInteger waitingForLoop = new AtomicInteger();
+    private final Map<AcceptQueue, Integer> waitingForLoop = new ConcurrentHashMap<>();
+    private final int maxSockets;
     private final int capacity;
     private final RefusedClientLog evictions = new RefusedClientLog(Connection.LOG, "closed connection");
+    private final RefusedClientLog refusals =
+            new RefusedClientLog(LoggerFactory.getLogger(AcceptedConnection.class), "refused connection");
     private final ConnectionQueue queue;
     private final AddressRates addressRates = new AddressRates();
     private volatile Limits limits;
@@ -91,8 +94,13 @@ public final class ConnectionLimits {
         }
     }
 
-    /** Starts with these limits, and the node's {@link ConnectionCapacity}. */
-    public ConnectionLimits(Limits limits, int capacity) {
+    /**
+     * Starts with these limits, and the node's {@link ConnectionCapacity}.
+     *
+     * @param maxSockets the open connections together with those that wait for an event loop
+     */
+    public ConnectionLimits(Limits limits, int capacity, int maxSockets) {
+        this.maxSockets = maxSockets;
         this.capacity = capacity;
         this.queue = new ConnectionQueue(limits, Clock.SYSTEM);
         this.limits = limits;
@@ -115,18 +123,20 @@ public final class ConnectionLimits {
         return addressRates;
     }
 
-    /** A socket joins an {@link AcceptQueue}, until {@link #endsWaiting}. */
-    void beginsToWait() {
-        waitingForLoop.incrementAndGet();
+    /** So many sockets of a listener wait for an event loop now. */
+    void setWaiting(AcceptQueue listener, int sockets) {
+        waitingForLoop.compute(listener, (same, before) -> sockets == 0 ? null : sockets);
     }
 
-    /** Whether the node has no room for all sockets that wait for an event loop. */
-    boolean areTooManyWaiting() {
-        return waitingForLoop.get() > capacity - open();
-    }
-
-    void endsWaiting() {
-        waitingForLoop.decrementAndGet();
+    /** Whether the node has no room for all sockets that wait, and no listener has more of them than so many. */
+    boolean areTooManyWaiting(int ofListener) {
+        int all = 0;
+        int most = 0;
+        for (int sockets : waitingForLoop.values()) {
+            all += sockets;
+            most = Math.max(most, sockets);
+        }
+        return all > maxSockets - open() && ofListener >= most;
     }
 
     /** What a connection counts for. */
@@ -169,6 +179,11 @@ public final class ConnectionLimits {
     /** Logs connections that are closed for others. */
     RefusedClientLog evictions() {
         return evictions;
+    }
+
+    /** Logs new connections that are closed at once. */
+    RefusedClientLog refusals() {
+        return refusals;
     }
 
     /** A connection has closed. */

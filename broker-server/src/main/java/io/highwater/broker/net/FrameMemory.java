@@ -72,17 +72,19 @@ final class FrameMemory {
         int wantedBytes = wantedBytes(frameBytes, arrivedBytes);
         int newBytes = wantedBytes - receivingBytes;
         long held = heldBytes.get();
-        Use use = isReplication(frameBytes, apiKey) ? Use.REPLICATION : MemoryBudget.use(held + newBytes);
+        boolean isReplication = isReplication(frameBytes, apiKey);
+        Use use = isReplication ? Use.REPLICATION : MemoryBudget.use(held + newBytes);
+        Use whole = isReplication ? Use.REPLICATION : MemoryBudget.use(held - receivingBytes + frameBytes);
         if (newBytes > aheadBytes) {
             if (budget.isExempt(this)) {
                 // Others wait for this one, among them maybe the one that may exceed its client's budget.
                 own.reserve(newBytes - aheadBytes);
-            } else if (!reserveOrWait(own, use, held + aheadBytes, newBytes - aheadBytes)) {
+            } else if (!reserveOrWait(own, use, whole, held + aheadBytes, newBytes - aheadBytes)) {
                 return FrameGate.NOT_NOW;
             }
         }
         aheadBytes = Math.max(aheadBytes, newBytes);
-        if (!reserveOrWait(budget, use, held, newBytes)) {
+        if (!reserveOrWait(budget, use, whole, held, newBytes)) {
             return FrameGate.NOT_NOW;
         }
         aheadBytes -= newBytes;
@@ -109,14 +111,18 @@ final class FrameMemory {
         return waiting && own.hasTooManyWaiting();
     }
 
-    private boolean reserveOrWait(MemoryBudget in, Use use, long held, int sizeBytes) {
-        if (in.tryReserve(this, owner, use, held, sizeBytes)) {
+    /**
+     * A frame exceeds a limit only with the use that it has when it is {@code whole}. Otherwise it would keep the exemption for
+     * its client's smaller requests while it waits for the next step.
+     */
+    private boolean reserveOrWait(MemoryBudget in, Use use, Use whole, long held, int sizeBytes) {
+        if (in.reserveIfRoom(use, held, sizeBytes) || in.tryReserve(this, owner, whole, held, sizeBytes)) {
             return true;
         }
         metrics.throttledByMemory();
         // Set before the call, because the budget may call back at once.
         waiting = true;
-        in.onRoom(this, owner, use, sizeBytes, this::onRoom);
+        in.onRoom(this, owner, whole, sizeBytes, this::onRoom);
         return false;
     }
 

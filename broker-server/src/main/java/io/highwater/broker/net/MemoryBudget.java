@@ -108,7 +108,7 @@ public final class MemoryBudget {
     }
 
     /**
-     * Reserves memory, if there is room.
+     * Reserves memory, if there is room or the connection may exceed the limit.
      *
      * @param connection the connection; compared by identity
      * @param client whom it belongs to
@@ -117,6 +117,11 @@ public final class MemoryBudget {
      *     connection has no memory left
      */
     boolean tryReserve(Object connection, Object client, Use use, long heldBytes, int sizeBytes) {
+        return reserveIfRoom(use, heldBytes, sizeBytes) || exempt(connection, client, share(use), sizeBytes);
+    }
+
+    /** Like {@link #tryReserve}, without an exemption. */
+    boolean reserveIfRoom(Use use, long heldBytes, int sizeBytes) {
         long maxBytes = heldBytes + sizeBytes <= ALWAYS_BYTES ? Long.MAX_VALUE : share(use).maxBytes;
         long used = usedBytes.get();
         while (used + sizeBytes <= maxBytes) {
@@ -125,7 +130,7 @@ public final class MemoryBudget {
             }
             used = usedBytes.get();
         }
-        return exempt(connection, client, share(use), sizeBytes);
+        return false;
     }
 
     private synchronized boolean exempt(Object connection, Object client, Share share, int sizeBytes) {

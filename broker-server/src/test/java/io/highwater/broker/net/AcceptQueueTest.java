@@ -28,6 +28,7 @@ class AcceptQueueTest {
 
     private static final int TOO_MANY = 50;
 
+    private final LogLines log = new LogLines(AcceptedConnection.class.getName());
     private final CompletableFuture<Void> loopsGoOn = new CompletableFuture<>();
     private final List<WireClient> flood = new ArrayList<>();
 
@@ -38,6 +39,7 @@ class AcceptQueueTest {
     void checkThatNothingLeaked() throws IOException {
         loopsGoOn.complete(null);
         network.close();
+        log.close();
         FailTestOnStall.forget();
     }
 
@@ -50,12 +52,32 @@ class AcceptQueueTest {
         flood(FITTING - AcceptQueue.MAX_HANDED_OVER - 1 + TOO_MANY);
 
         assertClosed(flood.subList(AcceptQueue.MAX_HANDED_OVER, AcceptQueue.MAX_HANDED_OVER + TOO_MANY));
-        assertThat(network.log.lines())
+        assertThat(log.lines())
                 .singleElement()
                 .asString()
                 .contains("from 127.0.0.2", "faster than the event loops take them");
         loopsGoOn.complete(null);
         assertServed(bystander);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFloodGivesWayToABurstOnAnotherListener(boolean epoll) throws Exception {
+        start(epoll);
+        Listener other = network.listener(NetworkFixture.SOCKETS, 0);
+        int otherPort = NetworkFixture.wait(other.start());
+        assertServed(network.add(new WireClient(otherPort)));
+        keepBusy(NetworkFixture.LOOPS);
+        flood(FITTING);
+        assertClosed(List.of(flood.get(AcceptQueue.MAX_HANDED_OVER))); // so all are accepted
+        int waiting = AcceptQueue.MIN_WAITING + 10;
+
+        for (int i = 0; i < AcceptQueue.MAX_HANDED_OVER + waiting; i++) {
+            network.add(new WireClient(otherPort));
+        }
+
+        assertClosed(flood.subList(AcceptQueue.MAX_HANDED_OVER, AcceptQueue.MAX_HANDED_OVER + 1 + waiting));
+        assertThat(log.lines()).singleElement().asString().contains("from 127.0.0.2");
     }
 
     @ParameterizedTest
@@ -100,7 +122,8 @@ class AcceptQueueTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void oneStuckLoopDoesNotStopTheOther(boolean epoll) throws Exception {
-        startWithBusyLoops(epoll, 1);
+        start(epoll);
+        keepBusy(1);
         flood(2 * AcceptQueue.MAX_HANDED_OVER + 10);
 
         List<WireClient> oneOnEachLoop = flood.subList(flood.size() - 2, flood.size());
@@ -113,13 +136,17 @@ class AcceptQueueTest {
     }
 
     private void floodBusyLoops(boolean epoll, int connections) throws Exception {
-        startWithBusyLoops(epoll, NetworkFixture.LOOPS);
+        start(epoll);
+        keepBusy(NetworkFixture.LOOPS);
         flood(connections);
     }
 
-    private void startWithBusyLoops(boolean epoll, int loops) throws Exception {
+    private void start(boolean epoll) throws Exception {
         network = new NetworkFixture(NetworkFixture.SOCKETS, TestSecurity.plaintext(), epoll, CAPACITY);
         assertServed(network.connect());
+    }
+
+    private void keepBusy(int loops) {
         CountDownLatch busy = new CountDownLatch(loops);
         Iterator<EventExecutor> all =
                 ((VertxInternal) network.vertx).nettyEventLoopGroup().iterator();

@@ -209,6 +209,8 @@ class ConnectionQueueTest {
         assertThat(ConnectionCapacity.of(Long.MAX_VALUE, 13_106, 32 << 20, false))
                 .isEqualTo(1_024);
         assertThat(ConnectionCapacity.of(256, 85, 1L << 30, false)).isEqualTo(32);
+        assertThat(ConnectionCapacity.maxSockets(20_000, 6_666, 8_192)).isEqualTo(10_192);
+        assertThat(ConnectionCapacity.maxSockets(20_000, 6_666, 11_334)).isEqualTo(11_334);
     }
 
     @Test

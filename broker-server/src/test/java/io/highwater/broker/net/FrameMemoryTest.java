@@ -14,6 +14,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FrameMemoryTest {
@@ -73,6 +74,24 @@ class FrameMemoryTest {
             assertThat(second.take(frameBytes, frameBytes, FrameGate.UNKNOWN)).isEqualTo(frameBytes);
             second.cleanUp();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2000000, 900000", "2000000, 20000", "50000000, 900000", "50000000, 20000"})
+    void aLargeRequestThatWaitsDoesNotStopTheSmallerOnesOfItsClient(int largeBytes, int smallerBytes) {
+        assertThat(connect(GREEDY).take(100 << 20, 30 << 20, FrameGate.UNKNOWN)).isEqualTo(100 << 20);
+        assertThat(upload(connect(OTHER), largeBytes)).isFalse();
+
+        assertThat(upload(connect(OTHER), smallerBytes)).isTrue();
+    }
+
+    /** Fills each piece of memory that it gets. Returns whether the frame is complete. */
+    private static boolean upload(FrameMemory connection, int frameBytes) {
+        int arrivedBytes = 1;
+        while (arrivedBytes != FrameGate.NOT_NOW && arrivedBytes < frameBytes) {
+            arrivedBytes = connection.take(frameBytes, arrivedBytes, FrameGate.UNKNOWN);
+        }
+        return arrivedBytes == frameBytes;
     }
 
     @Test

@@ -166,6 +166,7 @@ class ListenerTest {
         second.call(1, new ApiVersionsRequestData(), 0);
 
         assertThat(network.connect().isClosedByServer()).isTrue();
+        assertThat(network.connect().isClosedByServer()).isTrue();
 
         assertThat(log.lines()).singleElement().asString().contains("max.connections.per.ip=2", "127.0.0.1");
         first.call(2, new ApiVersionsRequestData(), 0);

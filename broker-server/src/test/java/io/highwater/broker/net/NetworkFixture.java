@@ -107,7 +107,7 @@ final class NetworkFixture implements AutoCloseable {
     }
 
     NetworkFixture(SocketSettings sockets, TestSecurity security, boolean prefersEpoll, int capacity) {
-        connections = new ConnectionLimits(ConnectionLimits.Limits.none(), capacity);
+        connections = new ConnectionLimits(ConnectionLimits.Limits.none(), capacity, capacity);
         vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(LOOPS).setPreferNativeTransport(prefersEpoll));
         this.security = security;
         BufferLeaks.track();
