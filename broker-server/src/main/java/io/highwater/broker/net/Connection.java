@@ -470,10 +470,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /**
      * Whether {@code connections.max.idle.ms} applies: if the client waits for nothing, or if a request waits behind
-     * another one. Then the socket is not read, so nothing else would notice that the client is gone.
+     * another one or for its quota. Then the socket is not read, so nothing else would notice that the client is gone.
      */
     boolean mayBeIdle() {
-        return responses.size() == 0 ? !decoder.isWaiting() && !isDecoding() : decoder.isWaiting();
+        return quota.isPaused()
+                || (responses.size() == 0 ? !decoder.isWaiting() && !isDecoding() : decoder.isWaiting());
     }
 
     void closeIdle(ChannelHandlerContext ctx) {

@@ -111,6 +111,11 @@ public final class ConnectionQuota {
         return false;
     }
 
+    /** Whether a request waits because of the quota. */
+    public boolean isPaused() {
+        return resumeScheduled;
+    }
+
     /** How long the next request is not read. If the quota has changed, the wait for the old one ends. */
     private long leftNanos(long nowNanos) {
         long leftNanos = held ? Math.max(0, heldUntilNanos - nowNanos) : 0;

@@ -51,6 +51,20 @@ class QuotaTest {
         client.receive(2, ApiKeys.METADATA, Messages.METADATA);
     }
 
+    /** It is held for four days, and the fixture's idle time is one. */
+    @Test
+    void aHeldConnectionCanBeIdle() throws Exception {
+        WireClient client = network.connect();
+        client.send(1, Messages.produce(new byte[4 * 24 * AN_HOUR_ABOVE]), Messages.PRODUCE);
+        client.send(2, Messages.metadataRequest(), Messages.METADATA);
+        network.nextCall().promise().complete(new ProduceResponseData());
+        client.receive(1, ApiKeys.PRODUCE, Messages.PRODUCE);
+
+        network.clock.skipUntil(6 * HOUR_MS, () -> network.connections.open() == 0);
+
+        assertThat(network.calls).isEmpty();
+    }
+
     @Test
     void aConnectionThatEndsWhileItIsHeldLeavesNothing() throws Exception {
         WireClient client = network.connect();
