@@ -41,7 +41,11 @@ class ReplicationTest {
     @Test
     @HighwaterCluster(
             brokers = 3,
-            config = {"replica.lag.time.max.ms=120000", "broker.session.timeout.ms=120000"})
+            config = {
+                "replica.lag.time.max.ms=120000",
+                "broker.session.timeout.ms=120000",
+                "highwater.controller.disconnect.grace.ms=-1"
+            })
     void aBatchIsCommittedStepByStep(HighwaterTestCluster cluster) throws Exception {
         cluster.createTopic(topic, List.of(List.of(1, 2, 3)), Map.of("min.insync.replicas", "2"));
         TestClients.write(cluster, topic, tenValues());

@@ -57,6 +57,16 @@ class LiveViewIT {
     }
 
     @Test
+    @HighwaterCluster(
+            brokers = 3,
+            config = {
+                "highwater.http.port=0",
+                "min.insync.replicas=2",
+                // The paused follower stays in sync however long the browser takes.
+                "replica.lag.time.max.ms=3600000",
+                "broker.session.timeout.ms=3600000",
+                "highwater.controller.disconnect.grace.ms=-1"
+            })
     void aPausedFollowerStopsTheHighWatermarkUntilItResumes() {
         try (LiveViewPage live = LiveViewPage.open(browser, cluster.broker(1));
                 Writer writer = new Writer(cluster)) {
