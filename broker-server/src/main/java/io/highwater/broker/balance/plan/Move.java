@@ -1,0 +1,54 @@
+package io.highwater.broker.balance.plan;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * New replicas for one partition, or a new order of its replicas.
+ *
+ * @param to as many as it has now, the preferred leader first
+ */
+public record Move(PartitionFacts partition, List<Integer> to) {
+    /** The brokers that get a copy. */
+    public List<Integer> adding() {
+        return without(to, partition.replicas());
+    }
+
+    /** The brokers that delete theirs. */
+    public List<Integer> removing() {
+        return without(partition.replicas(), to);
+    }
+
+    /** What it copies. */
+    public long bytes() {
+        return adding().size() * partition.bytes();
+    }
+
+    /** Why it cannot start now, as a clause; null if it can. */
+    @Nullable
+    String whyNotNow(Set<Integer> leaving) {
+        if (!partition.hasLeader()) {
+            return "no replica can lead, so there is nothing to copy from";
+        }
+        List<Integer> behind = without(without(partition.replicas(), partition.inSync()), leaving);
+        boolean empties = !Collections.disjoint(removing(), leaving);
+        if (!empties && !behind.isEmpty()) {
+            return "the replica on broker " + behind.get(0) + " is out of sync";
+        }
+        List<Integer> stayingBehind = without(without(to, adding()), partition.inSync());
+        return to.size() - stayingBehind.size() < partition.minInSync()
+                ? "the move would end below min.insync.replicas, because the replica on broker " + stayingBehind.get(0)
+                        + " is out of sync"
+                : null;
+    }
+
+    static List<Integer> without(List<Integer> ids, Collection<Integer> removed) {
+        List<Integer> rest = new ArrayList<>(ids);
+        rest.removeAll(removed);
+        return rest;
+    }
+}
