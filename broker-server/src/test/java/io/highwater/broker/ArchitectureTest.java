@@ -35,6 +35,8 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which package may use which. Runs here because this module sees all others except the console. */
 class ArchitectureTest {
@@ -89,15 +91,16 @@ class ArchitectureTest {
                 .callMethod(System.class, "nanoTime"));
     }
 
-    @Test
-    void deliveryKnowsOnlyTheJdkAndNoClock() {
+    @ParameterizedTest
+    @ValueSource(strings = {"coordination.delivery", "broker.balance.plan"})
+    void decisionsKnowOnlyTheJdkAndNoClock(String name) {
         check(noClasses()
                 .that()
-                .resideInAPackage(ROOT + "coordination.delivery")
+                .resideInAPackage(ROOT + name)
                 .should()
                 .dependOnClassesThat()
                 .resideOutsideOfPackages(
-                        ROOT + "coordination.delivery",
+                        ROOT + name,
                         "java.lang..",
                         "java.util",
                         "java.util.function",

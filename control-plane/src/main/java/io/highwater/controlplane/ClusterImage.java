@@ -39,6 +39,11 @@ public interface ClusterImage {
     /** All registered brokers, fenced ones too. */
     Collection<BrokerView> brokers();
 
+    /** Whether all log directories of the broker are cordoned, so that the controller gives it no new replicas. */
+    default boolean isCordoned(int brokerId) {
+        return false;
+    }
+
     /** Brokers that are not fenced, as clients of {@code listenerName} should see them. */
     Collection<Node> aliveNodes(String listenerName);
 

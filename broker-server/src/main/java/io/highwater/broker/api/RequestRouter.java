@@ -10,9 +10,11 @@ import io.vertx.core.Promise;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -130,7 +132,16 @@ public final class RequestRouter {
     }
 
     /** One handler, with the type of its requests, and what a client must be allowed to do. */
-    private record Route<Q extends ApiMessage>(Class<Q> bodyType, AccessRule<Q> rule, ApiHandler<Q> handler) {
+    private record Route<Q extends ApiMessage>(
+            Class<Q> bodyType,
+            AccessRule<Q> rule,
+            ApiHandler<Q> handler,
+            Predicate<Q> isDiverted,
+            @Nullable Route<Q> diversion) {
+        Route(Class<Q> bodyType, AccessRule<Q> rule, ApiHandler<Q> handler) {
+            this(bodyType, rule, handler, body -> false, null);
+        }
+
         boolean accepts(ApiRequest request, ApiSupport support) {
             // The handler of ApiVersions answers unknown versions in a version that all clients can read.
             return support.supports(request.api(), request.version()) || request.api() == ApiKeys.API_VERSIONS;
@@ -138,6 +149,9 @@ public final class RequestRouter {
 
         Future<@Nullable ApiMessage> handle(ApiRequest request) {
             Q body = bodyType.cast(request.body());
+            if (diversion != null && isDiverted.test(body)) {
+                return diversion.handle(request);
+            }
             Rejection rejection = rule.check(request, body);
             return rejection == null ? handleAllowed(request, body) : reject(rejection, request, body);
         }
@@ -186,6 +200,16 @@ public final class RequestRouter {
             if (routes.put(api, new Route<>(bodyType, rule, handler)) != null) {
                 throw new IllegalStateException(api + " has two handlers");
             }
+            return this;
+        }
+
+        /** Gives some requests of an API that has a handler to another one, with another rule. */
+        public <Q extends ApiMessage> Builder divert(
+                ApiKeys api, Class<Q> bodyType, Predicate<Q> which, AccessRule<Q> rule, ApiHandler<Q> handler) {
+            @SuppressWarnings("unchecked") // an API's requests have one type
+            Route<Q> usual = (Route<Q>) Objects.requireNonNull(routes.get(api), api + " has no handler");
+            routes.put(
+                    api, new Route<>(bodyType, usual.rule, usual.handler, which, new Route<>(bodyType, rule, handler)));
             return this;
         }
 

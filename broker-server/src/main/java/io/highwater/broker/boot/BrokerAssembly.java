@@ -26,6 +26,9 @@ import io.highwater.broker.api.records.ProducerIds;
 import io.highwater.broker.api.records.RecordsApis;
 import io.highwater.broker.api.telemetry.TelemetryApis;
 import io.highwater.broker.api.txn.TransactionApis;
+import io.highwater.broker.balance.BalanceApi;
+import io.highwater.broker.balance.Balancer;
+import io.highwater.broker.balance.state.CurrentMoves;
 import io.highwater.broker.cleaner.LogCleaner;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
@@ -118,6 +121,9 @@ final class BrokerAssembly {
     private final LimitAssembly limits;
     private final TelemetryService telemetry;
     private final StateTopics stateTopics;
+    private final CurrentMoves moves = new CurrentMoves();
+    private final Balancer balancer;
+    private final BalanceApi balanceApi;
     private final RequestRouter router;
 
     /** Creates all parts, and adds to {@code steps} how to stop each of them. */
@@ -281,6 +287,15 @@ final class BrokerAssembly {
         limits.include(StateKind.TRANSACTIONAL_IDS, List.of(transactions));
         telemetry = TelemetryAssembly.start(node, deadlines, steps);
         stateTopics = stateTopics();
+        PeerRequests sizes = peerRequests("balancer");
+        steps.done("questions about the sizes of logs", sizes::close);
+        PeerRequests pings = peerRequests("can-stop");
+        steps.done("questions whether brokers answer", pings::close);
+        balancer = new Balancer(controlPlane, config, moves, sizes, pings, Clock.SYSTEM);
+        steps.done("the balancer", balancer::close);
+        balanceApi = balancer.api();
+        steps.done("commands for the balancer", balanceApi::close);
+        node.metrics().add(moves);
         router = router(batchWorkers);
         feed = new ImageDispatcher(
                 new DynamicConfigListener(config),
@@ -321,7 +336,9 @@ final class BrokerAssembly {
     long follow(List<LogDirectory> directories) throws IOException {
         long previousEpoch = partitions.use(directories);
         limits.start(partitions.loaded());
-        var unused = node.controlPlane().listen(feed);
+        // A new replica is throttled from its first fetch, so the moves come before the partitions.
+        List.of(moves, balancer, feed).forEach(node.controlPlane()::listen);
+        partitions.loaded().onSuccess(loaded -> balancer.start());
         return previousEpoch;
     }
 
@@ -433,6 +450,7 @@ final class BrokerAssembly {
         TelemetryApis.addTo(routes, telemetry);
         SecurityApi.addTo(routes, controlPlane, longAnswers);
         ConfigsApis.addTo(routes, node.configs(longAnswers, ListenerRole.BROKER));
+        balanceApi.addTo(routes);
         GroupApi.addTo(
                 routes,
                 groups,
@@ -478,6 +496,7 @@ final class BrokerAssembly {
                         .image()
                         .config(new ConfigResource(ConfigResource.Type.TOPIC, topic))
                         .get(list),
+                moves,
                 atStart.getInt("replication.quota.window.num"),
                 TimeUnit.SECONDS.toMillis(atStart.getInt("replication.quota.window.size.seconds")),
                 Clock.SYSTEM);

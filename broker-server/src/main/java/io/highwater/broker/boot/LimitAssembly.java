@@ -1,5 +1,6 @@
 package io.highwater.broker.boot;
 
+import io.highwater.broker.balance.state.StoredMoves;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.limits.HeapWatch;
 import io.highwater.broker.limits.LimitWatch;
@@ -100,14 +101,16 @@ final class LimitAssembly {
 
     /**
      * The controller places no new replicas on a broker whose directories are all cordoned. Other brokers accept
-     * new topics too, so a broker that is far above its limit needs that.
+     * new topics too, so a broker that is far above its limit needs that. So does one that is drained.
      */
     private synchronized void cordon(BrokerConfig now) {
         boolean isFull = limit.isFull(StateKind.PARTITIONS)
                 && !limit.mayExistingGrow()
                 && node.controlPlane().image().brokers().size() > 1;
+        boolean isDrained = StoredMoves.isDrained(node.controlPlane().image(), now.nodeId());
         Set<Uuid> directories = node.identity().directories().stream()
-                .filter(directory -> isFull || now.cordonedLogDirs().contains(directory.path()))
+                .filter(directory ->
+                        isFull || isDrained || now.cordonedLogDirs().contains(directory.path()))
                 .map(LogDirectoryIdentity::id)
                 .collect(Collectors.toSet());
         if (!directories.equals(cordoned)) {

@@ -73,4 +73,9 @@ public final class NodeInspection {
     public List<Executor> eventLoops() {
         return new EventLoops(node.vertx()).all();
     }
+
+    /** The id of its cluster. */
+    public String clusterId() {
+        return node.identity().clusterId();
+    }
 }

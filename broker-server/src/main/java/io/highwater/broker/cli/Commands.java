@@ -23,6 +23,9 @@ public final class Commands {
             "  doctor    check settings, log directories, certificates, logins and plugins of a stopped node",
             "  verify    look for damage in the log directories of a stopped node, or compare running replicas",
             "  why       say what is wrong in the cluster, or with one group or topic: why group NAME, why topic NAME",
+            "  drain     move all replicas off a broker, alive or dead: drain ID",
+            "  balance   even out replicas and leaders over the brokers",
+            "  can-stop  say whether a node can stop without harm to partitions or the quorum: can-stop ID",
             "  rebuild-index  restore __remote_log_metadata from the tiered store",
             "  version   print the versions of Highwater, of Kafka's protocol, and of Java",
             "  apis      print the supported versions of each Kafka API, as Markdown",
@@ -55,6 +58,17 @@ public final class Commands {
             "  -c FILE                      the settings of a broker, which name the store",
             "  --bootstrap-server HOST:PORT the running cluster; takes --command-config FILE",
             "  --execute                    restore; without it, only show what would be restored",
+            "",
+            "with drain, balance and can-stop, which exit with 3 if the work is not done or the node cannot stop:",
+            "  --bootstrap-server HOST:PORT the cluster, 127.0.0.1:9092 by default; takes --command-config FILE",
+            "  --json                       print JSON, one object on each line",
+            "  --dry-run                    drain, balance: print moves, bytes and time, and change nothing",
+            "  --no-wait                    drain, balance: store the request, and return",
+            "  --status                     drain, balance: print the requests, and how far the moves are",
+            "  --cancel                     drain, balance: delete the request, and cancel its moves",
+            "  --unregister                 drain: unregister the broker once it is empty and stopped",
+            "  --allow-fewer-racks          drain: accept that partitions end up in fewer racks",
+            "  --wait SECONDS               can-stop: ask again for so long while the answer is no",
             "",
             "with why, after the name:",
             "  --bootstrap-server HOST:PORT any broker's address for clients, by which its HTTP port is found; or",
@@ -101,6 +115,10 @@ public final class Commands {
                 && List.of("doctor", "why", RebuildIndexCommand.NAME).contains(words[0])) {
             System.getProperties().putIfAbsent("highwater.log.level", "WARN");
         }
+        if (words.length > 0 && BalanceCommands.OPTIONS.containsKey(words[0])) {
+            System.getProperties().putIfAbsent("highwater.log.level", "ERROR");
+            System.getProperties().putIfAbsent("highwater.log.target", "System.err");
+        }
         if (words.length > 0 && words[0].equals("verify")) {
             System.getProperties().putIfAbsent("highwater.log.target", "System.err");
         }
@@ -128,6 +146,9 @@ public final class Commands {
             }
             if (words[0].equals("why")) {
                 return new WhyCommand(out).run(words);
+            }
+            if (BalanceCommands.OPTIONS.containsKey(words[0])) {
+                return new BalanceCommands(out, err).run(words);
             }
             if (words[0].equals(RebuildIndexCommand.NAME)) {
                 return new RebuildIndexCommand(out).run(words);

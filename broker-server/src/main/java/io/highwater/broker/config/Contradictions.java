@@ -235,6 +235,12 @@ final class Contradictions {
                     BrokerConfig.CORDONED_LOG_DIRS,
                     "cordoned.log.dirs has " + directory + ", which is not one of log.dirs: " + config.logDirs());
         }
+        for (String entry : config.getList("highwater.balance.leader.racks")) {
+            require(
+                    entry.matches("[^:]+:.+"),
+                    "highwater.balance.leader.racks",
+                    "highwater.balance.leader.racks takes TOPIC:RACK, not " + entry);
+        }
         Map<String, String> topic = config.topicConfig(Map.of());
         topic.forEach((name, value) -> SettingTable.TOPIC.get(name).parse(value));
         require(

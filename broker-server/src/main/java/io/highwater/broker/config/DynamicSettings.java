@@ -1,8 +1,21 @@
 package io.highwater.broker.config;
 
+import java.util.HashMap;
+import java.util.Map;
+
 /** Knows which settings of a broker can change while it runs. */
 public final class DynamicSettings {
+    /** The start of the names under which the balancer stores its requests and status. They are no settings. */
+    public static final String OF_BALANCER = "highwater.moves.";
+
     private DynamicSettings() {}
+
+    /** The entries that are not {@link #OF_BALANCER}. */
+    public static Map<String, String> withoutBalancer(Map<String, String> entries) {
+        Map<String, String> settings = new HashMap<>(entries);
+        settings.keySet().removeIf(name -> name.startsWith(OF_BALANCER));
+        return settings;
+    }
 
     /** Whether the setting exists, but can only be changed with a restart. */
     public static boolean isFixed(String name) {

@@ -74,8 +74,8 @@ final class FetchResults {
         Errors error = Errors.forCode(data.errorCode());
         int sizeBytes = LeaderAnswers.records(data).sizeInBytes();
         bytes.add(sizeBytes);
-        if (sizeBytes > 0 && throttle.appliesTo(followed.partition().topicPartition())) {
-            throttle.record(sizeBytes);
+        if (sizeBytes > 0) {
+            throttle.record(followed.partition().topicPartition(), sizeBytes);
         }
         Future<FetcherAction> outcome = followed.partition()
                 .followerSide()

@@ -121,8 +121,6 @@ final class FetcherPartitions {
     }
 
     private boolean isThrottled(FollowedPartition followed) {
-        return followed.isLagging()
-                && throttle.appliesTo(followed.partition().topicPartition())
-                && throttle.isExceeded();
+        return followed.isLagging() && throttle.holdsBack(followed.partition().topicPartition());
     }
 }

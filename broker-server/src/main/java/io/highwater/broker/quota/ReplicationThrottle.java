@@ -27,6 +27,8 @@ public final class ReplicationThrottle {
     private final LongSupplier bytesPerSecond;
     private final Function<String, @Nullable String> listed;
     private final WindowedRate rate;
+    private final ThrottledCopies copies;
+    private final WindowedRate copyRate;
 
     /** The parsed lists by their text. An entry goes when the metadata no longer hold that text. */
     private final Map<String, Set<Integer>> parsed = Collections.synchronizedMap(new WeakHashMap<>());
@@ -36,6 +38,7 @@ public final class ReplicationThrottle {
      *
      * @param bytesPerSecond the current limit, or {@link #UNLIMITED}
      * @param listed returns the current list of {@code partition:broker} of a topic, or null
+     * @param copies those of the balancer, which have a limit of their own
      * @param windows how many windows a rate is measured over
      * @param windowMs how long each is
      */
@@ -43,6 +46,7 @@ public final class ReplicationThrottle {
             int nodeId,
             LongSupplier bytesPerSecond,
             Function<String, @Nullable String> listed,
+            ThrottledCopies copies,
             int windows,
             long windowMs,
             Clock clock) {
@@ -50,15 +54,43 @@ public final class ReplicationThrottle {
         this.bytesPerSecond = bytesPerSecond;
         this.listed = listed;
         this.rate = new WindowedRate(windows, windowMs, clock);
+        this.copies = copies;
+        this.copyRate = new WindowedRate(windows, windowMs, clock);
     }
 
     /** A throttle without a limit. */
     public static ReplicationThrottle none(Clock clock) {
-        return new ReplicationThrottle(-1, () -> UNLIMITED, topic -> null, 1, 1_000, clock);
+        return new ReplicationThrottle(-1, () -> UNLIMITED, topic -> null, ThrottledCopies.NONE, 1, 1_000, clock);
+    }
+
+    /** Whether a follower that is behind gets no records of the partition for now. */
+    public boolean holdsBack(TopicPartition partition, int follower) {
+        return (appliesTo(partition) && isExceeded())
+                || (copies.includes(partition, follower) && copyRate.bytesPerSecond() > copies.bytesPerSecond());
+    }
+
+    /** The same for the follower on this broker. */
+    public boolean holdsBack(TopicPartition partition) {
+        return holdsBack(partition, nodeId);
+    }
+
+    /** Counts what a follower has got, towards the limits that apply to it. */
+    public void record(TopicPartition partition, int follower, long bytes) {
+        if (appliesTo(partition)) {
+            record(bytes);
+        }
+        if (copies.includes(partition, follower)) {
+            copyRate.record(bytes);
+        }
+    }
+
+    /** The same for the follower on this broker. */
+    public void record(TopicPartition partition, long bytes) {
+        record(partition, nodeId, bytes);
     }
 
     /** Whether the limit applies to this broker's replica of the partition. */
-    public boolean appliesTo(TopicPartition partition) {
+    boolean appliesTo(TopicPartition partition) {
         if (bytesPerSecond.getAsLong() == UNLIMITED) {
             return false;
         }
@@ -73,12 +105,12 @@ public final class ReplicationThrottle {
     }
 
     /** Whether the limit is exceeded. */
-    public boolean isExceeded() {
+    boolean isExceeded() {
         return rate.bytesPerSecond() > bytesPerSecond.getAsLong();
     }
 
     /** Counts bytes of replicas that the limit applies to. */
-    public void record(long bytes) {
+    void record(long bytes) {
         rate.record(bytes);
     }
 

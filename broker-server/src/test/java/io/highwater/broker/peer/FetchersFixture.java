@@ -6,6 +6,7 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.quota.ReplicationThrottle;
+import io.highwater.broker.quota.ThrottledCopies;
 import io.highwater.broker.replicas.TestNode;
 import io.highwater.broker.time.ManualClock;
 import io.highwater.broker.time.SkippingClock;
@@ -93,7 +94,13 @@ abstract class FetchersFixture {
                 this::cluster,
                 () -> checksBeforeRegistration.getAndDecrement() > 0 ? -1 : BROKER_EPOCH,
                 new ReplicationThrottle(
-                        TestNode.ID, this::bytesPerSecond, throttledReplicas::get, 11, 1_000, rateClock),
+                        TestNode.ID,
+                        this::bytesPerSecond,
+                        throttledReplicas::get,
+                        ThrottledCopies.NONE,
+                        11,
+                        1_000,
+                        rateClock),
                 new PeerConnector(vertx, config, this::cluster, PeerAddresses.NONE),
                 clock);
         node.listener = fetchers;

@@ -17,7 +17,36 @@ class ReplicationThrottleTest {
             Map.of("all", "*", "some", "0:1, 1:2,2:1", "none", "", "huge", "99999999999:1,3:1");
     private long rate = 1_000;
     private final ReplicationThrottle throttle =
-            new ReplicationThrottle(NODE, () -> rate, lists::get, 11, 1_000, clock);
+            new ReplicationThrottle(NODE, () -> rate, lists::get, ThrottledCopies.NONE, 11, 1_000, clock);
+
+    @Test
+    void theBalancersLimitHoldsBackOnlyItsNewReplica() {
+        TopicPartition moved = new TopicPartition("none", 0);
+        ThrottledCopies toBroker9 = new ThrottledCopies() {
+            @Override
+            public boolean includes(TopicPartition partition, int follower) {
+                return partition.equals(moved) && follower == 9;
+            }
+
+            @Override
+            public long bytesPerSecond() {
+                return 1_000;
+            }
+        };
+        ReplicationThrottle both = new ReplicationThrottle(NODE, () -> rate, lists::get, toBroker9, 11, 1_000, clock);
+
+        both.record(moved, 8, 1_000_000);
+        assertThat(both.holdsBack(moved, 9)).isFalse();
+        both.record(moved, 9, 1_000_000);
+
+        assertThat(both.holdsBack(moved, 9)).isTrue();
+        assertThat(both.holdsBack(moved, 8))
+                .as("a replica that fell out of sync")
+                .isFalse();
+        assertThat(both.holdsBack(new TopicPartition("all", 0), 9))
+                .as("under the operator's throttle")
+                .isFalse();
+    }
 
     @Test
     void appliesToListedReplicasOfThisBroker() {
@@ -56,7 +85,8 @@ class ReplicationThrottleTest {
     @Test
     void theTimeBeforeTheFirstBytesIsNoCredit() {
         for (int idleMs = 0; idleMs <= 12_000; idleMs += 500) {
-            ReplicationThrottle started = new ReplicationThrottle(NODE, () -> rate, lists::get, 11, 1_000, clock);
+            ReplicationThrottle started =
+                    new ReplicationThrottle(NODE, () -> rate, lists::get, ThrottledCopies.NONE, 11, 1_000, clock);
             clock.advance(idleMs);
 
             started.record(3_000);
@@ -69,7 +99,8 @@ class ReplicationThrottleTest {
     @Test
     void theListOfADeletedTopicIsNotKept() {
         Map<String, String> topics = new HashMap<>(Map.of("orders", String.join(",", "0:1", "1:1")));
-        ReplicationThrottle ofTopics = new ReplicationThrottle(NODE, () -> rate, topics::get, 11, 1_000, clock);
+        ReplicationThrottle ofTopics =
+                new ReplicationThrottle(NODE, () -> rate, topics::get, ThrottledCopies.NONE, 11, 1_000, clock);
         assertThat(ofTopics.appliesTo(new TopicPartition("orders", 0))).isTrue();
 
         WeakReference<String> list = new WeakReference<>(topics.remove("orders"));

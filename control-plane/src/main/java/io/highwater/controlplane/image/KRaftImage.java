@@ -86,6 +86,12 @@ final class KRaftImage implements ClusterImage {
     }
 
     @Override
+    public boolean isCordoned(int brokerId) {
+        BrokerRegistration broker = image.cluster().broker(brokerId);
+        return broker != null && !broker.hasUncordonedDirs();
+    }
+
+    @Override
     public Collection<Node> aliveNodes(String listenerName) {
         List<Node> nodes = new ArrayList<>(brokers.size());
         for (BrokerView broker : brokers.values()) {

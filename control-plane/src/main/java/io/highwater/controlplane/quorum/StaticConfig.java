@@ -97,7 +97,7 @@ public final class StaticConfig {
         DelegationTokenManagerConfigs.CONFIG_DEF.configKeys().values().forEach(all::define);
         positive(all, NUM_PARTITIONS, 1);
         positive(all, DEFAULT_REPLICATION_FACTOR, 1);
-        positive(all, IMBALANCE_CHECK_SECONDS, 300);
+        positive(all, IMBALANCE_CHECK_SECONDS, 5); // Kafka: 300. A restarted broker leads again soon
         positive(all, UNCLEAN_ELECTION_INTERVAL_MS, 300_000);
         positive(all, REQUEST_TIMEOUT_MS, 30_000);
         positive(all, CONNECTION_SETUP_TIMEOUT_MS, 10_000);

@@ -1,11 +1,13 @@
 package io.highwater.broker.api.configs;
 
+import io.highwater.broker.config.DynamicSettings;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.config.SettingTable;
 import io.highwater.controlplane.ImageChange;
 import io.highwater.controlplane.ImageListener;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.config.ConfigResource;
 import org.slf4j.Logger;
@@ -35,8 +37,10 @@ public final class DynamicConfigListener implements ImageListener {
 
     @Override
     public void onChange(ImageChange change) {
-        if (change.changedConfigs().contains(ofAll) || change.changedConfigs().contains(own)) {
-            config.applyDynamic(change.after().config(ofAll), change.after().config(own))
+        if (changesDefaults(change) || change.changedConfigs().contains(own)) {
+            config.applyDynamic(
+                            DynamicSettings.withoutBalancer(change.after().config(ofAll)),
+                            change.after().config(own))
                     .forEach(left -> LOG.warn("a dynamic setting has no effect: {}", left));
             reportOverridden();
         }
@@ -50,6 +54,17 @@ public final class DynamicConfigListener implements ImageListener {
                         .forEach(warning -> LOG.warn("{} {}: {}", resource.type(), resource.name(), warning));
             }
         }
+    }
+
+    /** A setting that is stored again with the same value counts, because its config provider may have a new one. */
+    private boolean changesDefaults(ImageChange change) {
+        if (!change.changedConfigs().contains(ofAll)) {
+            return false;
+        }
+        Map<String, String> before = change.before().config(ofAll);
+        Map<String, String> after = change.after().config(ofAll);
+        return before.equals(after)
+                || !DynamicSettings.withoutBalancer(before).equals(DynamicSettings.withoutBalancer(after));
     }
 
     /** With the feature eligible.leader.replicas.version, the cluster always has its own min.insync.replicas. */

@@ -2,6 +2,7 @@ package io.highwater.broker.api.configs;
 
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.config.DynamicSettings;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.config.SettingTable;
 import io.highwater.controlplane.access.Access;
@@ -73,7 +74,20 @@ final class ResourceChecks {
         }
     }
 
-    private void checkBroker(String id, Map<String, String> entries, Set<String> named) throws RefusedException {
+    private void checkBroker(String id, Map<String, String> all, Set<String> named) throws RefusedException {
+        List<String> ofBalancer = named.stream()
+                .filter(name -> name.startsWith(DynamicSettings.OF_BALANCER))
+                .toList();
+        if (!ofBalancer.isEmpty()) {
+            // The balancer writes to the controller directly.
+            if (role == ListenerRole.CONTROLLER && ofBalancer.size() == named.size()) {
+                return;
+            }
+            throw new RefusedException(
+                    Errors.INVALID_REQUEST,
+                    "Only highwater drain and highwater balance can change " + ofBalancer.get(0));
+        }
+        Map<String, String> entries = DynamicSettings.withoutBalancer(all);
         boolean isOwn = role == ListenerRole.BROKER
                 || (id.isEmpty() ? broker.isBroker() : id.equals(String.valueOf(broker.nodeId())));
         if (isOwn) {

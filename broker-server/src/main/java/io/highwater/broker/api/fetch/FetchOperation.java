@@ -10,7 +10,6 @@ import io.highwater.broker.partition.FetchOutcome;
 import io.highwater.broker.partition.FetchSpec;
 import io.highwater.broker.partition.Isolation;
 import io.highwater.broker.partition.Partition;
-import io.highwater.broker.quota.ReplicationThrottle;
 import io.highwater.broker.replicas.MovePauses;
 import io.highwater.broker.replicas.PartitionLookup;
 import io.vertx.core.Future;
@@ -319,9 +318,7 @@ final class FetchOperation {
     }
 
     private boolean isHeldBack(Partition partition) {
-        ReplicationThrottle throttle = services.throttle();
-        return throttle.appliesTo(partition.topicPartition())
-                && throttle.isExceeded()
+        return services.throttle().holdsBack(partition.topicPartition(), replicaId)
                 && !partition.leaderSide().inSyncReplicas().contains(replicaId);
     }
 
@@ -434,9 +431,7 @@ final class FetchOperation {
             if (!consumer && sizeBytes > 0) {
                 services.traffic()
                         .replicatedOut(sizeBytes, partition.assignment().isAdding(replicaId));
-                if (services.throttle().appliesTo(partition.topicPartition())) {
-                    services.throttle().record(sizeBytes);
-                }
+                services.throttle().record(partition.topicPartition(), replicaId, sizeBytes);
             }
         }
     }

@@ -25,8 +25,7 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.LogContext;
 
 /** Sends requests to chosen brokers, which a consumer cannot do, and waits for each response. */
-final class BrokerConnections implements AutoCloseable {
-    private static final String CLIENT_ID = "highwater-verify";
+public final class BrokerConnections implements AutoCloseable {
     private static final int ATTEMPTS = 3;
 
     private final Metrics metrics = new Metrics();
@@ -36,20 +35,21 @@ final class BrokerConnections implements AutoCloseable {
     /** These are not asked again, because each partition would wait for the timeout. */
     private final Map<Node, IOException> silent = new HashMap<>();
 
-    BrokerConnections(AdminClientConfig config) {
+    /** Connects to nobody yet. */
+    public BrokerConnections(AdminClientConfig config, String clientId) {
         timeoutMs = config.getInt(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG);
         LogContext context = new LogContext();
         Selector selector = new Selector(
                 Selector.NO_IDLE_TIMEOUT_MS,
                 metrics,
                 Time.SYSTEM,
-                CLIENT_ID,
+                clientId,
                 ClientUtils.createChannelBuilder(config, Time.SYSTEM, context),
                 context);
         client = new NetworkClient(
                 selector,
                 new ManualMetadataUpdater(),
-                CLIENT_ID,
+                clientId,
                 1,
                 0,
                 0,
@@ -94,7 +94,8 @@ final class BrokerConnections implements AutoCloseable {
         }
     }
 
-    private ApiMessage sendOnce(Node broker, AbstractRequest.Builder<?> request) throws IOException {
+    /** Waits at most {@code request.timeout.ms} for the connection, and as long for the response. */
+    public ApiMessage sendOnce(Node broker, AbstractRequest.Builder<?> request) throws IOException {
         Utils.sleep(client.throttleDelayMs(broker, Time.SYSTEM.milliseconds()));
         if (!NetworkClientUtils.awaitReady(client, broker, Time.SYSTEM, timeoutMs)) {
             throw new IOException("no connection within " + timeoutMs + " ms");

@@ -37,7 +37,8 @@ public record ClusterVerifier(Map<String, Object> settings, VerifyProgress progr
         List<VerifyFinding> findings = new ArrayList<>();
         String servers = String.valueOf(settings.get(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG));
         try (Admin admin = Admin.create(settings);
-                BrokerConnections connections = new BrokerConnections(new AdminClientConfig(settings))) {
+                BrokerConnections connections =
+                        new BrokerConnections(new AdminClientConfig(settings), "highwater-verify")) {
             Set<String> names = new TreeSet<>(admin.listTopics(new ListTopicsOptions().listInternal(true))
                     .names()
                     .get());

@@ -27,6 +27,7 @@ final class ClusterDiagnosis {
                 .filter(Finding::trouble)
                 .toList();
         rest.addAll(ofGroups.subList(0, Math.min(MAX_GROUPS, ofGroups.size())));
+        rest.addAll(MoveFindings.of(evidence.image(), null));
         rest.sort(Comparator.comparing(finding -> !finding.trouble()));
         List<Finding> findings = new ArrayList<>(NodeFindings.of(evidence, partitions));
         findings.addAll(rest);

@@ -64,6 +64,7 @@ final class TopicDiagnosis {
         List<Finding> findings = new ArrayList<>(NodeFindings.of(evidence, views));
         findings.addAll(new PartitionFindings(evidence, views).all());
         findings.addAll(StateTopicFindings.of(evidence, topic));
+        findings.addAll(MoveFindings.of(evidence.image(), topic));
         boolean isWell =
                 findings.stream().noneMatch(Finding::trouble) && evidence.gaps().isEmpty();
         List<Coordinated> groups = evidence.groups();

@@ -50,7 +50,7 @@ class DescribeConfigsHandlerTest {
 
     /** The system does better than Kafka's defaults. */
     private static final String OUR_DEFAULTS =
-            "(socket\\.(send|receive)\\.buffer\\.bytes|broker\\.heartbeat\\.interval\\.ms)=.*";
+            "(socket\\.(send|receive)\\.buffer\\.bytes|broker\\.heartbeat\\.interval\\.ms|leader\\.imbalance\\.check\\.interval\\.seconds)=.*";
 
     private final FakeControlPlane controlPlane = new FakeControlPlane(ClusterImage.builder()
             .topic(TestCluster.topic("t1", 1, 1))
@@ -120,8 +120,8 @@ class DescribeConfigsHandlerTest {
                 .containsExactlyElementsOf(ofKafka);
         assertThat(told)
                 .filteredOn(line -> line.matches(OUR_DEFAULTS))
-                .hasSize(3)
-                .allMatch(line -> line.contains("=-1 ") || line.contains("=700 "));
+                .hasSize(4)
+                .allMatch(line -> line.contains("=-1 ") || line.contains("=700 ") || line.contains("seconds=5 "));
     }
 
     @Test

@@ -1,0 +1,194 @@
+package io.highwater.broker.cli.balance;
+
+import io.highwater.broker.balance.BalanceCommand;
+import io.highwater.broker.balance.BalanceCommand.Kind;
+import io.highwater.broker.balance.BalanceReport;
+import io.highwater.broker.balance.state.MoveJson;
+import io.highwater.broker.balance.state.StoredMoves;
+import io.highwater.broker.cli.verify.BrokerConnections;
+import io.highwater.controlplane.Hosts;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeConfigsRequest;
+import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends each {@link BalanceCommand} to a broker that knows it. It stays with one broker while that answers, so that its
+ * answers never go back in time. For one thread.
+ */
+public final class BalanceClient implements AutoCloseable {
+    private final Map<String, Object> settings;
+    private @Nullable BrokerConnections connections;
+    private @Nullable Node broker;
+
+    /** The brokers that were last known. The one at the bootstrap address may be the one that is drained and stopped. */
+    private List<Node> known = List.of();
+
+    /** A command was refused, or no broker has answered it. The message is a sentence. */
+    public static final class Failure extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private final boolean mayPass;
+
+        Failure(String sentence, boolean mayPass) {
+            super(sentence);
+            this.mayPass = mayPass;
+        }
+
+        /** Whether the same command may succeed later. */
+        public boolean mayPass() {
+            return mayPass;
+        }
+    }
+
+    /** @param settings those of an admin client */
+    public BalanceClient(Map<String, Object> settings) {
+        this.settings = settings;
+    }
+
+    /** The answer to a command that changes nothing. */
+    public <T> T ask(BalanceCommand command, Class<T> type) throws InterruptedException {
+        try {
+            return MoveJson.read(Objects.requireNonNullElse(askOf(broker(), command), ""), type);
+        } catch (IOException | IllegalArgumentException e) {
+            throw lost(e);
+        }
+    }
+
+    /** The state of all moves. */
+    public BalanceReport status() throws InterruptedException {
+        return ask(BalanceCommand.of(Kind.STATUS, 0), BalanceReport.class);
+    }
+
+    /** Returns when the cluster has stored the change. */
+    public void order(BalanceCommand command) throws InterruptedException {
+        AlterConfigsResource resource = new AlterConfigsResource()
+                .setResourceType(StoredMoves.RESOURCE.type().id())
+                .setResourceName("");
+        resource.configs().add(new AlterableConfig().setName(command.name()).setValue(""));
+        IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
+        request.resources().add(resource);
+        try {
+            Node node = broker();
+            var response = (IncrementalAlterConfigsResponseData)
+                    connections().sendOnce(node, new IncrementalAlterConfigsRequest.Builder(request));
+            response.responses().forEach(result -> check(command, result.errorCode(), result.errorMessage()));
+        } catch (IOException e) {
+            throw lost(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (connections != null) {
+            connections.close();
+        }
+        connections = null;
+        broker = null;
+    }
+
+    private Failure lost(Exception cause) {
+        close();
+        return new Failure("No answer: " + cause.getMessage() + ".", true);
+    }
+
+    /** Null if the broker does not know the command. */
+    private @Nullable String askOf(Node node, BalanceCommand command) throws IOException {
+        DescribeConfigsRequestData request = new DescribeConfigsRequestData()
+                .setResources(List.of(new DescribeConfigsResource()
+                        .setResourceType(StoredMoves.RESOURCE.type().id())
+                        .setResourceName("")
+                        .setConfigurationKeys(List.of(command.name()))));
+        var response =
+                (DescribeConfigsResponseData) connections().sendOnce(node, new DescribeConfigsRequest.Builder(request));
+        StringBuilder text = new StringBuilder();
+        for (var result : response.results()) {
+            check(command, result.errorCode(), result.errorMessage());
+            result.configs().forEach(part -> text.append(part.value()));
+        }
+        return text.isEmpty() ? null : text.toString();
+    }
+
+    private static void check(BalanceCommand command, short code, @Nullable String message) {
+        Errors error = Errors.forCode(code);
+        if (error == Errors.CLUSTER_AUTHORIZATION_FAILED) {
+            String right = command.kind().needs() == AclOperation.ALTER ? "Alter" : "Describe or Alter";
+            throw new Failure("This user needs " + right + " on the cluster.", false);
+        }
+        if (error != Errors.NONE) {
+            throw new Failure(
+                    message == null || message.isEmpty() ? error.message() : message, error != Errors.POLICY_VIOLATION);
+        }
+    }
+
+    /** Kafka's brokers and older releases give an empty answer. Only a broker that gives another one gets an order. */
+    private Node broker() throws InterruptedException {
+        if (broker != null) {
+            return broker;
+        }
+        Failure failure =
+                new Failure("No broker of this cluster knows this command: it needs Highwater 0.4 or later.", false);
+        for (Node node : brokers()) {
+            try {
+                if (askOf(node, BalanceCommand.of(Kind.STATUS, 0)) != null) {
+                    broker = node;
+                    return node;
+                }
+            } catch (IOException e) {
+                failure = lost(e);
+            } catch (Failure e) {
+                failure = e;
+            }
+        }
+        throw failure;
+    }
+
+    private List<Node> brokers() throws InterruptedException {
+        Map<String, Object> withKnown = new HashMap<>(settings);
+        String servers = String.valueOf(settings.get(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG));
+        withKnown.put(
+                AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG,
+                Stream.concat(Stream.of(servers), known.stream().map(node -> Hosts.withPort(node.host(), node.port())))
+                        .collect(Collectors.joining(",")));
+        try (Admin admin = Admin.create(withKnown)) {
+            List<Node> nodes = new ArrayList<>(admin.describeCluster().nodes().get());
+            Collections.shuffle(nodes);
+            known = nodes;
+            return nodes;
+        } catch (ExecutionException | KafkaException e) {
+            throw new Failure(
+                    "Cannot read the cluster at " + servers + " (TLS and logins need --command-config FILE): "
+                            + Objects.requireNonNullElse(e.getCause(), e).getMessage(),
+                    true);
+        }
+    }
+
+    private BrokerConnections connections() {
+        if (connections == null) {
+            connections = new BrokerConnections(new AdminClientConfig(settings), "highwater-balance");
+        }
+        return connections;
+    }
+}

@@ -1,0 +1,134 @@
+package io.highwater.broker.cli.balance;
+
+import io.highwater.broker.balance.BalanceReport;
+import io.highwater.broker.balance.BalanceReport.Draining;
+import io.highwater.broker.balance.plan.MoveStatus;
+import io.highwater.broker.balance.plan.PlanPreview;
+import io.highwater.broker.balance.plan.StopCheck;
+import io.highwater.broker.balance.state.MoveJson;
+import io.highwater.broker.balance.state.StoredMoves;
+import io.highwater.coordination.history.Phrases;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/** Prints plans and progress, as sentences or as one line of JSON each. */
+final class BalancePrinter {
+    private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB", "PiB");
+
+    private final PrintStream out;
+    private final boolean json;
+    private List<String> lastProgress = List.of();
+
+    BalancePrinter(PrintStream out, boolean json) {
+        this.out = out;
+        this.json = json;
+    }
+
+    /** Not in JSON, whose readers have the last status and the exit code. */
+    void say(String sentence) {
+        if (!json) {
+            out.println(Phrases.printable(sentence));
+        }
+    }
+
+    void plan(PlanPreview plan, boolean withMoves) {
+        if (withMoves) {
+            print(plan);
+            for (PlanPreview.Listed move : plan.moves()) {
+                say(move.topic() + "-" + move.partition() + "  " + move.from() + " -> " + move.to() + "  "
+                        + (Set.copyOf(move.from()).equals(Set.copyOf(move.to())) ? "leader only" : size(move.bytes())));
+            }
+            if (plan.partitions() > plan.moves().size()) {
+                say("... and " + (plan.partitions() - plan.moves().size()) + " more");
+            }
+        }
+        say(
+                plan.partitions() == 0
+                        ? "Nothing has to move."
+                        : count(plan.copies(), "replica") + " to copy, " + size(plan.bytes()) + ", in "
+                                + (plan.seconds() < 2
+                                        ? "a few seconds"
+                                        : "about " + Phrases.duration(plan.seconds() * 1000))
+                                + "."
+                                + (plan.reorders() == 0
+                                        ? ""
+                                        : " Another preferred leader for " + count(plan.reorders(), "more partition")
+                                                + "."));
+        plan.notes().forEach(this::say);
+    }
+
+    /** Prints what has changed since the last call. */
+    void progress(BalanceReport report) {
+        List<String> lines = json ? List.of(MoveJson.write(report)) : summary(report);
+        lines.stream()
+                .filter(line -> !lastProgress.contains(line))
+                .forEach(line -> out.println(Phrases.printable(line)));
+        lastProgress = lines;
+    }
+
+    void status(BalanceReport report) {
+        print(report);
+        for (Draining drain : report.drains()) {
+            say("Broker " + drain.broker()
+                    + (drain.replicas() == 0
+                            ? " is drained, and gets no new replicas."
+                            : " is being drained, and has " + count(drain.replicas(), "replica") + " left."));
+        }
+        if (StoredMoves.ASKED.equals(report.balance())) {
+            say("A request to balance stands.");
+        }
+        say("The automatic mode is " + (report.automatic() ? "on." : "off."));
+        report.moves()
+                .running()
+                .forEach(move -> say(move.name() + " -> " + move.to() + "  " + size(move.bytesLeft()) + " left"));
+        if (report.moves().movesLeft() == 0) {
+            say("Nothing moves.");
+        }
+        summary(report).forEach(this::say);
+    }
+
+    void stopCheck(StopCheck check) {
+        print(check);
+        say("Node " + check.node() + (check.canStop() ? " can stop." : " cannot stop now."));
+        check.reasons().forEach(this::say);
+    }
+
+    private void print(Object value) {
+        if (json) {
+            out.println(Phrases.printable(MoveJson.write(value)));
+        }
+    }
+
+    private static List<String> summary(BalanceReport report) {
+        MoveStatus moves = report.moves();
+        List<String> lines = new ArrayList<>();
+        if (!report.activeController()) {
+            lines.add("No controller is active, so no move can start or end.");
+        }
+        if (moves.movesLeft() > 0) {
+            lines.add(count(moves.movesLeft(), "move") + " left, " + size(moves.bytesLeft()) + "; "
+                    + moves.running().size() + " running.");
+        }
+        moves.problems().forEach(problem -> lines.add(problem.sentence()));
+        return lines;
+    }
+
+    private static String count(int number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+
+    private static String size(long bytes) {
+        if (bytes < 1024) {
+            return bytes + " B";
+        }
+        double value = bytes / 1024.0;
+        int unit = 0;
+        for (; value >= 1024 && unit < UNITS.size() - 1; unit++) {
+            value /= 1024;
+        }
+        return String.format(Locale.ROOT, "%.1f %s", value, UNITS.get(unit));
+    }
+}

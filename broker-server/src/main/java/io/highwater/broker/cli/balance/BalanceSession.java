@@ -1,0 +1,203 @@
+package io.highwater.broker.cli.balance;
+
+import io.highwater.broker.balance.BalanceCommand;
+import io.highwater.broker.balance.BalanceCommand.Kind;
+import io.highwater.broker.balance.BalanceReport;
+import io.highwater.broker.balance.BalanceReport.Draining;
+import io.highwater.broker.balance.plan.BalanceRequests.Drain;
+import io.highwater.broker.balance.plan.MoveStatus;
+import io.highwater.broker.balance.plan.PlanPreview;
+import io.highwater.broker.balance.plan.StopCheck;
+import io.highwater.broker.balance.state.StoredMoves;
+import io.highwater.broker.time.Clock;
+import java.io.PrintStream;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** One run of {@code drain}, {@code balance} or {@code can-stop}. Each method returns the exit code. */
+public final class BalanceSession {
+    /** The work is not done, or the node cannot stop. */
+    public static final int NOT_NOW = 3;
+
+    private static final long POLL_MS = 500;
+
+    /** The command ends if nothing can advance, or no broker answers, for so long. The request stays. */
+    private static final long PATIENCE_MS = 60_000;
+
+    /** A broker cordons itself with a heartbeat, and ends that in the same way. */
+    private static final long CORDON_MS = 10_000;
+
+    private final BalanceClient client;
+    private final BalancePrinter printer;
+
+    /** Prints sentences, or with {@code json} an object on each line. */
+    public BalanceSession(BalanceClient client, PrintStream out, boolean json) {
+        this.client = client;
+        this.printer = new BalancePrinter(out, json);
+    }
+
+    /** Prints the plan of a drain, or with a null {@code drain} of a balance, and stores nothing. */
+    public int dryRun(int broker, @Nullable Drain drain) throws InterruptedException {
+        printer.plan(plan(broker, drain), true);
+        return 0;
+    }
+
+    /** Stores the request to drain, and waits until the broker is empty, if {@code waits}. */
+    public int drain(int broker, Drain drain, boolean waits) throws InterruptedException {
+        printer.plan(plan(broker, drain), false);
+        client.order(new BalanceCommand(Kind.DRAIN, broker, drain));
+        return waits ? await(broker) : leave();
+    }
+
+    /** Waits until a broker that is being drained is empty. */
+    public int await(int broker) throws InterruptedException {
+        long cordonEndMs = Clock.SYSTEM.monotonicMs() + CORDON_MS;
+        return follow(report -> drainEnd(broker, report, cordonEndMs));
+    }
+
+    /** Stores the request to balance, and waits until it is fulfilled, if {@code waits}. */
+    public int balance(boolean waits) throws InterruptedException {
+        printer.plan(plan(0, null), false);
+        client.order(BalanceCommand.of(Kind.BALANCE, 0));
+        return waits ? follow(this::balanceEnd) : leave();
+    }
+
+    /** Deletes the request to drain this broker, or with null the one to balance. */
+    public int cancel(@Nullable Integer broker) throws InterruptedException {
+        client.order(
+                broker == null
+                        ? BalanceCommand.of(Kind.CANCEL_BALANCE, 0)
+                        : BalanceCommand.of(Kind.CANCEL_DRAIN, broker));
+        long endMs = Clock.SYSTEM.monotonicMs() + CORDON_MS / 2;
+        while (broker != null && client.status().cordoned().contains(broker) && Clock.SYSTEM.monotonicMs() < endMs) {
+            Thread.sleep(POLL_MS);
+        }
+        printer.say("The request is cancelled. Replicas that have moved stay where they are.");
+        return status();
+    }
+
+    /** Prints the requests, and how far the moves are. */
+    public int status() throws InterruptedException {
+        printer.status(client.status());
+        return 0;
+    }
+
+    /** Asks until the node can stop, for at most {@code waitMs}. */
+    public int canStop(int node, long waitMs) throws InterruptedException {
+        long endMs = Clock.SYSTEM.monotonicMs() + waitMs;
+        String told = "";
+        while (true) {
+            String reason;
+            try {
+                StopCheck check = client.ask(BalanceCommand.of(Kind.CAN_STOP, node), StopCheck.class);
+                if (check.canStop() || Clock.SYSTEM.monotonicMs() >= endMs) {
+                    printer.stopCheck(check);
+                    return check.canStop() ? 0 : NOT_NOW;
+                }
+                reason = String.join(" ", check.reasons());
+            } catch (BalanceClient.Failure e) {
+                if (!e.mayPass() || Clock.SYSTEM.monotonicMs() >= endMs) {
+                    throw e;
+                }
+                reason = String.valueOf(e.getMessage());
+            }
+            if (!reason.equals(told)) {
+                printer.say("Waiting. " + reason);
+                told = reason;
+            }
+            Thread.sleep(2 * POLL_MS);
+        }
+    }
+
+    private PlanPreview plan(int broker, @Nullable Drain drain) throws InterruptedException {
+        PlanPreview plan = client.ask(
+                drain == null
+                        ? BalanceCommand.of(Kind.PLAN_BALANCE, 0)
+                        : new BalanceCommand(Kind.PLAN_DRAIN, broker, drain),
+                PlanPreview.class);
+        if (plan.refusal() != null) {
+            throw new BalanceClient.Failure(plan.refusal(), false);
+        }
+        return plan;
+    }
+
+    private int leave() throws InterruptedException {
+        printer.progress(client.status());
+        printer.say("The request is stored. highwater balance --status shows how far it is.");
+        return 0;
+    }
+
+    /** @param end the exit code if a report shows the end, or else null */
+    private int follow(Function<BalanceReport, @Nullable Integer> end) throws InterruptedException {
+        long advancedMs = Clock.SYSTEM.monotonicMs();
+        MoveStatus last = MoveStatus.IDLE;
+        while (true) {
+            String trouble = "Nothing can advance.";
+            try {
+                BalanceReport report = client.status();
+                printer.progress(report);
+                Integer code = end.apply(report);
+                if (code != null) {
+                    return code;
+                }
+                if (!report.moves().stalled() && !report.moves().equals(last)) {
+                    advancedMs = Clock.SYSTEM.monotonicMs();
+                }
+                last = report.moves();
+            } catch (BalanceClient.Failure e) {
+                if (!e.mayPass()) {
+                    throw e;
+                }
+                trouble = String.valueOf(e.getMessage());
+            }
+            if (Clock.SYSTEM.monotonicMs() - advancedMs >= PATIENCE_MS) {
+                printer.say(trouble + " The request stays, and goes on by itself when it can; --cancel ends it.");
+                return NOT_NOW;
+            }
+            Thread.sleep(POLL_MS);
+        }
+    }
+
+    private @Nullable Integer drainEnd(int broker, BalanceReport report, long cordonEndMs) {
+        Draining drain = report.drains().stream()
+                .filter(each -> each.broker() == broker)
+                .findFirst()
+                .orElse(null);
+        if (drain == null) {
+            boolean isGone = !report.brokers().contains(broker);
+            printer.say(isGone ? "Broker " + broker + " is empty and unregistered." : "The drain was cancelled.");
+            return isGone ? 0 : NOT_NOW;
+        }
+        if (drain.replicas() > 0 || (drain.unregister() && !drain.running())) {
+            return null;
+        }
+        if (drain.running() && !report.cordoned().contains(broker)) {
+            if (Clock.SYSTEM.monotonicMs() < cordonEndMs) {
+                return null;
+            }
+            printer.say(
+                    "Broker " + broker + " is empty, but does not cordon itself, so new topics can get replicas there."
+                            + " Stop it, and run this command again before you give up its disks.");
+            return NOT_NOW;
+        }
+        printer.say("Broker " + broker + " is empty and may go."
+                + (drain.unregister() ? " It is unregistered once it has stopped." : "")
+                + " If it is also a controller, ask highwater can-stop " + broker + " first.");
+        return 0;
+    }
+
+    private @Nullable Integer balanceEnd(BalanceReport report) {
+        if (StoredMoves.ASKED.equals(report.balance())) {
+            return null;
+        }
+        if (StoredMoves.DONE.equals(report.balance())) {
+            printer.say("The cluster is balanced.");
+            return 0;
+        }
+        printer.say(
+                report.balance() == null
+                        ? "The request was cancelled."
+                        : "The request has ended, but the cluster may not be even. " + report.balance());
+        return NOT_NOW;
+    }
+}

@@ -1,0 +1,61 @@
+package io.highwater.broker.observe.why;
+
+import io.highwater.broker.balance.plan.MoveStatus;
+import io.highwater.broker.balance.state.StoredMoves;
+import io.highwater.broker.observe.why.WhyReport.Finding;
+import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.TopicView;
+import io.highwater.coordination.history.Phrases;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** What the balancer does, and why moves cannot start or advance. None of it is trouble for clients. Pure. */
+final class MoveFindings {
+    private MoveFindings() {}
+
+    /** @param topic only what names one of its partitions; null for all */
+    static List<Finding> of(ClusterImage image, @Nullable String topic) {
+        StoredMoves stored = StoredMoves.of(image);
+        MoveStatus status = stored.status();
+        List<Finding> findings = new ArrayList<>();
+        if (topic == null) {
+            stored.drains().keySet().forEach(id -> add(findings, "BROKER_DRAINED", drained(image, id)));
+        }
+        List<String> running = status.running().stream()
+                .filter(move -> topic == null || move.topic().equals(topic))
+                .map(MoveStatus.Running::name)
+                .toList();
+        if (!running.isEmpty()) {
+            add(
+                    findings,
+                    "REPLICAS_MOVING",
+                    "The balancer copies " + Sentences.names(running) + ". It has "
+                            + Sentences.count(status.movesLeft(), "move") + " and " + (status.bytesLeft() >> 20)
+                            + " MiB left.");
+        }
+        status.problems().stream()
+                .filter(problem -> topic == null
+                        || problem.partitions().stream().anyMatch(name -> name.matches(Pattern.quote(topic) + "-\\d+")))
+                .forEach(problem -> add(findings, "MOVE_STALLED", problem.sentence()));
+        return findings;
+    }
+
+    private static String drained(ClusterImage image, int broker) {
+        long replicas = 0;
+        for (TopicView topic : image.topics()) {
+            replicas += topic.partitions().stream()
+                    .filter(partition -> partition.assignedTo(broker))
+                    .count();
+        }
+        return "Broker " + broker
+                + (replicas == 0
+                        ? " is drained: it is empty, and gets no new replicas."
+                        : " is being drained, and has " + Sentences.count(replicas, "replica") + " left.");
+    }
+
+    private static void add(List<Finding> findings, String cause, String text) {
+        findings.add(new Finding(cause, false, null, Phrases.printable(text)));
+    }
+}
