@@ -5,6 +5,7 @@ import static io.highwater.itests.MixedCluster.Kind.KAFKA;
 import static io.highwater.itests.MixedCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.cli.CommandRun;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.apache.kafka.clients.consumer.GroupProtocol;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -57,6 +59,22 @@ class MixedClusterIT {
             moveGroupsBetweenBrokers(cluster, ours ? List.of(2, 3, 1) : List.of(2, 4, 1));
             stopLeaderUnderLoad(cluster, ours ? LED_BY_KAFKA : LED_BY_HIGHWATER);
             assertAllAcknowledgedRecordsAreRead(cluster);
+        }
+    }
+
+    @Test
+    void aKafkaBrokerIsDrainedUnderKafkasController(@TempDir Path directory) throws Exception {
+        try (MixedCluster cluster = new MixedCluster(
+                directory, List.of(KAFKA, KAFKA, HIGHWATER), "highwater.balance.disk.max.percent=100")) {
+            cluster.createTopic(LED_BY_KAFKA, List.of(2, 1));
+            List<String> written = Clients.writeNumbered(cluster.servers(), LED_BY_KAFKA, 0, 100, Map.of());
+
+            CommandRun run = CommandRun.of("drain", "2", "--bootstrap-server", cluster.address(1));
+
+            assertThat(run.out()).contains("Broker 2 is empty, but does not cordon itself");
+            cluster.awaitEqualReplicas(LED_BY_KAFKA);
+            assertThat(cluster.replicas(LED_BY_KAFKA)).containsExactly(3, 1);
+            assertThat(Clients.readValues(cluster.servers(), LED_BY_KAFKA)).isEqualTo(written);
         }
     }
 

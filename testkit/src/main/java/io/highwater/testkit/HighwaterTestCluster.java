@@ -59,6 +59,11 @@ public final class HighwaterTestCluster implements AutoCloseable {
     private final List<TestBroker> brokers = new ArrayList<>();
     private final TopicAdmin topics = new TopicAdmin();
     private final SharedClients clients = new SharedClients();
+    private final Map<String, String> common;
+    private final @Nullable MeterRegistry registry;
+
+    /** The first brokers are controllers; added ones are not. */
+    private final int controllers;
 
     /** Number of snapshots so far. */
     private int snapshots;
@@ -66,7 +71,9 @@ public final class HighwaterTestCluster implements AutoCloseable {
     private HighwaterTestCluster(Builder builder) {
         this.ownsDirectory = builder.directory == null;
         this.directory = builder.directory == null ? temporaryDirectory() : builder.directory;
-        Map<String, String> common = TestSettings.common(builder.brokers, builder.settings);
+        this.common = TestSettings.common(builder.brokers, builder.settings);
+        this.registry = builder.registry;
+        this.controllers = builder.brokers;
         for (int id = 1; id <= builder.brokers; id++) {
             Map<String, String> settings = new HashMap<>(common);
             settings.putAll(builder.settingsOfBroker.getOrDefault(id, Map.of()));
@@ -248,10 +255,65 @@ public final class HighwaterTestCluster implements AutoCloseable {
     public void startAll() {
         BrokersInParallel.start(
                 brokers.stream().filter(broker -> !broker.isRunning()).toList());
+        awaitAllKnown();
+    }
+
+    private void awaitAllKnown() {
         Await.until(
                 () -> ClusterInspection.allKnowAll(brokers),
                 Await.TIMEOUT,
                 () -> "not all brokers know each other; " + events);
+    }
+
+    /** Starts one more broker, with the next id and the settings for all, and returns it when all know it. */
+    public TestBroker addBroker() {
+        return addBroker(Map.of());
+    }
+
+    /**
+     * As {@link #addBroker()}. The broker is no controller. It gets existing replicas only by {@link #balance}.
+     *
+     * @param own its own settings, such as {@code broker.rack}
+     */
+    public TestBroker addBroker(Map<String, String> own) {
+        String clusterId = Objects.requireNonNull(controller().inside()).clusterId();
+        int id = brokers.size() + 1;
+        Map<String, String> settings = new HashMap<>(common);
+        settings.put("process.roles", "broker");
+        own.forEach((name, value) -> settings.put(name, RelocatedClasses.in(value)));
+        TestBroker broker = new TestBroker(id, directory.resolve("broker-" + id), settings, network, events, registry);
+        try {
+            broker.configure(TestSettings.ofAdded(broker, brokers.subList(0, controllers), clusterId));
+            broker.start();
+        } catch (RuntimeException e) {
+            broker.close();
+            throw e;
+        }
+        brokers.add(broker);
+        awaitAllKnown();
+        return broker;
+    }
+
+    /**
+     * Moves all replicas off a broker, running or not, as {@code highwater drain} does, and returns when it is empty. It
+     * gets no new replicas afterwards.
+     *
+     * @throws IllegalStateException with the reason, if that is refused or cannot go on for a minute
+     */
+    public void drain(int brokerId) {
+        events.record(broker(brokerId).id(), "is drained");
+        ReplicaBalancing.drain(bootstrapServers(), brokerId);
+        awaitSameMetadata();
+    }
+
+    /**
+     * Evens out replicas and leaders, as {@code highwater balance} does, and returns when that is done.
+     *
+     * @throws IllegalStateException with the reason, if that is refused or cannot go on for a minute
+     */
+    public void balance() {
+        ReplicaBalancing.balance(bootstrapServers());
+        awaitSameMetadata();
     }
 
     /** Creates a topic with one replica of each partition, and returns when it has leaders. */
@@ -335,7 +397,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
     /**
      * Replaces the data of all brokers with those of a snapshot, and starts all brokers. Consumers and producers that
      * are not closed before connect again; a transactional producer gets an error, because the cluster has an older
-     * state of its transactions.
+     * state of its transactions. Brokers that were added after the snapshot are removed.
      *
      * @throws IllegalStateException if a log was truncated since the snapshot, so that the snapshot has changed too
      */
@@ -345,6 +407,11 @@ public final class HighwaterTestCluster implements AutoCloseable {
         }
         snapshot.refuseIfChanged();
         BrokersInParallel.end(brokers, true);
+        while (!snapshot.isOf(broker(brokers.size()))) {
+            TestBroker addedLater = brokers.remove(brokers.size() - 1);
+            addedLater.wipe();
+            addedLater.close();
+        }
         snapshot.restore(brokers);
         startAll();
     }

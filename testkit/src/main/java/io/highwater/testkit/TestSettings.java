@@ -37,6 +37,9 @@ final class TestSettings {
         settings.put("group.initial.rebalance.delay.ms", "0");
         settings.put("group.streams.initial.rebalance.delay.ms", "0");
         settings.put("highwater.http.port", "-1");
+        // A leader stays where a test has seen it, and moves do not depend on how full the machine's disk is.
+        settings.put("leader.imbalance.check.interval.seconds", "300");
+        settings.put("highwater.balance.disk.max.percent", "100");
         if (brokers == 1) {
             // With 50 partitions for each, as in Kafka, the first consumer would wait two seconds longer.
             settings.put("offsets.topic.num.partitions", "1");
@@ -52,6 +55,17 @@ final class TestSettings {
             settings.put("broker.heartbeat.interval.ms", "500");
         }
         settings.putAll(given);
+        return settings;
+    }
+
+    /** The same for a broker that joins the running cluster of these controllers, and is none itself. */
+    static Map<String, String> ofAdded(TestBroker broker, List<TestBroker> controllers, String clusterId) {
+        Map<String, String> settings = own(broker, controllers, clusterId);
+        settings.put("listeners", TestBroker.CLIENTS + "://" + broker.address());
+        settings.put("highwater.cluster.id", clusterId);
+        settings.put("controller.quorum.election.timeout.ms", ELECTION_MS);
+        settings.replace(
+                "controller.quorum.bootstrap.servers", controllers.get(0).controllerAddress());
         return settings;
     }
 

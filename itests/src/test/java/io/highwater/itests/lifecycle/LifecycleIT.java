@@ -159,6 +159,12 @@ class LifecycleIT {
         assertThat(coverage.seen()).contains(Coverage.Event.REMOTE_RECORD_READ, Coverage.Event.RECORD_COMPACTED);
     }
 
+    @Test
+    @Tag("long")
+    void aDrainKeepsAllRecordsWhateverElseHappens() {
+        runAsGenerated(LongStream.of(1), DrainHistories::generate);
+    }
+
     private static int brokers(long seed, int seedsPerCluster) {
         return BROKERS > 0 ? BROKERS : seed % seedsPerCluster == 0 ? 3 : 1;
     }

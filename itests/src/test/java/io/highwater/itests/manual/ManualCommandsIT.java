@@ -84,22 +84,21 @@ class ManualCommandsIT {
         onNode(1, next("Run on several machines"));
         onNode(1, "kafka-console-consumer.sh $cluster --topic orders --group billing --timeout-ms 3000");
 
-        restart(2);
+        assertThat(onNode(1, next("Restart node by node"))).contains("Node 1 can stop");
+        restart(1);
         awaitHealthy(next("Restart node by node"));
-        onNode(1, next("Restart node by node"));
 
         String ofBroker = settings.replace("broker,controller", "broker").replaceAll(",CONTROLLER://.*", "");
         nodes.put(
                 4, terminal.start(machine(4, ofBroker), filledIn(firstStart, 4)).awaitLine("serves after"));
-        onNode(1, next("Add a broker"));
-        awaitMoves(next("Add a broker"));
+        assertThat(onNode(1, next("Add a broker"))).contains("The cluster is balanced");
         assertThat(onNode(1, "kafka-topics.sh $cluster --describe")).containsPattern("Replicas: [\\d,]*4");
 
-        onNode(1, next("Remove a broker"));
-        awaitMoves(next("Remove a broker"));
-        assertThat(onNode(1, next("Remove a broker"))).contains("\"partitions\":[]");
+        assertThat(onNode(1, next("Remove a broker"))).contains("Broker 4 is empty and may go");
         stop(4);
-        onNode(1, next("Remove a broker"));
+        await().atMost(Duration.ofMinutes(3))
+                .untilAsserted(
+                        () -> assertThat(onNode(1, "highwater why $cluster")).contains("The cluster has 3 brokers"));
 
         stop(3);
         onNode(3, "rm -r " + DATA + "; mkdir " + DATA + "\n" + next("Replace a disk"));
@@ -132,7 +131,8 @@ class ManualCommandsIT {
                 .replace("rack1", "rack" + id);
         Files.writeString(
                 directory.resolve("server.properties"),
-                own.replace(DATA, directory.resolve("data").toString()));
+                own.replace(DATA, directory.resolve("data").toString())
+                        + "\nhighwater.balance.disk.max.percent=100\n"); // however full this machine is
         return directory;
     }
 
@@ -169,10 +169,5 @@ class ManualCommandsIT {
     private void awaitHealthy(String script) {
         await().atMost(Duration.ofMinutes(3))
                 .untilAsserted(() -> assertThat(onNode(1, script)).contains("No trouble was found"));
-    }
-
-    private void awaitMoves(String verify) {
-        await().atMost(Duration.ofMinutes(3))
-                .untilAsserted(() -> assertThat(onNode(1, verify)).contains("Clearing broker-level throttles"));
     }
 }

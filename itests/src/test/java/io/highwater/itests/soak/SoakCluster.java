@@ -27,6 +27,8 @@ public final class SoakCluster implements AutoCloseable {
     private final List<SoakNode> nodes = new ArrayList<>();
     private final List<Integer> clientPorts;
     private final List<Integer> httpPorts;
+    private final List<Integer> brokerPorts;
+    private final List<Integer> controllerPorts;
 
     /** Starts the nodes without waiting until they serve. */
     SoakCluster(Path directory) {
@@ -57,8 +59,8 @@ public final class SoakCluster implements AutoCloseable {
         this.relayed = relayed;
         List<Integer> ports = Ports.free(4 * SIZE);
         clientPorts = ports.subList(0, SIZE);
-        List<Integer> brokerPorts = ports.subList(SIZE, 2 * SIZE);
-        List<Integer> controllerPorts = ports.subList(2 * SIZE, 3 * SIZE);
+        brokerPorts = ports.subList(SIZE, 2 * SIZE);
+        controllerPorts = ports.subList(2 * SIZE, 3 * SIZE);
         httpPorts = ports.subList(3 * SIZE, 4 * SIZE);
         for (int id = 1; id <= SIZE; id++) {
             String settings = """
@@ -92,6 +94,38 @@ public final class SoakCluster implements AutoCloseable {
         }
         nodes.forEach(node -> node.install(classPath));
         nodes.forEach(SoakNode::start);
+    }
+
+    /** Starts a node that is only a broker, without waiting until it serves. Only in a cluster without relays. */
+    SoakNode addBroker(Path directory, String more) {
+        return addBroker(directory, Ports.free(2), more);
+    }
+
+    /** The same at the addresses of one of the first nodes, which has ended. */
+    SoakNode addBrokerInPlaceOf(int ended, Path directory, String more) {
+        return addBroker(directory, List.of(clientPorts.get(ended - 1), brokerPorts.get(ended - 1)), more);
+    }
+
+    private SoakNode addBroker(Path directory, List<Integer> ports, String more) {
+        int id = nodes.size() + 1;
+        Path home = directory.resolve("node-" + id);
+        SoakNode node = new SoakNode(id, home, """
+                process.roles=broker
+                node.id=%d
+                listeners=CLIENT://127.0.0.1:%d,BROKER://127.0.0.1:%d
+                listener.security.protocol.map=CLIENT:PLAINTEXT,BROKER:PLAINTEXT,CONTROLLER:PLAINTEXT
+                inter.broker.listener.name=BROKER
+                controller.listener.names=CONTROLLER
+                controller.quorum.voters=%s
+                log.dirs=%s
+                highwater.cluster.id=SGlnaHdhdGVyU29haw0001
+                highwater.http.port=-1
+                %s
+                """.formatted(
+                        id, ports.get(0), ports.get(1), voters(id, controllerPorts), home.resolve("data"), more));
+        nodes.add(node);
+        node.start();
+        return node;
     }
 
     /** Addresses for clients. */

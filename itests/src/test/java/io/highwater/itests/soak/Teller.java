@@ -3,10 +3,12 @@ package io.highwater.itests.soak;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CyclicBarrier;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -37,6 +39,9 @@ final class Teller implements Runnable {
 
     /** Transfers whose abort was confirmed. */
     final Set<Long> aborted = ConcurrentHashMap.newKeySet();
+
+    /** Why it has had to begin anew. */
+    final List<KafkaException> failures = new CopyOnWriteArrayList<>();
 
     /** @param pause where it waits when it is to pause, and again until it may go on */
     Teller(String servers, String topic, int partitions, int accounts, int number, CyclicBarrier pause) {
@@ -79,6 +84,7 @@ final class Teller implements Runnable {
                         }
                     }
                 } catch (KafkaException e) {
+                    failures.add(e);
                     producer.close(AT_ONCE);
                 }
             } catch (Exception e) {
