@@ -634,6 +634,21 @@ tests:
         eval_time: 10m
         exp_samples: []
 
+  - name: moves stall, and one alert tells it for all brokers
+    interval: 15s
+    input_series:
+      - {series: 'highwater_balance_stalled{job="hw",instance="b1"}', values: '1x90'}
+      - {series: 'highwater_balance_stalled{job="hw",instance="b2"}', values: '1x90'}
+      - {series: 'highwater_balance_stalled{job="goes-on",instance="b3"}', values: '1x40 0x50'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="ReplicaMovesStalled",alertstate="firing"}
+        eval_time: 14m
+        exp_samples: []
+      - expr: ALERTS{alertname="ReplicaMovesStalled",alertstate="firing"}
+        eval_time: 16m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="ReplicaMovesStalled",alertstate="firing",job="hw",severity="warning"}', value: 1}
+
   - name: the lint has found something, summed over brokers
     interval: 15s
     input_series:

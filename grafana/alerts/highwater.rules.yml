@@ -307,6 +307,14 @@ groups:
           summary: "{{ $labels.instance }}: tiered storage fails for {{ $value }} partitions ({{ $labels.activity }})"
           description: "Segments that are not copied fill the disk, and records that are only in the store may be unreadable."
           runbook: "/api/events?kind=TIERING_FAILED names the partitions and the cause. Check that this broker reaches the store, its credentials and the store's space; for metadata, that __remote_log_metadata has leaders. The broker tries again by itself."
+      - alert: ReplicaMovesStalled
+        expr: max by (job) (highwater_balance_stalled) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: replicas should move, and none can"
+          description: "A drained broker does not become empty, or the replicas of a dead one are not rebuilt."
+          runbook: "highwater balance --status names the partitions and the reasons. Start or add brokers, or free disk space; the moves then go on by themselves. highwater drain ID --cancel ends a drain."
       - alert: DurabilityLint
         expr: sum by (job, rule) (highwater_durability_lint_warnings) > 0
         for: 15m

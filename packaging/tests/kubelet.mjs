@@ -59,15 +59,15 @@ async function start(pod) {
     const { runAsUser, runAsGroup } = pod.spec.securityContext;
     const number = ++started;
     const address = connect(pod, number);
-    const options = ['-N', `pod${number}`, '-h', pod.spec.hostname, '-H', 'hosts', '-p', `${name}.pid`, '-u', `${runAsUser}:${runAsGroup}`];
+    const options = ['-N', `pod${number}`, '-h', pod.spec.hostname, '-H', 'hosts', '-u', `${runAsUser}:${runAsGroup}`];
     container.env.forEach((variable) => options.push('-e', `${variable.name}=${variable.value}`));
     for (const mount of container.volumeMounts) {
         mkdirSync(`rootfs${mount.mountPath}`, { recursive: true });
         options.push('-v', `${await folderOf(pod, pod.spec.volumes.find((each) => each.name === mount.name))}:${mount.mountPath}`);
     }
     const log = openSync(`${name}.log`, 'a');
-    const child = spawn(process.argv[2], ['run', ...options, 'rootfs', ...container.command], { stdio: ['ignore', log, log] });
-    const state = { uid, number, address, container, isReady: false, ended: once(child, 'exit') };
+    const child = spawn(process.argv[2], ['run', ...options, '-p', `${name}.pid`, 'rootfs', ...container.command], { stdio: ['ignore', log, log] });
+    const state = { uid, number, address, container, options, isReady: false, ended: once(child, 'exit') };
     child.on('exit', (code) => console.log(running.get(name) === state ? `CRASHED ${name}` : `stopped ${name} with ${code}`));
     running.set(name, state);
     console.log(`started ${name} at ${address}`);
@@ -77,6 +77,11 @@ async function stop(name, state) {
     running.delete(name);
     const others = [...running.values()];
     console.log(`stopping ${name} while ${others.filter((other) => !other.isReady).length} others are not ready`);
+    const hook = state.container.lifecycle?.preStop.exec.command;
+    if (hook) {
+        const [code] = await once(spawn(process.argv[2], ['run', ...state.options, 'rootfs', ...hook], { stdio: 'inherit' }), 'exit');
+        console.log(`the hook of ${name} ended with ${code}`);
+    }
     process.kill(Number(readFileSync(`${name}.pid`, 'utf8')), 'SIGTERM');
     await state.ended;
     ip(`netns delete pod${state.number}`);

@@ -5,6 +5,8 @@ controllers: 3
 # By default it follows from the namespace and the name of the release.
 clusterId: ""
 clusterDomain: cluster.local
+# A pod that is to stop waits for at most so long while "highwater can-stop" says no. With 0 it does not ask.
+stopWaitSeconds: 60
 
 image:
   repository: highwater/highwater

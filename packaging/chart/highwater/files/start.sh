@@ -23,6 +23,15 @@ quoted() {
     printf '"%s"' "$(sed -e 's/[\"]/\\&/g' -e 's/\\/\\\\/g' "$1")"
 }
 
+# For stop.sh, and for commands that an operator runs in the pod.
+client=/tmp/client.properties
+(umask 077; : > $client)
+protocol=PLAINTEXT
+if [ -d /etc/highwater/tls ]; then
+    protocol=SSL
+    printf '%s\n' ssl.truststore.type=PEM ssl.truststore.location=/etc/highwater/tls/ca.crt >> $client
+fi
+
 logins=/etc/highwater/logins
 if [ -d $logins ]; then
     [ -s $logins/node ] || { echo 'highwater: the Secret with the logins needs a password for the user "node"' >&2; exit 1; }
@@ -32,5 +41,8 @@ if [ -d $logins ]; then
     for user in "$logins"/*; do users+=" user_${user##*/}=$(quoted "$user")"; done
     export KAFKA_LISTENER_NAME_CLIENTS_PLAIN_SASL_JAAS_CONFIG="$own$users;"
     export KAFKA_LISTENER_NAME_CONTROLLER_PLAIN_SASL_JAAS_CONFIG="$own user_node=$password;"
+    protocol=SASL_$protocol
+    printf '%s\n' sasl.mechanism=PLAIN "sasl.jaas.config=$own;" >> $client
 fi
+echo "security.protocol=$protocol" >> $client
 exec /etc/kafka/docker/run

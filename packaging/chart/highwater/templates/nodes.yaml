@@ -24,11 +24,13 @@ spec:
           {{- include "highwater.settings" . | nindent 10 }}
         highwater.io/start.sh: |
           {{- .Files.Get "files/start.sh" | nindent 10 }}
+        highwater.io/stop.sh: |
+          {{- .Files.Get "files/stop.sh" | nindent 10 }}
     spec:
       automountServiceAccountToken: false
       # A service named kafka would add variables that look like settings.
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 300
+      terminationGracePeriodSeconds: {{ add 300 .Values.stopWaitSeconds }}
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000
@@ -78,6 +80,13 @@ spec:
             httpGet: {path: /readyz/in-sync, port: http, scheme: {{ include "highwater.scheme" . | upper }}}
             periodSeconds: 2
             timeoutSeconds: 2
+          {{- if and .Values.stopWaitSeconds (ge (int .Values.controllers) 3) }}
+          # Kubernetes does not look at the pods that it has not yet updated. With one controller, waiting cannot help.
+          lifecycle:
+            preStop:
+              exec:
+                command: [/bin/bash, /mnt/shared/config/stop.sh, {{ int .Values.stopWaitSeconds | quote }}]
+          {{- end }}
           resources: {{ toJson .Values.resources }}
           securityContext:
             allowPrivilegeEscalation: false
@@ -97,7 +106,7 @@ spec:
         - name: settings
           downwardAPI:
             items:
-              {{- range list "server.properties" "start.sh" }}
+              {{- range list "server.properties" "start.sh" "stop.sh" }}
               - {path: {{ . }}, fieldRef: {fieldPath: "metadata.annotations['highwater.io/{{ . }}']"}}
               {{- end }}
         - {name: tmp, emptyDir: {}}
