@@ -1,5 +1,6 @@
 package io.highwater.benchmark;
 
+import io.highwater.benchmark.load.AddBrokerLoad;
 import io.highwater.benchmark.load.MeasuredLoad;
 import io.highwater.benchmark.measure.Alternation;
 import io.highwater.benchmark.nodes.ClusterPlan;
@@ -36,6 +37,7 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
             case DiskSections.ONE_REPLICA, DiskSections.THREE_REPLICAS ->
                 Map.of("log.flush.scheduler.interval.ms", 200, "log.flush.interval.ms", Long.MAX_VALUE);
             case DiskSections.OVERLOAD -> Map.of("log.retention.check.interval.ms", 1_000);
+            case Sections.ADD_BROKER -> AddBrokerLoad.nodeSettings();
             default -> Map.of();
         };
     }
@@ -54,7 +56,7 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
     }
 
     boolean hasNoBaseline() {
-        return List.of(LargeSections.CAPACITY, Sections.VERIFY, TieringSection.S3, DiskSections.OVERLOAD)
+        return List.of(LargeSections.CAPACITY, Sections.VERIFY, Sections.PLAN, TieringSection.S3, DiskSections.OVERLOAD)
                 .contains(name);
     }
 

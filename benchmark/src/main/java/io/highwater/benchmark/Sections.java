@@ -2,6 +2,7 @@ package io.highwater.benchmark;
 
 import io.highwater.benchmark.Section.OnCluster;
 import io.highwater.benchmark.Section.Scenario;
+import io.highwater.benchmark.load.AddBrokerLoad;
 import io.highwater.benchmark.load.ColdReadLoad;
 import io.highwater.benchmark.load.ConsumeLoad;
 import io.highwater.benchmark.load.FailoverLoad;
@@ -14,6 +15,7 @@ import io.highwater.benchmark.load.GrowingProducerIds;
 import io.highwater.benchmark.load.GrowingSegments;
 import io.highwater.benchmark.load.GrowthLoad;
 import io.highwater.benchmark.load.PipelineLoad;
+import io.highwater.benchmark.load.PlanLoad;
 import io.highwater.benchmark.load.ProduceLoad;
 import io.highwater.benchmark.load.ScrubLoad;
 import io.highwater.benchmark.load.ShareConsumeLoad;
@@ -36,6 +38,8 @@ record Sections(double length, double size) {
     static final String HUNG_DISK = "hung-disk";
     static final String VERIFY = "verify";
     static final String SCRUB = "scrub";
+    static final String ADD_BROKER = "add-broker";
+    static final String PLAN = "plan";
 
     private static final int GROWTH_TURNS = 10;
 
@@ -101,9 +105,29 @@ record Sections(double length, double size) {
                         List.of(
                                 failover("disk of a leader", Victim.LEADER, Outage.HUNG_DISK),
                                 failover("disk of the controller", Victim.ACTIVE_CONTROLLER, Outage.HUNG_DISK))),
+                new Section(
+                        ADD_BROKER,
+                        4,
+                        false,
+                        false,
+                        List.of(new Scenario(
+                                "fourth",
+                                "a fourth broker",
+                                new Alternation((int) (3 * length), 0, (int) Math.ceil(3 * length), 0),
+                                AddBrokerLoad::new))),
+                new Section(PLAN, 1, false, false, List.of(plan())),
                 new Section("growth", 1, false, true, growths()),
                 new TieringSection(length, size).section(),
                 new TieringSection(length, size).s3());
+    }
+
+    private Scenario plan() {
+        int partitions = new LargeSections(size).scaled(100_000);
+        return new Scenario(
+                "partitions",
+                "100 brokers, " + LargeSections.title(partitions),
+                repeated(3),
+                cluster -> new PlanLoad(cluster, partitions));
     }
 
     private List<Scenario> oneNode() {

@@ -32,8 +32,8 @@ public record ClusterPlan(int nodes, boolean tls, Store store, int firstPort, Ma
         S3
     }
 
-    /** The ports that a cluster of three nodes takes, rounded up. */
-    public static final int PORTS = 10;
+    /** The ports that a cluster of four nodes takes. */
+    public static final int PORTS = 12;
 
     private static final String HOST = "127.0.0.1";
 

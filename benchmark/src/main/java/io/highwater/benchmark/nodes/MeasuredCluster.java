@@ -119,6 +119,33 @@ public final class MeasuredCluster implements AutoCloseable {
         return product.name();
     }
 
+    public boolean isKafka() {
+        return product.isKafka();
+    }
+
+    /** Runs a command of Highwater, or a main class of Kafka's tools, on this cluster, and returns its output. */
+    public List<String> runTool(String tool, String... options) throws Exception {
+        List<String> command = new ArrayList<>(product.tool(tool));
+        command.addAll(List.of(options));
+        command.addAll(List.of("--bootstrap-server", "127.0.0.1:" + plan.port(1)));
+        return output(command);
+    }
+
+    /** Runs a main class of the benchmark with Highwater's jars, and returns its output. */
+    public List<String> runWithBrokerClasses(String main, String... words) throws Exception {
+        String classPath = product.jars() + "/*:" + System.getProperty("java.class.path");
+        List<String> command = new ArrayList<>(List.of(Workspace.javaTool("java"), "-Xmx1g", "-cp", classPath, main));
+        command.addAll(List.of(words));
+        return output(command);
+    }
+
+    private List<String> output(List<String> command) throws Exception {
+        Path log = workspace.log("tool");
+        Files.deleteIfExists(log);
+        workspace.run(command, log);
+        return Files.readAllLines(log);
+    }
+
     public int size() {
         return plan.nodes();
     }

@@ -27,6 +27,24 @@ public record Product(String name, List<String> format, List<String> start) {
         return new Product(name, List.of(launcher, "format", "-t", CLUSTER_ID, "-c"), List.of(launcher, "start", "-c"));
     }
 
+    boolean isKafka() {
+        return start.contains("kafka.Kafka");
+    }
+
+    /** The command line of one of Highwater's commands, or of a main class of Kafka's tools. */
+    List<String> tool(String name) {
+        List<String> command = new ArrayList<>(format.subList(0, isKafka() ? format.indexOf("-cp") + 2 : 1));
+        command.add(name);
+        return command;
+    }
+
+    /** The folder of Highwater's jars. */
+    Path jars() {
+        return Path.of(start.get(0))
+                .resolveSibling("../console/target/dist/lib")
+                .normalize();
+    }
+
     /** This Highwater with another name and one more setting. */
     public Product with(String newName, String setting) {
         List<String> command = new ArrayList<>(start);
