@@ -1,5 +1,6 @@
 package io.highwater.itests;
 
+import org.jspecify.annotations.NullUnmarked;
 import static io.highwater.testkit.PartitionCondition.fullyReplicated;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands {@code drain}, {@code balance} and {@code can-stop}, on clusters of the test kit. */
+@NullUnmarked
 class BalancerIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");

@@ -1,5 +1,6 @@
 package io.highwater.itests.soak;
 
+import org.jspecify.annotations.NullUnmarked;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes under transactional load, with a consumer group: brokers come, go and die, and no client notices. */
 @Tag("long")
+@NullUnmarked
 class ResizedClusterIT {
     private static final String TOPIC = "accounts";
     private static final int PARTITIONS = 8;

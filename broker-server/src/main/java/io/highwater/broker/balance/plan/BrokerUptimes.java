@@ -17,7 +17,7 @@ public final class BrokerUptimes {
         changedMs = nowMs;
     }
 
-    /** @param epochs the broker epochs of the brokers that can lead, by id */
+    /** These brokers can lead now. The map has their broker epochs, by id. */
     public synchronized void onBrokers(Map<Integer, Long> epochs, long nowMs) {
         if (!epochs.equals(active)) {
             active = Map.copyOf(epochs);

@@ -64,7 +64,7 @@ public final class MoveScheduler {
         refusals.put(partition.name(), new Refusal("the controller has refused it (" + reason + ")", nowMs, move));
     }
 
-    /** @param stored the moves of the last stored status */
+    /** Decides a round, given the running moves of the last stored status. */
     public Round onRound(
             ClusterState cluster,
             BalanceRequests requests,
@@ -183,7 +183,7 @@ public final class MoveScheduler {
                 // A move that waits for other brokers leaves its turn to the next one.
                 copies.merge(
                         id,
-                        still == null || partition.bytesLeft(id) > 0 && partition.hasLeader() ? 1 : 0,
+                        still == null || (partition.bytesLeft(id) > 0 && partition.hasLeader()) ? 1 : 0,
                         Integer::sum);
                 inflow.merge(id, watch.inflowPerSecond(), Long::sum);
                 inflow.merge(partition.leader(), watch.inflowPerSecond(), Long::sum);

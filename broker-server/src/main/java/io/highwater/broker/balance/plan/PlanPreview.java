@@ -28,7 +28,11 @@ public record PlanPreview(
         List<String> notes) {
     static final int MAX_LISTED = 10_000;
 
-    /** @param waits why it cannot start now, as a clause; null if it can */
+    /**
+     * One planned move.
+     *
+     * @param waits why it cannot start now, as a clause; null if it can
+     */
     public record Listed(
             String topic,
             int partition,

@@ -26,7 +26,7 @@ public final class MoveJson {
         }
     }
 
-    /** @throws IllegalArgumentException if the text is not JSON of this shape */
+    /** Reads a value. Throws {@link IllegalArgumentException} if the text is not JSON of this shape. */
     public static <T> T read(String text, Class<T> type) {
         try {
             T value = MAPPER.readValue(text, type);

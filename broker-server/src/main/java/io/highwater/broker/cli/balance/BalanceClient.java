@@ -63,7 +63,7 @@ public final class BalanceClient implements AutoCloseable {
         }
     }
 
-    /** @param settings those of an admin client */
+    /** Takes the settings of an admin client, and connects to nobody yet. */
     public BalanceClient(Map<String, Object> settings) {
         this.settings = settings;
     }

@@ -1,5 +1,6 @@
 package io.highwater.broker.balance.plan;
 
+import org.jspecify.annotations.NullUnmarked;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.balance.plan.BalanceRequests.Drain;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * Random clusters, with a fault possible at each step. {@link ModelCluster} checks the rules at each action. {@code
  * -Dseed=N} runs one cluster.
  */
+@NullUnmarked
 class BalancerSimulationTest {
     private static final int CLUSTERS = 10_000;
     private static final int STEPS_WITH_FAULTS = 40;

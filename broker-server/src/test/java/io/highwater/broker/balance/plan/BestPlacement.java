@@ -1,5 +1,6 @@
 package io.highwater.broker.balance.plan;
 
+import org.jspecify.annotations.NullUnmarked;
 import io.highwater.broker.balance.plan.ModelCluster.Broker;
 import io.highwater.broker.balance.plan.ModelCluster.Partition;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Set;
  * The least that any plan must copy to make a small cluster as even as it can be: an exact flow of least cost, built up
  * one replica at a time. It shares no code with the planner, and ignores the disk limit and cordons.
  */
+@NullUnmarked
 final class BestPlacement {
     private static final long COPY = 1_000_000L;
     private static final long TOTAL = 1_000_000_000L;

@@ -1,5 +1,6 @@
 package io.highwater.broker.balance.plan;
 
+import org.jspecify.annotations.NullUnmarked;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.balance.plan.BalanceRequests.Drain;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  * Brokers, a controller and a balancer in one thread, with a second for each step. It checks the rules of the balancer
  * whenever that asks for something.
  */
+@NullUnmarked
 final class ModelCluster {
     static final long STEP_MS = 1_000;
     static final long DEAD_AFTER_MS = 60_000;

@@ -1,5 +1,6 @@
 package io.highwater.broker.balance.plan;
 
+import org.jspecify.annotations.NullUnmarked;
 import static io.highwater.broker.balance.plan.ModelCluster.ACTIONS;
 import static io.highwater.broker.balance.plan.ModelCluster.DEAD_AFTER_MS;
 import static io.highwater.broker.balance.plan.ModelCluster.RATE;
@@ -13,6 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Single cases, many of which have been bugs of other balancers. */
+@NullUnmarked
 class MoveSchedulerTest {
     private static final long LARGE = 100 * RATE;
 
