@@ -1,6 +1,5 @@
 package io.highwater.broker.balance.plan;
 
-import org.jspecify.annotations.NullUnmarked;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.balance.plan.BalanceRequests.Drain;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Test;
 
 /**

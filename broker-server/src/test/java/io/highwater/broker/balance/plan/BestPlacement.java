@@ -1,6 +1,5 @@
 package io.highwater.broker.balance.plan;
 
-import org.jspecify.annotations.NullUnmarked;
 import io.highwater.broker.balance.plan.ModelCluster.Broker;
 import io.highwater.broker.balance.plan.ModelCluster.Partition;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.NullUnmarked;
 
 /**
  * The least that any plan must copy to make a small cluster as even as it can be: an exact flow of least cost, built up

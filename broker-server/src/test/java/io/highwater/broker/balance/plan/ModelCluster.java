@@ -1,6 +1,5 @@
 package io.highwater.broker.balance.plan;
 
-import org.jspecify.annotations.NullUnmarked;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.balance.plan.BalanceRequests.Drain;
@@ -15,6 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullUnmarked;
 
 /**
  * Brokers, a controller and a balancer in one thread, with a second for each step. It checks the rules of the balancer

@@ -1,6 +1,5 @@
 package io.highwater.broker.balance.plan;
 
-import org.jspecify.annotations.NullUnmarked;
 import static io.highwater.broker.balance.plan.ModelCluster.ACTIONS;
 import static io.highwater.broker.balance.plan.ModelCluster.DEAD_AFTER_MS;
 import static io.highwater.broker.balance.plan.ModelCluster.RATE;
@@ -11,6 +10,7 @@ import io.highwater.broker.balance.plan.BalanceRequests.Drain;
 import io.highwater.broker.balance.plan.ModelCluster.Partition;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Test;
 
 /** Single cases, many of which have been bugs of other balancers. */
