@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -174,12 +173,19 @@ final class ClusterReader {
             }
         }
         int maxPercent = config.current().getInt("highwater.balance.disk.max.percent");
-        LongSummaryStatistics room = disks.stream()
+        long leastRoom = disks.stream()
                 .mapToLong(disk -> disk.usableBytes() - disk.totalBytes() / 100 * (100 - maxPercent))
-                .summaryStatistics();
-        boolean cordoned = disks.isEmpty() || now.isCordoned(id);
+                .min()
+                .orElse(0);
+        // The broker spreads new replicas over its directories by their number, so the fullest one is the limit.
         return new BrokerFacts(
-                id, broker.rack(), Health.UP, 0, cordoned, room.getSum(), disks.isEmpty() ? 0 : room.getMin());
+                id,
+                broker.rack(),
+                Health.UP,
+                0,
+                disks.isEmpty() || now.isCordoned(id),
+                leastRoom * disks.size(),
+                leastRoom);
     }
 
     private static boolean isSameDisk(DescribeLogDirsResult one, DescribeLogDirsResult other) {

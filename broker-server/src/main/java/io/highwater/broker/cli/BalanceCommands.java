@@ -2,6 +2,7 @@ package io.highwater.broker.cli;
 
 import io.highwater.broker.balance.plan.BalanceRequests.Drain;
 import io.highwater.broker.balance.state.MoveJson;
+import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.cli.Arguments.WrongUsageException;
 import io.highwater.broker.cli.balance.BalanceClient;
 import io.highwater.broker.cli.balance.BalanceSession;
@@ -51,14 +52,13 @@ record BalanceCommands(PrintStream out, PrintStream err) {
             }
         }
         check(command, flags, node);
-        Map<String, Object> settings =
-                Arguments.parse(connection.toArray(String[]::new), 0).clientSettings();
-        try (BalanceClient client = new BalanceClient(settings)) {
+        Arguments cluster = Arguments.parse(connection.toArray(String[]::new), 0);
+        try (BalanceClient client = new BalanceClient(cluster.clientSettings())) {
             BalanceSession session = new BalanceSession(client, out, json);
             return command.equals("can-stop")
                     ? session.canStop(Objects.requireNonNull(node), waitMs)
                     : move(session, flags, node);
-        } catch (BalanceClient.Failure e) {
+        } catch (BalanceClient.Failure | StartRefusedException e) {
             String reason = String.valueOf(e.getMessage());
             if (json) {
                 out.println(Phrases.printable(MoveJson.write(Map.of("error", reason))));

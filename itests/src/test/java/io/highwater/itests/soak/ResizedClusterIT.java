@@ -162,10 +162,12 @@ class ResizedClusterIT {
         CommandRun ended = run.get(2 * Conditions.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertThat(ended.exitCode()).as(ended.toString()).isZero();
         awaitBrokers(admin, 4);
+        // The restarted broker leads again, long before the five minutes that Kafka takes.
         await().atMost(Conditions.TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> partitions(admin).values().stream()
-                        .allMatch(each -> each.isr().size() == 3));
+                        .allMatch(each ->
+                                each.isr().size() == 3 && each.replicas().get(0).equals(each.leader())));
     }
 
     private void consume() {

@@ -174,8 +174,12 @@ public final class MoveScheduler {
             } else {
                 problems.add(partition, still);
             }
-            long left =
-                    partition.adding().stream().mapToLong(partition::bytesLeft).sum();
+            // Without a leader the size is not known.
+            long left = partition.hasLeader()
+                    ? partition.adding().stream()
+                            .mapToLong(partition::bytesLeft)
+                            .sum()
+                    : move.bytesLeft();
             running.add(new Running(move.topic(), move.partition(), move.to(), move.adding(), move.forDrain(), left));
             movesLeft++;
             bytesLeft += left;

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param refusal why the request cannot be fulfilled, as a sentence; null if it can
  * @param moves the first {@link #MAX_LISTED}
+ * @param underWay the reassignments that run already, and count as if they had ended
  * @param copies the replicas that are copied
  * @param reorders the partitions that only get another preferred leader
  * @param seconds how long the busiest broker takes at the throttle's rate
@@ -21,6 +22,7 @@ public record PlanPreview(
         @Nullable String refusal,
         List<Listed> moves,
         int partitions,
+        int underWay,
         int copies,
         int reorders,
         long bytes,
@@ -117,6 +119,11 @@ public record PlanPreview(
                 .forEach(broker ->
                         notes.add((broker.isUp() ? "broker " + broker.id() + " is cordoned" : broker.trouble())
                                 + ", and gets no replicas now"));
+        settings.leaderRacks().forEach((topic, rack) -> {
+            if (cluster.brokers().values().stream().noneMatch(broker -> rack.equals(broker.rack()))) {
+                notes.add("no broker is in the rack " + rack + " that highwater.balance.leader.racks names");
+            }
+        });
         if (paused > 0) {
             notes.add(
                     paused + " of these partitions have fewer replicas than min.insync.replicas, so each refuses writes"
@@ -126,11 +133,15 @@ public record PlanPreview(
                 .max(Long::compare)
                 .orElse(0L);
         long seconds = (long) Math.ceil((double) busiest / (double) settings.bytesPerSecond());
-        return new PlanPreview(null, listed, plan.moves().size(), copies, reorders, bytes, seconds, sentences(notes));
+        int underWay = (int) cluster.partitions().stream()
+                .filter(PartitionFacts::isReassigning)
+                .count();
+        return new PlanPreview(
+                null, listed, plan.moves().size(), underWay, copies, reorders, bytes, seconds, sentences(notes));
     }
 
     private static PlanPreview refused(String sentence) {
-        return new PlanPreview(sentence, List.of(), 0, 0, 0, 0, 0, List.of());
+        return new PlanPreview(sentence, List.of(), 0, 0, 0, 0, 0, 0, List.of());
     }
 
     private static List<String> sentences(MoveProblems problems) {

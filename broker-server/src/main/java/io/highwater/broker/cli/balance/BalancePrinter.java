@@ -45,18 +45,19 @@ final class BalancePrinter {
                 say("... and " + (plan.partitions() - plan.moves().size()) + " more");
             }
         }
-        say(
-                plan.partitions() == 0
-                        ? "Nothing has to move."
-                        : count(plan.copies(), "replica") + " to copy, " + size(plan.bytes()) + ", in "
-                                + (plan.seconds() < 2
-                                        ? "a few seconds"
-                                        : "about " + Phrases.duration(plan.seconds() * 1000))
-                                + "."
-                                + (plan.reorders() == 0
-                                        ? ""
-                                        : " Another preferred leader for " + count(plan.reorders(), "more partition")
-                                                + "."));
+        if (plan.underWay() > 0) {
+            say(count(plan.underWay(), "reassignment") + " under way already.");
+        }
+        if (plan.partitions() == 0) {
+            say(plan.underWay() > 0 ? "Nothing else can be planned now." : "Nothing has to move.");
+        }
+        if (plan.copies() > 0) {
+            String time = plan.seconds() < 2 ? "a few seconds" : "about " + Phrases.duration(plan.seconds() * 1000);
+            say(count(plan.copies(), "replica") + " to copy, " + size(plan.bytes()) + ", in " + time + ".");
+        }
+        if (plan.reorders() > 0) {
+            say("Only another preferred leader for " + count(plan.reorders(), "partition") + ".");
+        }
         plan.notes().forEach(this::say);
     }
 
@@ -80,7 +81,8 @@ final class BalancePrinter {
         if (StoredMoves.ASKED.equals(report.balance())) {
             say("A request to balance stands.");
         }
-        say("The automatic mode is " + (report.automatic() ? "on." : "off."));
+        say("The automatic mode is "
+                + (report.automatic() ? "on: it balances once no broker has started or stopped for a while." : "off."));
         report.moves()
                 .running()
                 .forEach(move -> say(move.name() + " -> " + move.to() + "  " + size(move.bytesLeft()) + " left"));

@@ -69,11 +69,16 @@ public final class BalanceSession {
                         ? BalanceCommand.of(Kind.CANCEL_BALANCE, 0)
                         : BalanceCommand.of(Kind.CANCEL_DRAIN, broker));
         long endMs = Clock.SYSTEM.monotonicMs() + CORDON_MS / 2;
-        while (broker != null && client.status().cordoned().contains(broker) && Clock.SYSTEM.monotonicMs() < endMs) {
+        while (isStillAffected(broker, client.status()) && Clock.SYSTEM.monotonicMs() < endMs) {
             Thread.sleep(POLL_MS);
         }
         printer.say("The request is cancelled. Replicas that have moved stay where they are.");
         return status();
+    }
+
+    private static boolean isStillAffected(@Nullable Integer drained, BalanceReport report) {
+        return !report.moves().running().isEmpty()
+                || (drained != null && report.cordoned().contains(drained));
     }
 
     /** Prints the requests, and how far the moves are. */
@@ -123,7 +128,7 @@ public final class BalanceSession {
 
     private int leave() throws InterruptedException {
         printer.progress(client.status());
-        printer.say("The request is stored. highwater balance --status shows how far it is.");
+        printer.say("The request is stored. --status shows how far it is.");
         return 0;
     }
 

@@ -287,9 +287,11 @@ class MoveSchedulerTest {
         Partition partition = cluster.add("a", LARGE, 1);
         cluster.drain(1);
         cluster.run(3 * STEP_MS).setUp(1, false);
+        partition.bytes = 0; // nobody tells its size
 
         cluster.drains.clear();
-        cluster.run(5 * STEP_MS);
+        assertThat(cluster.run(5 * STEP_MS).status.bytesLeft()).isPositive();
+        partition.bytes = LARGE;
         assertThat(partition.adding).containsExactly(2);
         cluster.setUp(1, true);
 
