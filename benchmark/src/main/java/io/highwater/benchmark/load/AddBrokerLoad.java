@@ -34,11 +34,9 @@ public final class AddBrokerLoad implements MeasuredLoad {
     private static final long AFTERWARDS_MS = 2_000;
 
     private final MeasuredCluster cluster;
-    private final Admin admin;
 
     public AddBrokerLoad(MeasuredCluster cluster) {
         this.cluster = cluster;
-        admin = cluster.clients().admin();
     }
 
     /** The same throttle as Kafka's tool is given. */
@@ -107,12 +105,12 @@ public final class AddBrokerLoad implements MeasuredLoad {
     private void awaitMoves(MeasuredTopic topic) throws Exception {
         Poll.until("the moves of " + topic.name(), () -> {
             Thread.sleep(POLL_MS);
-            if (!admin.listPartitionReassignments().reassignments().get().isEmpty()) {
+            if (!admin().listPartitionReassignments().reassignments().get().isEmpty()) {
                 return false;
             }
             List<TopicPartitionInfo> partitions = describe(topic);
             if (cluster.isKafka()) {
-                var unused = admin.electLeaders(ElectionType.PREFERRED, Set.copyOf(topic.partitions()))
+                var unused = admin().electLeaders(ElectionType.PREFERRED, Set.copyOf(topic.partitions()))
                         .partitions()
                         .get();
             } else if (!isEven(partitions)) {
@@ -135,7 +133,7 @@ public final class AddBrokerLoad implements MeasuredLoad {
     /** The size of the logs that are on a broker where they were not before. */
     private double copiedBytes(MeasuredTopic topic, Map<Integer, List<Integer>> before) throws Exception {
         long bytes = 0;
-        for (var broker : admin.describeLogDirs(List.of(1, 2, 3, 4))
+        for (var broker : admin().describeLogDirs(List.of(1, 2, 3, 4))
                 .allDescriptions()
                 .get()
                 .entrySet()) {
@@ -152,12 +150,17 @@ public final class AddBrokerLoad implements MeasuredLoad {
     }
 
     private List<TopicPartitionInfo> describe(MeasuredTopic topic) throws Exception {
-        return admin.describeTopics(List.of(topic.name()))
+        return admin().describeTopics(List.of(topic.name()))
                 .allTopicNames()
                 .get()
                 .values()
                 .iterator()
                 .next()
                 .partitions();
+    }
+
+    /** A new one after each turn. */
+    private Admin admin() {
+        return cluster.clients().admin();
     }
 }
