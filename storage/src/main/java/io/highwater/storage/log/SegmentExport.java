@@ -110,7 +110,12 @@ public final class SegmentExport implements AutoCloseable {
             }
         }
         ProducerStates producers = ProducerStates.open(directory, Long.MAX_VALUE);
-        ProducerStateRebuild.rebuild(producers, state.segments, state.damage, start, endOffset, false, nowMs);
+        try {
+            ProducerStateRebuild.rebuild(producers, state.segments, state.damage, start, endOffset, false, nowMs);
+        } catch (IllegalStateException e) {
+            // Only this segment has a lease. Retention, or the deletion of the topic, can close those before it.
+            throw new IOException("the log has changed while its producers were read: " + e.getMessage(), e);
+        }
         return snapshotIn(directory, endOffset);
     }
 
