@@ -14,7 +14,7 @@ public record PlanLoad(MeasuredCluster cluster, int partitions) implements Measu
             List<String> output = cluster.runWithBrokerClasses(
                     "io.highwater.benchmark.load.PlanTiming", Integer.toString(partitions), Integer.toString(topics));
             turn.value(
-                    String.format(Locale.ROOT, topics == 1 ? "one topic, s" : "%,d topics, s", topics),
+                    topics == 1 ? "one topic, s" : String.format(Locale.ROOT, "%,d topics, s", topics),
                     Double.parseDouble(output.get(output.size() - 1)));
         }
         return turn;
