@@ -11,7 +11,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not answer"
           description: "Prometheus has not reached {{ $labels.instance }} of {{ $labels.job }} for a minute."
-          runbook: "Does the process run, does /healthz answer, what are the last lines of its log? `bin/highwater doctor -c FILE` says whether it can start. Start it again: it recovers by itself. If the machine is lost, move its replicas with kafka-reassign-partitions. Until then watch UnderMinIsr and OfflinePartitions."
+          runbook: "Does the process run, does /healthz answer, what are the last lines of its log? `bin/highwater doctor -c FILE` says whether it can start. Start it again: it recovers by itself. If the machine is lost, move its replicas with highwater drain ID. Until then watch UnderMinIsr and OfflinePartitions."
       - alert: BrokerNotServing
         expr: kafka_server_kafkaserver_brokerstate != 3
         for: 5m
@@ -125,7 +125,7 @@ groups:
         annotations:
           summary: "{{ $value }} partitions of {{ $labels.job }} are not led by their first replica"
           description: "Load may be uneven."
-          runbook: "With auto.leader.rebalance.enable=true the controller corrects this every five minutes. By hand: kafka-leader-election --election-type preferred --all-topic-partitions."
+          runbook: "With auto.leader.rebalance.enable=true the controller corrects this within seconds once the preferred replica is in sync. By hand: kafka-leader-election --election-type preferred --all-topic-partitions."
 
   - name: highwater-latency
     rules:

@@ -21,6 +21,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -135,6 +138,26 @@ class BalancerIT {
         assertThat(settings(new ConfigResource(ConfigResource.Type.TOPIC, "orders")))
                 .containsEntry("follower.replication.throttled.replicas", "0:2")
                 .containsEntry("leader.replication.throttled.replicas", "");
+    }
+
+    @Test
+    void aDrainEndsWhileAProducerWritesFasterThanTheThrottle() throws Exception {
+        start(2, RATE + "=1000000");
+        cluster.createTopic("orders", List.of(List.of(1)), Map.of());
+        writeMegabytes("orders", 4);
+        ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
+        try (var producer = Clients.producer(cluster.bootstrapServers(), Map.of())) {
+            ProducerRecord<String, String> record = new ProducerRecord<>("orders", "x".repeat(40_000));
+            var writes = writer.scheduleAtFixedRate(() -> producer.send(record).isDone(), 0, 10, TimeUnit.MILLISECONDS);
+
+            assertThat(highwater("drain", "1", "--no-wait").exitCode()).isZero();
+
+            await().atMost(TIMEOUT)
+                    .until(() -> cluster.state("orders", 0).assignedReplicas().equals(List.of(2)));
+            assertThat(writes.isDone()).isFalse();
+        } finally {
+            writer.shutdownNow();
+        }
     }
 
     @Test
@@ -288,6 +311,10 @@ class BalancerIT {
                                 .map(Object::toString)
                                 .toList());
             }
+            assertThatThrownBy(() -> root.incrementalAlterConfigs(change("highwater.balance.leader.racks", "orders"))
+                            .all()
+                            .get())
+                    .hasMessageContaining("takes TOPIC:RACK");
             assertThatThrownBy(() -> root.incrementalAlterConfigs(change("highwater.moves.drain.1", "{}"))
                             .all()
                             .get())

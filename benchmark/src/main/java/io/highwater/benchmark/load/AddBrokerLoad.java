@@ -104,7 +104,7 @@ public final class AddBrokerLoad implements MeasuredLoad {
     /** Until nothing moves, each broker has its share, and the preferred replicas lead. Kafka's tool elects none. */
     private void awaitMoves(MeasuredTopic topic) throws Exception {
         Poll.until("the moves of " + topic.name(), () -> {
-            Thread.sleep(POLL_MS);
+            Thread.sleep(POLL_MS); // more frequent questions would load the brokers
             if (!admin().listPartitionReassignments().reassignments().get().isEmpty()) {
                 return false;
             }

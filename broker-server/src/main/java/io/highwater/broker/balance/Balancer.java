@@ -46,9 +46,10 @@ public final class Balancer implements ImageListener, AutoCloseable {
 
     private static final long TICK_MS = 250;
 
-    /** Between rounds while nothing is to do, or nothing can be done. A new request or a broker's change ends it. */
+    /** Between rounds while nothing is to do. A new request or a broker's change ends it. */
     private static final long IDLE_MS = 10_000;
 
+    /** Between rounds while nothing can be done. */
     private static final long STALLED_MS = 2_000;
 
     /** A round is followed by a pause this many times as long as it took to read and plan. */
@@ -146,8 +147,8 @@ public final class Balancer implements ImageListener, AutoCloseable {
             if (isRunner(controlPlane.image()) && !failed.equals(before)) {
                 controller.store(StoredMoves.changes(failed));
             }
-        } catch (BalanceException e) {
-            LOG.debug("the failure cannot be stored either: {}", e.getMessage());
+        } catch (BalanceException | RuntimeException e) { // an exception would end all later ticks
+            LOG.debug("the failure cannot be stored either: {}", e.toString());
         }
     }
 

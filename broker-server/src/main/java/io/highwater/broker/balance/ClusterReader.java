@@ -164,28 +164,28 @@ final class ClusterReader {
         if (response == null || response.errorCode() != Errors.NONE.code()) {
             return new BrokerFacts(id, broker.rack(), Health.SILENT, 0, now.isCordoned(id), 0, 0);
         }
+        int maxPercent = config.current().getInt("highwater.balance.disk.max.percent");
+        return up(id, broker.rack(), now.isCordoned(id), response.results(), maxPercent);
+    }
+
+    /** A broker that has described these log directories. */
+    static BrokerFacts up(
+            int id, @Nullable String rack, boolean cordoned, List<DescribeLogDirsResult> directories, int maxPercent) {
         List<DescribeLogDirsResult> disks = new ArrayList<>();
-        for (DescribeLogDirsResult directory : response.results()) {
+        for (DescribeLogDirsResult directory : directories) {
             if (directory.errorCode() == Errors.NONE.code()
                     && !directory.isCordoned()
                     && disks.stream().noneMatch(other -> isSameDisk(directory, other))) {
                 disks.add(directory);
             }
         }
-        int maxPercent = config.current().getInt("highwater.balance.disk.max.percent");
         long leastRoom = disks.stream()
                 .mapToLong(disk -> disk.usableBytes() - disk.totalBytes() / 100 * (100 - maxPercent))
                 .min()
                 .orElse(0);
         // The broker spreads new replicas over its directories by their number, so the fullest one is the limit.
         return new BrokerFacts(
-                id,
-                broker.rack(),
-                Health.UP,
-                0,
-                disks.isEmpty() || now.isCordoned(id),
-                leastRoom * disks.size(),
-                leastRoom);
+                id, rack, Health.UP, 0, disks.isEmpty() || cordoned, leastRoom * disks.size(), leastRoom);
     }
 
     private static boolean isSameDisk(DescribeLogDirsResult one, DescribeLogDirsResult other) {

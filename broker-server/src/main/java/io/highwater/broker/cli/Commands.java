@@ -115,7 +115,7 @@ public final class Commands {
                 && List.of("doctor", "why", RebuildIndexCommand.NAME).contains(words[0])) {
             System.getProperties().putIfAbsent("highwater.log.level", "WARN");
         }
-        if (words.length > 0 && BalanceCommands.OPTIONS.containsKey(words[0])) {
+        if (words.length > 0 && BalanceCommandLine.OPTIONS.containsKey(words[0])) {
             System.getProperties().putIfAbsent("highwater.log.level", "ERROR");
             System.getProperties().putIfAbsent("highwater.log.target", "System.err");
         }
@@ -147,8 +147,8 @@ public final class Commands {
             if (words[0].equals("why")) {
                 return new WhyCommand(out).run(words);
             }
-            if (BalanceCommands.OPTIONS.containsKey(words[0])) {
-                return new BalanceCommands(out, err).run(words);
+            if (BalanceCommandLine.OPTIONS.containsKey(words[0])) {
+                return new BalanceCommandLine(out, err).run(words);
             }
             if (words[0].equals(RebuildIndexCommand.NAME)) {
                 return new RebuildIndexCommand(out).run(words);

@@ -188,7 +188,7 @@ class ResizedClusterIT {
                     underMinIsr.add(name + " " + partition);
                 }
             });
-            Thread.sleep(50);
+            Thread.sleep(50); // the interval of the samples
         }
         return null;
     }

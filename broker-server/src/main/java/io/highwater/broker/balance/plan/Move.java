@@ -31,19 +31,11 @@ public record Move(PartitionFacts partition, List<Integer> to) {
     /** Why it cannot start now, as a clause; null if it can. */
     @Nullable
     String whyNotNow(Set<Integer> leaving) {
-        if (!partition.hasLeader()) {
-            return "no replica can lead, so there is nothing to copy from";
-        }
         List<Integer> behind = without(without(partition.replicas(), partition.inSync()), leaving);
         boolean empties = !Collections.disjoint(removing(), leaving);
-        if (!empties && !behind.isEmpty()) {
-            return "the replica on broker " + behind.get(0) + " is out of sync";
-        }
-        List<Integer> stayingBehind = without(without(to, adding()), partition.inSync());
-        return to.size() - stayingBehind.size() < partition.minInSync()
-                ? "the move would end below min.insync.replicas, because the replica on broker " + stayingBehind.get(0)
-                        + " is out of sync"
-                : null;
+        return partition.hasLeader() && !empties && !behind.isEmpty()
+                ? "the replica on broker " + behind.get(0) + " is out of sync"
+                : partition.whyNoMove(to, adding());
     }
 
     static List<Integer> without(List<Integer> ids, Collection<Integer> removed) {

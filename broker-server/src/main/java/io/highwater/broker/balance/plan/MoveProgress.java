@@ -46,18 +46,14 @@ final class MoveProgress {
     /** Why the move does not advance, as a clause; null if it does. */
     @Nullable
     String whyStill(PartitionFacts partition, ClusterState cluster, long nowMs) {
-        if (!partition.hasLeader()) {
-            return "no replica can lead, so there is nothing to copy from";
+        String reason = partition.whyNoMove(partition.target(), partition.adding());
+        if (reason != null) {
+            return reason;
         }
         for (int id : partition.adding()) {
             if (!cluster.broker(id).isUp()) {
                 return cluster.broker(id).trouble();
             }
-        }
-        List<Integer> behind = Move.without(Move.without(partition.target(), partition.adding()), partition.inSync());
-        if (!behind.isEmpty() && partition.target().size() - behind.size() < partition.minInSync()) {
-            return "the move would end below min.insync.replicas, because the replica on broker " + behind.get(0)
-                    + " is out of sync";
         }
         List<Integer> copying = Move.without(partition.adding(), partition.inSync());
         return nowMs - advancedMs < STILL_MS || copying.isEmpty()

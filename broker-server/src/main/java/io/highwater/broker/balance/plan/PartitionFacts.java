@@ -2,6 +2,7 @@ package io.highwater.broker.balance.plan;
 
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One partition.
@@ -34,6 +35,19 @@ public record PartitionFacts(
 
     boolean hasLeader() {
         return leader >= 0;
+    }
+
+    /** Why a move to these replicas cannot end now, as a clause; null if it can. */
+    @Nullable
+    String whyNoMove(List<Integer> to, List<Integer> added) {
+        if (!hasLeader()) {
+            return "no replica can lead, so there is nothing to copy from";
+        }
+        List<Integer> behind = Move.without(Move.without(to, added), inSync);
+        return !behind.isEmpty() && to.size() - behind.size() < minInSync()
+                ? "the move would end below min.insync.replicas, because the replica on broker " + behind.get(0)
+                        + " is out of sync"
+                : null;
     }
 
     boolean isWell() {

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The command lines of {@code drain}, {@code balance} and {@code can-stop}. */
-record BalanceCommands(PrintStream out, PrintStream err) {
+record BalanceCommandLine(PrintStream out, PrintStream err) {
     /** The options of each command, beside those of its connection and {@code --json}. */
     static final Map<String, List<String>> OPTIONS = Map.of(
             "drain", List.of("--dry-run", "--no-wait", "--status", "--cancel", "--unregister", "--allow-fewer-racks"),
