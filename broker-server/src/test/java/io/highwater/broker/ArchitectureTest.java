@@ -92,7 +92,7 @@ class ArchitectureTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"coordination.delivery", "broker.balance.plan"})
+    @ValueSource(strings = {"coordination.delivery", "broker.cluster.balance.plan"})
     void decisionsKnowOnlyTheJdkAndNoClock(String name) {
         check(noClasses()
                 .that()
@@ -142,7 +142,7 @@ class ArchitectureTest {
     void aCompactionReachesFilesOnlyThroughLeases() {
         check(noClasses()
                 .that()
-                .resideInAnyPackage(ROOT + "storage.compaction..", ROOT + "broker.cleaner..")
+                .resideInAnyPackage(ROOT + "storage.compaction..", ROOT + "broker.replicas.cleaner..")
                 .should()
                 .dependOnClassesThat()
                 .belongToAnyOf(Files.class, File.class, FileChannel.class));
@@ -199,7 +199,7 @@ class ArchitectureTest {
                         && CHANGES_ROLE.contains(call.getName()));
         check(noClasses()
                 .that()
-                .resideOutsideOfPackages(ROOT + "broker.replicas..", ROOT + "broker.partition..")
+                .resideOutsideOfPackages(ROOT + "broker.replicas", ROOT + "broker.partition..")
                 .should()
                 .callMethodWhere(changesRole)
                 .orShould()
@@ -216,6 +216,7 @@ class ArchitectureTest {
                 .resideOutsideOfPackages(
                         ROOT + "broker.net..",
                         ROOT + "broker.peer..",
+                        ROOT + "broker.replicas.fetcher..",
                         ROOT + "broker.security..",
                         ROOT + "broker.observe.http..",
                         ROOT + "broker.boot..",
@@ -264,12 +265,21 @@ class ArchitectureTest {
                 .resideInAPackage(ROOT + "broker.api..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage(ROOT + "broker.peer.."));
+                .resideInAnyPackage(ROOT + "broker.peer..", ROOT + "broker.replicas.fetcher.."));
     }
 
     @Test
     void packagesHaveNoCycles() {
         check(slices().matching(ROOT + "(**)")
+                .should()
+                .beFreeOfCycles()
+                .ignoreDependency(HighwaterMain.class, Commands.class));
+    }
+
+    /** A folder of the broker is a layer, with all packages in it. */
+    @Test
+    void foldersHaveNoCycles() {
+        check(slices().matching(ROOT + "broker.(*)..")
                 .should()
                 .beFreeOfCycles()
                 .ignoreDependency(HighwaterMain.class, Commands.class));

@@ -1,9 +1,9 @@
 package io.highwater.console;
 
 import io.highwater.broker.observe.http.AnswerThread;
-import io.highwater.broker.plugin.Console;
-import io.highwater.broker.plugin.ConsoleContext;
-import io.highwater.broker.plugin.ConsolePlugin;
+import io.highwater.broker.observe.plugin.Console;
+import io.highwater.broker.observe.plugin.ConsoleContext;
+import io.highwater.broker.observe.plugin.ConsolePlugin;
 import io.highwater.broker.time.Clock;
 import io.highwater.console.http.ApiRoutes;
 import io.highwater.console.http.LivePage;

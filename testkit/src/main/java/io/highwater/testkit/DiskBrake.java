@@ -1,7 +1,7 @@
 package io.highwater.testkit;
 
 import io.highwater.broker.disk.DiskFaults;
-import io.highwater.broker.observe.watch.ThreadActivity;
+import io.highwater.broker.metrics.watch.ThreadActivity;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.highwater.testkit;
 
-import io.highwater.broker.observe.watch.ThreadActivity;
+import io.highwater.broker.metrics.watch.ThreadActivity;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;

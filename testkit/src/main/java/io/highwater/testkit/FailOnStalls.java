@@ -1,7 +1,7 @@
 package io.highwater.testkit;
 
-import io.highwater.broker.observe.watch.Stall;
-import io.highwater.broker.observe.watch.StallWatch;
+import io.highwater.broker.metrics.watch.Stall;
+import io.highwater.broker.metrics.watch.StallWatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;

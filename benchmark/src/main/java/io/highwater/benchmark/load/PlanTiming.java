@@ -1,11 +1,11 @@
 package io.highwater.benchmark.load;
 
-import io.highwater.broker.balance.plan.BalanceRequests;
-import io.highwater.broker.balance.plan.BalanceSettings;
-import io.highwater.broker.balance.plan.BrokerFacts;
-import io.highwater.broker.balance.plan.ClusterState;
-import io.highwater.broker.balance.plan.PartitionFacts;
-import io.highwater.broker.balance.plan.PlanPreview;
+import io.highwater.broker.cluster.balance.plan.BalanceRequests;
+import io.highwater.broker.cluster.balance.plan.BalanceSettings;
+import io.highwater.broker.cluster.balance.plan.BrokerFacts;
+import io.highwater.broker.cluster.balance.plan.ClusterState;
+import io.highwater.broker.cluster.balance.plan.PartitionFacts;
+import io.highwater.broker.cluster.balance.plan.PlanPreview;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

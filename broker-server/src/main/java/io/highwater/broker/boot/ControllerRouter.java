@@ -7,7 +7,7 @@ import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.UnknownTopicIds;
 import io.highwater.broker.api.configs.ConfigsApis;
 import io.highwater.broker.api.configs.ConfigsServices;
-import io.highwater.broker.fencing.EarlyFencing;
+import io.highwater.broker.cluster.fencing.EarlyFencing;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.AccessRule;

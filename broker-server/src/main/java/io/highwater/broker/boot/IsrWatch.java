@@ -1,11 +1,11 @@
 package io.highwater.broker.boot;
 
+import io.highwater.broker.inspection.journal.IsrHistory;
+import io.highwater.broker.inspection.journal.IsrMessages;
+import io.highwater.broker.inspection.journal.Journal;
+import io.highwater.broker.inspection.journal.JournalEntry.Kind;
 import io.highwater.broker.metrics.IsrChangeMetrics;
 import io.highwater.broker.metrics.IsrChangeMetrics.ChangeCause;
-import io.highwater.broker.observe.journal.IsrHistory;
-import io.highwater.broker.observe.journal.IsrMessages;
-import io.highwater.broker.observe.journal.Journal;
-import io.highwater.broker.observe.journal.JournalEntry.Kind;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageChange;

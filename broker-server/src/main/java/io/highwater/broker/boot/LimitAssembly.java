@@ -1,6 +1,6 @@
 package io.highwater.broker.boot;
 
-import io.highwater.broker.balance.state.StoredMoves;
+import io.highwater.broker.cluster.balance.state.StoredMoves;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.limits.HeapWatch;
 import io.highwater.broker.limits.LimitWatch;

@@ -1,12 +1,12 @@
 package io.highwater.broker.boot;
 
 import io.highwater.broker.config.KafkaLoggers;
+import io.highwater.broker.inspection.journal.IsrHistory;
+import io.highwater.broker.inspection.journal.IsrMessages;
+import io.highwater.broker.inspection.journal.Journal;
+import io.highwater.broker.inspection.journal.JournalEntry.Kind;
 import io.highwater.broker.metrics.IsrChangeMetrics.ChangeCause;
 import io.highwater.broker.metrics.ReplicaMetrics;
-import io.highwater.broker.observe.journal.IsrHistory;
-import io.highwater.broker.observe.journal.IsrMessages;
-import io.highwater.broker.observe.journal.Journal;
-import io.highwater.broker.observe.journal.JournalEntry.Kind;
 import io.highwater.broker.partition.PartitionEvents;
 import io.highwater.controlplane.InSyncReplicasAnswer;
 import io.highwater.replication.FollowerAction;

@@ -1,7 +1,7 @@
 package io.highwater.broker.boot;
 
 import io.highwater.broker.config.PluginSettings;
-import io.highwater.broker.observe.mbeans.KafkaMonitoring;
+import io.highwater.broker.metrics.mbeans.KafkaMonitoring;
 import io.highwater.controlplane.boot.KRaftControlPlane;
 import io.highwater.controlplane.quota.QuotaCallback;
 import org.apache.kafka.common.Reconfigurable;

@@ -1,7 +1,7 @@
 package io.highwater.broker.boot;
 
+import io.highwater.broker.api.telemetry.store.TelemetryService;
 import io.highwater.broker.metrics.TelemetryMetrics;
-import io.highwater.broker.observe.telemetry.TelemetryService;
 import io.highwater.broker.time.Clock;
 import io.highwater.broker.time.Deadlines;
 

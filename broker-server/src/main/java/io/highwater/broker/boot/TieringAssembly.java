@@ -3,8 +3,8 @@ package io.highwater.broker.boot;
 import io.highwater.broker.partition.RemoteLogs;
 import io.highwater.broker.peer.PeerRequests;
 import io.highwater.broker.replicas.Partitions;
-import io.highwater.broker.tier.TieredStorage;
-import io.highwater.broker.tier.TieringMetrics;
+import io.highwater.broker.replicas.tier.TieredStorage;
+import io.highwater.broker.replicas.tier.TieringMetrics;
 import java.util.function.Function;
 import java.util.function.Supplier;
 

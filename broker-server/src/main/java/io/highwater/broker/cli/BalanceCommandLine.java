@@ -1,11 +1,11 @@
 package io.highwater.broker.cli;
 
-import io.highwater.broker.balance.plan.BalanceRequests.Drain;
-import io.highwater.broker.balance.state.MoveJson;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.cli.Arguments.WrongUsageException;
 import io.highwater.broker.cli.balance.BalanceClient;
 import io.highwater.broker.cli.balance.BalanceSession;
+import io.highwater.broker.cluster.balance.plan.BalanceRequests.Drain;
+import io.highwater.broker.cluster.balance.state.MoveJson;
 import io.highwater.coordination.history.Phrases;
 import java.io.PrintStream;
 import java.util.ArrayList;

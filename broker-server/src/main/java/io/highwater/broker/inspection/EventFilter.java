@@ -1,13 +1,13 @@
 package io.highwater.broker.inspection;
 
-import io.highwater.broker.observe.journal.JournalEntry;
+import io.highwater.broker.inspection.journal.JournalEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Which events are asked for.
  *
  * @param partition of one partition only; null for all
- * @param kind name of a {@link io.highwater.broker.observe.journal.JournalEntry.Kind}; null for all
+ * @param kind name of a {@link io.highwater.broker.inspection.journal.JournalEntry.Kind}; null for all
  * @param sinceNumber of the journal's events: this one and later ones; -1 for the newest ones
  * @param sinceWallMs not before that, in milliseconds since 1970; 0 for all
  * @param limit at most so many

@@ -1,6 +1,6 @@
 package io.highwater.broker.inspection;
 
-import io.highwater.broker.observe.journal.JournalEntry;
+import io.highwater.broker.inspection.journal.JournalEntry;
 import java.util.List;
 
 /**

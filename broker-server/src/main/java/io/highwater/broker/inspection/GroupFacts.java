@@ -1,6 +1,6 @@
 package io.highwater.broker.inspection;
 
-import io.highwater.broker.observe.journal.MissedRead;
+import io.highwater.broker.inspection.journal.MissedRead;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

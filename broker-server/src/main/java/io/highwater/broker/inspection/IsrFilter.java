@@ -1,6 +1,6 @@
 package io.highwater.broker.inspection;
 
-import io.highwater.broker.observe.journal.IsrChange;
+import io.highwater.broker.inspection.journal.IsrChange;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package io.highwater.broker.inspection;
 
-import io.highwater.broker.observe.journal.PartitionReaders;
+import io.highwater.broker.inspection.journal.PartitionReaders;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package io.highwater.broker.metrics;
 
-import io.highwater.broker.observe.journal.MissedReads;
-import io.highwater.broker.observe.journal.ReaderWatch;
+import io.highwater.broker.inspection.journal.MissedReads;
+import io.highwater.broker.inspection.journal.ReaderWatch;
 import io.highwater.broker.time.Clock;
 import java.util.List;
 import java.util.Map;

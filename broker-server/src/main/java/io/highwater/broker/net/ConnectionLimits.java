@@ -1,6 +1,6 @@
 package io.highwater.broker.net;
 
-import io.highwater.broker.quota.AddressRates;
+import io.highwater.broker.limits.quota.AddressRates;
 import io.highwater.broker.security.RefusedClientLog;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.quota.RateBucket;

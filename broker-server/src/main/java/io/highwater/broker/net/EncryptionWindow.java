@@ -1,6 +1,6 @@
 package io.highwater.broker.net;
 
-import io.highwater.broker.observe.watch.ThreadActivity;
+import io.highwater.broker.metrics.watch.ThreadActivity;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;

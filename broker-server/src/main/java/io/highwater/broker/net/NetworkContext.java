@@ -1,7 +1,7 @@
 package io.highwater.broker.net;
 
+import io.highwater.broker.limits.quota.ClientRates;
 import io.highwater.broker.metrics.NetworkMetrics;
-import io.highwater.broker.quota.ClientRates;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.quota.ClientQuotas;

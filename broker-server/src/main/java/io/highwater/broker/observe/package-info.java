@@ -1,4 +1,4 @@
-/** What people and tools can see of a broker: its status and events, diagnoses, JMX, client telemetry and HTTP. */
+/** What people and tools can see of a broker: its status, diagnoses and HTTP. */
 @NullMarked
 package io.highwater.broker.observe;
 

@@ -1,7 +1,7 @@
 package io.highwater.broker.peer;
 
 import io.highwater.broker.disk.FatalErrors;
-import io.highwater.broker.observe.watch.ThreadActivity;
+import io.highwater.broker.metrics.watch.ThreadActivity;
 import io.highwater.wire.frame.FrameDecoder;
 import io.highwater.wire.frame.FrameReceiveAllocator;
 import io.netty.buffer.ByteBuf;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * A connection to another broker. Responses come in the order of the requests. Records in a response are slices of its
  * frame, and valid only until the handler returns. After a failure all requests fail. Used on its event loop.
  */
-final class PeerConnection extends ChannelInboundHandlerAdapter {
+public final class PeerConnection extends ChannelInboundHandlerAdapter {
     private final String clientId;
     private final int timeoutMs;
     private final EventLoop loop;
@@ -40,7 +40,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     private @Nullable IOException failure;
 
     /** Receives the response to one request. */
-    interface Answer {
+    public interface Answer {
         /** The response has arrived. */
         void received(ApiMessage body);
 
@@ -57,7 +57,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
      * @param maxAnswerBytes the maximum size of a response; the connection fails if one is larger
      * @param timeoutMs the maximum time for a response
      */
-    record Limits(String clientId, int maxAnswerBytes, int timeoutMs) {}
+    public record Limits(String clientId, int maxAnswerBytes, int timeoutMs) {}
 
     /** Uses a newly connected socket, on its event loop. */
     @SuppressWarnings("deprecation") // Netty has no other way to choose the buffer to read into
@@ -80,7 +80,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Sends a request. The handler is called later, never before this method returns. */
-    void send(ApiKeys api, short version, ApiMessage body, Answer answer) {
+    public void send(ApiKeys api, short version, ApiMessage body, Answer answer) {
         assert loop.inEventLoop();
         if (failure != null) {
             IOException cause = failure;
@@ -163,12 +163,12 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Whether requests can still be sent. */
-    boolean isOpen() {
+    public boolean isOpen() {
         return failure == null;
     }
 
     /** Closes the connection; waiting requests fail. Idempotent. */
-    void close() {
+    public void close() {
         fail(new IOException("closed"));
     }
 

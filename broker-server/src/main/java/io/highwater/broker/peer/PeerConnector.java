@@ -85,7 +85,7 @@ public final class PeerConnector implements AutoCloseable {
     }
 
     /** The address of a broker; empty if it is unknown. */
-    Optional<Node> address(int brokerId) {
+    public Optional<Node> address(int brokerId) {
         BrokerView broker = image.get().broker(brokerId);
         return broker == null ? Optional.empty() : broker.node(listener).map(addresses::of);
     }
@@ -96,7 +96,8 @@ public final class PeerConnector implements AutoCloseable {
      *
      * @param context its event loop serves the connection, and completes the future
      */
-    Future<PeerConnection> connect(NetClient client, Context context, Node broker, PeerConnection.Limits limits) {
+    public Future<PeerConnection> connect(
+            NetClient client, Context context, Node broker, PeerConnection.Limits limits) {
         return prepare(context, broker)
                 .compose(handlers -> hosts.connect(broker.host(), address -> client.connect(broker.port(), address))
                         .map(socket -> new PeerConnection(socket, handlers, limits)));

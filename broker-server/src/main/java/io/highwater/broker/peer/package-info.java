@@ -1,9 +1,4 @@
-/**
- * Connections to other brokers. Followers fetch from their leaders here.
- *
- * <p>Each fetcher runs on one event loop; other threads call only {@code ReplicaFetchers}. It passes responses to
- * {@code partition}, which decides what they mean for a log.
- */
+/** Connections to other brokers, and the requests that brokers send each other. */
 @NullMarked
 package io.highwater.broker.peer;
 

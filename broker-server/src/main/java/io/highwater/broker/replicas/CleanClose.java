@@ -2,7 +2,7 @@ package io.highwater.broker.replicas;
 
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.partition.Partition;
-import io.highwater.broker.recovery.Recoveries;
+import io.highwater.broker.replicas.recovery.Recoveries;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.highwater.broker.replicas;
 
 import io.highwater.broker.partition.Partition;
-import io.highwater.broker.recovery.Recoveries;
+import io.highwater.broker.replicas.recovery.Recoveries;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;

@@ -1,7 +1,7 @@
 package io.highwater.broker.replicas;
 
 import io.highwater.broker.partition.Partition;
-import io.highwater.broker.recovery.ReplicaHost;
+import io.highwater.broker.replicas.recovery.ReplicaHost;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.ReplicaMetadata;
 import io.highwater.storage.dir.AsideFiles;

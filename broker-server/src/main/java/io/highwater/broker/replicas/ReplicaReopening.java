@@ -2,7 +2,7 @@ package io.highwater.broker.replicas;
 
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionServices;
-import io.highwater.broker.recovery.Recoveries;
+import io.highwater.broker.replicas.recovery.Recoveries;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.ReplicaRecovery;
 import io.highwater.storage.log.LogOpenOptions.RecoveryProgress;

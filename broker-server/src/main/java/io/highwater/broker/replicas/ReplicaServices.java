@@ -1,7 +1,7 @@
 package io.highwater.broker.replicas;
 
 import io.highwater.broker.partition.PartitionServices;
-import io.highwater.broker.recovery.Recoveries;
+import io.highwater.broker.replicas.recovery.Recoveries;
 import io.highwater.storage.segment.OpenSegments;
 
 /**

@@ -5,7 +5,7 @@ import io.highwater.broker.disk.DiskFull;
 import io.highwater.broker.partition.DirectoryTasks;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionServices;
-import io.highwater.broker.recovery.Recoveries;
+import io.highwater.broker.replicas.recovery.Recoveries;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.ReplicaRecovery;
 import io.highwater.storage.codec.CodecUnavailableException;

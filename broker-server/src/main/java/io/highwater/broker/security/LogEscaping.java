@@ -8,7 +8,7 @@ import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.StackTraceElementProxy;
 import ch.qos.logback.core.CoreConstants;
 import ch.qos.logback.core.pattern.DynamicConverter;
-import io.highwater.broker.observe.watch.StallLog;
+import io.highwater.broker.metrics.watch.StallLog;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;

@@ -3,12 +3,12 @@ package io.highwater.broker.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.api.TestCluster;
+import io.highwater.broker.inspection.journal.IsrHistory;
+import io.highwater.broker.inspection.journal.Journal;
+import io.highwater.broker.inspection.journal.JournalEntry;
 import io.highwater.broker.metrics.Dialects;
 import io.highwater.broker.metrics.IsrChangeMetrics.ChangeCause;
 import io.highwater.broker.metrics.Metrics;
-import io.highwater.broker.observe.journal.IsrHistory;
-import io.highwater.broker.observe.journal.Journal;
-import io.highwater.broker.observe.journal.JournalEntry;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageChange;
 import io.highwater.controlplane.PartitionChange;

@@ -3,11 +3,11 @@ package io.highwater.broker.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.highwater.broker.inspection.journal.IsrHistory;
+import io.highwater.broker.inspection.journal.Journal;
+import io.highwater.broker.inspection.journal.JournalEntry;
+import io.highwater.broker.inspection.journal.JournalEntry.Kind;
 import io.highwater.broker.metrics.ReplicaMetrics;
-import io.highwater.broker.observe.journal.IsrHistory;
-import io.highwater.broker.observe.journal.Journal;
-import io.highwater.broker.observe.journal.JournalEntry;
-import io.highwater.broker.observe.journal.JournalEntry.Kind;
 import io.highwater.controlplane.InSyncReplicasAnswer;
 import io.highwater.replication.FollowerAction;
 import io.highwater.replication.FollowerView;

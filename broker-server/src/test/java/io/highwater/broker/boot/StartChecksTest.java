@@ -54,7 +54,7 @@ class StartChecksTest {
                 .satisfiesExactly(
                         first -> assertThat(first).contains("metric.reporters", "the class no.Such is missing"),
                         second -> assertThat(second).contains("does not implement"));
-        try (LogLines log = new LogLines("io.highwater.broker.observe.mbeans")) {
+        try (LogLines log = new LogLines("io.highwater.broker.metrics.mbeans")) {
             Broker broker = Broker.start(config, "a test", new StopRequest());
             try {
                 assertThat(log.lines())

@@ -1,10 +1,10 @@
 package io.highwater.broker.fuzz;
 
 import io.highwater.broker.api.share.ShareBatchParser;
+import io.highwater.broker.api.telemetry.store.TelemetryParsers;
 import io.highwater.broker.cli.CommandLineParser;
-import io.highwater.broker.observe.telemetry.TelemetryParsers;
-import io.highwater.broker.recovery.ScrubPositionParser;
 import io.highwater.broker.replicas.LogEndParser;
+import io.highwater.broker.replicas.recovery.ScrubPositionParser;
 import io.highwater.controlplane.format.MetadataFileParser;
 import io.highwater.controlplane.pem.PemParsers;
 import io.highwater.controlplane.quorum.MetadataLogParsers;

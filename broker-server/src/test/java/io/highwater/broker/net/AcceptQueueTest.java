@@ -3,7 +3,7 @@ package io.highwater.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.highwater.broker.observe.watch.FailTestOnStall;
+import io.highwater.broker.metrics.watch.FailTestOnStall;
 import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Future;
 import io.vertx.core.internal.VertxInternal;

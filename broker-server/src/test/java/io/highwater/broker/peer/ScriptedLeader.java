@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * A leader that is controlled by the test: the test waits for each request and then gives the response. One connection
  * at a time.
  */
-final class ScriptedLeader implements AutoCloseable {
+public final class ScriptedLeader implements AutoCloseable {
     private static final int TIMEOUT_MS = 20_000;
 
     private final ServerSocket server;
@@ -36,45 +36,45 @@ final class ScriptedLeader implements AutoCloseable {
     private final Login login;
     private @Nullable Socket socket;
     private RequestHeaderData asked = new RequestHeaderData();
-    int connections;
+    public int connections;
 
     /** What happens on a new connection before its first request. */
-    interface Login {
+    public interface Login {
         void on(Socket accepted) throws IOException;
     }
 
-    ScriptedLeader(short newestFetch) throws IOException {
+    public ScriptedLeader(short newestFetch) throws IOException {
         this(newestFetch, new ServerSocket(0, 10, InetAddress.getLoopbackAddress()), accepted -> {});
     }
 
-    ScriptedLeader(short newestFetch, ServerSocket server, Login login) throws IOException {
+    public ScriptedLeader(short newestFetch, ServerSocket server, Login login) throws IOException {
         this.newestFetch = newestFetch;
         this.server = server;
         this.login = login;
         server.setSoTimeout(TIMEOUT_MS);
     }
 
-    ScriptedLeader() throws IOException {
+    public ScriptedLeader() throws IOException {
         this(ApiKeys.FETCH.latestVersion());
     }
 
-    int port() {
+    public int port() {
         return server.getLocalPort();
     }
 
-    short version() {
+    public short version() {
         return asked.requestApiVersion();
     }
 
-    FetchRequestData nextFetch() throws IOException {
+    public FetchRequestData nextFetch() throws IOException {
         return (FetchRequestData) next(ApiKeys.FETCH);
     }
 
-    ListOffsetsRequestData nextListOffsets() throws IOException {
+    public ListOffsetsRequestData nextListOffsets() throws IOException {
         return (ListOffsetsRequestData) next(ApiKeys.LIST_OFFSETS);
     }
 
-    void answer(ApiMessage body) throws IOException {
+    public void answer(ApiMessage body) throws IOException {
         ApiKeys api = ApiKeys.forId(asked.requestApiKey());
         ResponseHeaderData header = new ResponseHeaderData().setCorrelationId(asked.correlationId());
         byte[] head = bytes(header, api.responseHeaderVersion(asked.requestApiVersion()));
@@ -87,12 +87,12 @@ final class ScriptedLeader implements AutoCloseable {
     }
 
     /** Closes the connection without a response. */
-    void disconnect() throws IOException {
+    public void disconnect() throws IOException {
         socket().close();
         socket = null;
     }
 
-    ApiMessage next(ApiKeys wanted) throws IOException {
+    public ApiMessage next(ApiKeys wanted) throws IOException {
         ApiMessage body = read();
         while (asked.requestApiKey() == ApiKeys.API_VERSIONS.id) {
             answer(versions());
@@ -140,7 +140,7 @@ final class ScriptedLeader implements AutoCloseable {
         return bytes;
     }
 
-    Socket socket() {
+    public Socket socket() {
         return Objects.requireNonNull(socket);
     }
 

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.highwater.broker.partition.Batches;
 import io.highwater.broker.partition.FollowerSide;
 import io.highwater.broker.partition.Partition;
-import io.highwater.broker.recovery.PeerLog;
+import io.highwater.broker.replicas.recovery.PeerLog;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.EpochEnd;
 import io.highwater.replication.LeaderAnswer;

@@ -6,7 +6,7 @@ import io.highwater.broker.observe.http.HttpRoutes;
 import io.highwater.broker.observe.http.JsonAnswers;
 import io.highwater.broker.observe.http.NewestRecords;
 import io.highwater.broker.observe.http.Route;
-import io.highwater.broker.plugin.ConsoleContext;
+import io.highwater.broker.observe.plugin.ConsoleContext;
 import io.highwater.console.view.ClusterReport;
 import io.highwater.controlplane.PartitionView;
 import io.vertx.core.http.HttpServerRequest;

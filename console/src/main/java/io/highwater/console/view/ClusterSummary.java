@@ -1,7 +1,7 @@
 package io.highwater.console.view;
 
 import io.highwater.broker.config.BrokerConfig;
-import io.highwater.broker.observe.lint.TopicSettings;
+import io.highwater.broker.config.TopicSettings;
 import io.highwater.console.view.ClusterReport.BrokerState;
 import io.highwater.console.view.ClusterReport.TopicState;
 import io.highwater.controlplane.BrokerView;

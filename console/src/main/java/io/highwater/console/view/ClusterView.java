@@ -1,6 +1,7 @@
 package io.highwater.console.view;
 
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.inspection.CoordinatedGroup;
 import io.highwater.broker.inspection.EventFilter;
 import io.highwater.broker.inspection.EventPage;
@@ -14,10 +15,9 @@ import io.highwater.broker.inspection.NodeFacts;
 import io.highwater.broker.inspection.NodeQuery;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.TopicAcks;
-import io.highwater.broker.observe.journal.IsrChange;
+import io.highwater.broker.inspection.journal.IsrChange;
 import io.highwater.broker.observe.lint.DurabilityLint;
 import io.highwater.broker.observe.lint.LintFinding;
-import io.highwater.broker.observe.lint.TopicSettings;
 import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.broker.observe.status.Peers;
 import io.highwater.controlplane.BrokerView;

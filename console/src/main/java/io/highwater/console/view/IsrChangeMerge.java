@@ -2,7 +2,7 @@ package io.highwater.console.view;
 
 import io.highwater.broker.inspection.InspectionResponse;
 import io.highwater.broker.inspection.PartitionName;
-import io.highwater.broker.observe.journal.IsrChange;
+import io.highwater.broker.inspection.journal.IsrChange;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -4,7 +4,7 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.inspection.InspectionResponse.ReplicaAnswer;
 import io.highwater.broker.inspection.LeaderState;
 import io.highwater.broker.inspection.ReplicaState;
-import io.highwater.broker.observe.journal.IsrChange;
+import io.highwater.broker.inspection.journal.IsrChange;
 import io.highwater.console.view.PartitionReport.PendingAlterPartition;
 import io.highwater.console.view.PartitionReport.WaitingProduce;
 import io.highwater.controlplane.BrokerView;

@@ -3,12 +3,12 @@ package io.highwater.console.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.inspection.PartitionName;
+import io.highwater.broker.inspection.journal.IsrHistory;
+import io.highwater.broker.inspection.journal.Journal;
+import io.highwater.broker.inspection.journal.JournalEntry.Kind;
 import io.highwater.broker.observe.http.Json;
-import io.highwater.broker.observe.journal.IsrHistory;
-import io.highwater.broker.observe.journal.Journal;
-import io.highwater.broker.observe.journal.JournalEntry.Kind;
-import io.highwater.broker.observe.lint.TopicSettings;
 import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.console.TestImages;
 import io.highwater.console.view.ClusterView;

@@ -2,6 +2,7 @@ package io.highwater.console.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.inspection.InspectionRequest;
 import io.highwater.broker.inspection.InspectionResponse;
 import io.highwater.broker.inspection.InspectionResponse.ReplicaAnswer;
@@ -9,9 +10,8 @@ import io.highwater.broker.inspection.LeaderState;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.inspection.ReplicaState.LogSize;
-import io.highwater.broker.observe.journal.IsrHistory;
-import io.highwater.broker.observe.journal.Journal;
-import io.highwater.broker.observe.lint.TopicSettings;
+import io.highwater.broker.inspection.journal.IsrHistory;
+import io.highwater.broker.inspection.journal.Journal;
 import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.console.TestImages;
 import io.highwater.controlplane.BrokerView;

@@ -6,7 +6,7 @@ import io.highwater.broker.inspection.InspectionResponse.ReplicaAnswer;
 import io.highwater.broker.inspection.LeaderState;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.inspection.ReplicaState.LogSize;
-import io.highwater.broker.observe.journal.IsrChange;
+import io.highwater.broker.inspection.journal.IsrChange;
 import io.highwater.console.TestImages;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;

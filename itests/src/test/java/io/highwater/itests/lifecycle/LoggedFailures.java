@@ -23,7 +23,7 @@ final class LoggedFailures extends AppenderBase<ILoggingEvent> implements AutoCl
             "io.highwater.storage",
             "io.highwater.broker.replicas",
             "io.highwater.broker.partition",
-            "io.highwater.broker.cleaner",
+            "io.highwater.broker.replicas.cleaner",
             "io.highwater.tiering",
             SCRUB);
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One attempt of a broker to repair its first damaged batch, as {@code broker.recovery} makes it. A loss is accepted as soon
+ * One attempt of a broker to repair its first damaged batch, as {@code broker.replicas.recovery} makes it. A loss is accepted as soon
  * as it is reported: the batch is then readable again, and stands for an empty one.
  */
 final class Repairing {

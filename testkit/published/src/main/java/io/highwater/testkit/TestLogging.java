@@ -20,7 +20,7 @@ public final class TestLogging extends ContextAwareBase implements Configurator 
     /** These warn about settings and dead brokers, which tests have on purpose. */
     private static final List<String> USUAL = List.of(
             "io.highwater.Summary",
-            "io.highwater.broker.peer.LeaderConnector",
+            "io.highwater.broker.replicas.fetcher.LeaderConnector",
             "io.highwater.controlplane.quorum.UnreachableControllers");
 
     @Override

@@ -1,9 +1,9 @@
 package io.highwater.broker.api.fetch;
 
 import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.limits.quota.ReplicationThrottle;
 import io.highwater.broker.metrics.TrafficMetrics;
 import io.highwater.broker.metrics.WaitMetrics;
-import io.highwater.broker.quota.ReplicationThrottle;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.broker.time.Deadlines;
 import io.highwater.controlplane.ClusterImage;

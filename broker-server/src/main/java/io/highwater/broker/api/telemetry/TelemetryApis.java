@@ -2,8 +2,8 @@ package io.highwater.broker.api.telemetry;
 
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.RequestRouter;
-import io.highwater.broker.observe.telemetry.TelemetryClient;
-import io.highwater.broker.observe.telemetry.TelemetryService;
+import io.highwater.broker.api.telemetry.store.TelemetryClient;
+import io.highwater.broker.api.telemetry.store.TelemetryService;
 import io.highwater.controlplane.access.AccessRule;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;

@@ -1,11 +1,11 @@
 package io.highwater.broker.cli.balance;
 
-import io.highwater.broker.balance.BalanceCommand;
-import io.highwater.broker.balance.BalanceCommand.Kind;
-import io.highwater.broker.balance.BalanceReport;
-import io.highwater.broker.balance.state.MoveJson;
-import io.highwater.broker.balance.state.StoredMoves;
 import io.highwater.broker.cli.verify.BrokerConnections;
+import io.highwater.broker.cluster.balance.BalanceCommand;
+import io.highwater.broker.cluster.balance.BalanceCommand.Kind;
+import io.highwater.broker.cluster.balance.BalanceReport;
+import io.highwater.broker.cluster.balance.state.MoveJson;
+import io.highwater.broker.cluster.balance.state.StoredMoves;
 import io.highwater.controlplane.Hosts;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.highwater.broker.cli.balance;
 
-import io.highwater.broker.balance.BalanceReport;
-import io.highwater.broker.balance.BalanceReport.Draining;
-import io.highwater.broker.balance.plan.MoveStatus;
-import io.highwater.broker.balance.plan.PlanPreview;
-import io.highwater.broker.balance.plan.StopCheck;
-import io.highwater.broker.balance.state.MoveJson;
-import io.highwater.broker.balance.state.StoredMoves;
+import io.highwater.broker.cluster.balance.BalanceReport;
+import io.highwater.broker.cluster.balance.BalanceReport.Draining;
+import io.highwater.broker.cluster.balance.plan.MoveStatus;
+import io.highwater.broker.cluster.balance.plan.PlanPreview;
+import io.highwater.broker.cluster.balance.plan.StopCheck;
+import io.highwater.broker.cluster.balance.state.MoveJson;
+import io.highwater.broker.cluster.balance.state.StoredMoves;
 import io.highwater.coordination.history.Phrases;
 import java.io.PrintStream;
 import java.util.ArrayList;

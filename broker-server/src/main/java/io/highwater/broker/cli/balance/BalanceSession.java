@@ -1,14 +1,14 @@
 package io.highwater.broker.cli.balance;
 
-import io.highwater.broker.balance.BalanceCommand;
-import io.highwater.broker.balance.BalanceCommand.Kind;
-import io.highwater.broker.balance.BalanceReport;
-import io.highwater.broker.balance.BalanceReport.Draining;
-import io.highwater.broker.balance.plan.BalanceRequests.Drain;
-import io.highwater.broker.balance.plan.MoveStatus;
-import io.highwater.broker.balance.plan.PlanPreview;
-import io.highwater.broker.balance.plan.StopCheck;
-import io.highwater.broker.balance.state.StoredMoves;
+import io.highwater.broker.cluster.balance.BalanceCommand;
+import io.highwater.broker.cluster.balance.BalanceCommand.Kind;
+import io.highwater.broker.cluster.balance.BalanceReport;
+import io.highwater.broker.cluster.balance.BalanceReport.Draining;
+import io.highwater.broker.cluster.balance.plan.BalanceRequests.Drain;
+import io.highwater.broker.cluster.balance.plan.MoveStatus;
+import io.highwater.broker.cluster.balance.plan.PlanPreview;
+import io.highwater.broker.cluster.balance.plan.StopCheck;
+import io.highwater.broker.cluster.balance.state.StoredMoves;
 import io.highwater.broker.time.Clock;
 import java.io.PrintStream;
 import java.util.function.Function;

@@ -15,7 +15,7 @@ import io.highwater.broker.inspection.IsrFilter;
 import io.highwater.broker.inspection.NodeFacts;
 import io.highwater.broker.inspection.NodeQuery;
 import io.highwater.broker.inspection.TopicAcks;
-import io.highwater.broker.observe.journal.IsrChange;
+import io.highwater.broker.inspection.journal.IsrChange;
 import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.highwater.broker.inspection.InspectionResponse.Unread;
 import io.highwater.broker.inspection.IsrFilter;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.TopicAcks;
-import io.highwater.broker.observe.journal.IsrChange;
+import io.highwater.broker.inspection.journal.IsrChange;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;

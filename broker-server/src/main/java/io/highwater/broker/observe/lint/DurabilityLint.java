@@ -1,5 +1,6 @@
 package io.highwater.broker.observe.lint;
 
+import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.inspection.TopicAcks;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;

@@ -1,5 +1,6 @@
 package io.highwater.broker.observe.lint;
 
+import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.inspection.TopicAcks;
 import io.highwater.broker.metrics.SeriesSource;
 import io.highwater.broker.metrics.SeriesWriter;

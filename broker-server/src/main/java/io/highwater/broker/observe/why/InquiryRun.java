@@ -12,7 +12,7 @@ import io.highwater.broker.inspection.NodeFacts;
 import io.highwater.broker.inspection.NodeQuery;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.ReplicaState;
-import io.highwater.broker.observe.journal.PartitionReaders;
+import io.highwater.broker.inspection.journal.PartitionReaders;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.Hosts;

@@ -1,7 +1,7 @@
 package io.highwater.broker.observe.why;
 
-import io.highwater.broker.balance.plan.MoveStatus;
-import io.highwater.broker.balance.state.StoredMoves;
+import io.highwater.broker.cluster.balance.plan.MoveStatus;
+import io.highwater.broker.cluster.balance.state.StoredMoves;
 import io.highwater.broker.observe.why.WhyReport.Finding;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.TopicView;

@@ -7,7 +7,7 @@ import io.highwater.broker.inspection.GroupFacts.GroupDetails;
 import io.highwater.broker.inspection.GroupMember;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.ReplicaState;
-import io.highwater.broker.observe.journal.PartitionReaders;
+import io.highwater.broker.inspection.journal.PartitionReaders;
 import io.highwater.broker.observe.status.CommitMarks;
 import io.highwater.broker.observe.why.WhyReport.Finding;
 import io.highwater.coordination.history.GroupCause;

@@ -10,7 +10,7 @@ import io.highwater.broker.inspection.GroupMember;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.inspection.UnfinishedRecord;
-import io.highwater.broker.observe.journal.MissedRead;
+import io.highwater.broker.inspection.journal.MissedRead;
 import io.highwater.broker.observe.status.CommitMarks;
 import io.highwater.broker.observe.why.Evidence.LongTransaction;
 import io.highwater.coordination.history.GroupCause;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.api.Requests;
+import io.highwater.broker.limits.quota.ReplicationThrottle;
 import io.highwater.broker.metrics.Dialects;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.metrics.TrafficMetrics;
@@ -11,7 +12,6 @@ import io.highwater.broker.partition.Batches;
 import io.highwater.broker.partition.FetchSpec;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.RemoteLogs;
-import io.highwater.broker.quota.ReplicationThrottle;
 import io.highwater.broker.replicas.TestNode;
 import io.highwater.controlplane.TopicView;
 import io.highwater.storage.log.PartitionLog;

@@ -14,7 +14,7 @@ import io.highwater.broker.inspection.LeaderState;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.inspection.TopicAcks;
-import io.highwater.broker.observe.journal.IsrChange;
+import io.highwater.broker.inspection.journal.IsrChange;
 import io.highwater.replication.FollowerView;
 import java.util.List;
 import java.util.Map;

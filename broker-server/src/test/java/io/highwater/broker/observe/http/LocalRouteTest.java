@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.inspection.InspectionRequest;
-import io.highwater.broker.observe.journal.IsrHistory;
-import io.highwater.broker.observe.journal.Journal;
+import io.highwater.broker.inspection.journal.IsrHistory;
+import io.highwater.broker.inspection.journal.Journal;
 import io.highwater.broker.observe.status.BrokerStatus;
 import java.io.IOException;
 import java.net.Socket;

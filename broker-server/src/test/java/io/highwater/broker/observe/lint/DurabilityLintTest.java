@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.highwater.broker.api.TestCluster;
+import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.inspection.TopicAcks;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageBuilder;

@@ -1,8 +1,0 @@
-/**
- * Decides which replicas move where and when, and whether a node may stop. JDK only, no clock or I/O. {@link
- * io.highwater.broker.balance.plan.MoveScheduler} is the entry for each round of the balancer.
- */
-@NullMarked
-package io.highwater.broker.balance.plan;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * What the balancer stores in the cluster's metadata, and what throttles and metrics read from it. Any thread.
- */
-@NullMarked
-package io.highwater.broker.balance.state;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,235 @@
+package io.highwater.broker.cluster.balance;
+
+import io.highwater.broker.cluster.balance.plan.BalanceSettings;
+import io.highwater.broker.cluster.balance.plan.BrokerFacts;
+import io.highwater.broker.cluster.balance.plan.BrokerFacts.Health;
+import io.highwater.broker.cluster.balance.plan.BrokerUptimes;
+import io.highwater.broker.cluster.balance.plan.ClusterState;
+import io.highwater.broker.cluster.balance.plan.PartitionFacts;
+import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.config.LiveConfig;
+import io.highwater.broker.config.TopicSettings;
+import io.highwater.broker.peer.PeerRequests;
+import io.highwater.broker.time.Clock;
+import io.highwater.controlplane.BrokerView;
+import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.PartitionView;
+import io.highwater.controlplane.TopicView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopicCollection;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the facts for a plan: the metadata, and each broker's log directories. Waits for the brokers. Any thread. */
+final class ClusterReader {
+    /** A broker that needs longer gets no replicas for now. */
+    private static final long ANSWER_MS = 5_000;
+
+    /** Free space that differs by less is taken for that of one disk, which was asked twice. */
+    private static final long SAME_DISK_BYTES = 256L << 20;
+
+    private final Supplier<ClusterImage> image;
+    private final LiveConfig config;
+    private final PeerRequests surveys;
+    private final PeerRequests pings;
+    private final BrokerUptimes uptimes;
+    private final Clock clock;
+
+    /** @param pings do not wait behind the long responses of {@code surveys} */
+    ClusterReader(
+            Supplier<ClusterImage> image, LiveConfig config, PeerRequests surveys, PeerRequests pings, Clock clock) {
+        this.image = image;
+        this.config = config;
+        this.surveys = surveys;
+        this.pings = pings;
+        this.clock = clock;
+        this.uptimes = new BrokerUptimes(clock.monotonicMs());
+    }
+
+    /** Notes which brokers are up. To be called at each change. */
+    void onBrokers(ClusterImage now) {
+        long nowMs = clock.monotonicMs();
+        uptimes.onBrokers(
+                now.brokers().stream()
+                        .filter(BrokerView::active)
+                        .collect(Collectors.toMap(BrokerView::id, BrokerView::brokerEpoch)),
+                nowMs);
+        now.brokers().forEach(broker -> uptimes.downMs(broker.id(), nowMs));
+    }
+
+    BalanceSettings settings() {
+        BrokerConfig now = config.current();
+        Map<String, String> leaderRacks = new HashMap<>();
+        for (String entry : now.getList("highwater.balance.leader.racks")) {
+            int colon = entry.indexOf(':');
+            leaderRacks.put(entry.substring(0, colon), entry.substring(colon + 1));
+        }
+        return new BalanceSettings(
+                now.getBoolean("highwater.balance.auto.enable"),
+                now.getLong("highwater.balance.dead.after.ms"),
+                now.getLong("highwater.balance.bytes.per.second"),
+                now.getInt("highwater.balance.max.moves"),
+                leaderRacks);
+    }
+
+    /** The metadata are read last, so that a plan is for the replicas as they are now. */
+    ClusterState read() throws InterruptedException {
+        Map<Integer, DescribeLogDirsResponseData> directories =
+                ask(surveys, new DescribeLogDirsRequestData().setTopics(null));
+        Map<TopicPartition, Map<Integer, Long>> sizes = new HashMap<>();
+        directories.forEach((id, response) -> addSizes(id, response, sizes));
+        ClusterImage now = image.get();
+        List<PartitionFacts> partitions = partitions(now, sizes);
+        long nowMs = clock.monotonicMs();
+        SortedMap<Integer, BrokerFacts> brokers = new TreeMap<>();
+        now.brokers()
+                .forEach(broker -> brokers.put(broker.id(), facts(broker, now, directories.get(broker.id()), nowMs)));
+        for (PartitionFacts partition : partitions) {
+            for (int id : partition.replicas()) {
+                brokers.computeIfAbsent(
+                        id, key -> new BrokerFacts(id, null, Health.DOWN, uptimes.downMs(id, nowMs), true, 0, 0));
+            }
+        }
+        return new ClusterState(brokers, partitions, uptimes.steadyMs(nowMs));
+    }
+
+    /** The brokers that can lead, and answer now. */
+    Set<Integer> answering() throws InterruptedException {
+        return ask(pings, new DescribeLogDirsRequestData().setTopics(new DescribableLogDirTopicCollection()))
+                .keySet();
+    }
+
+    /** All partitions, by topic and index. */
+    List<PartitionFacts> partitions(ClusterImage now, Map<TopicPartition, Map<Integer, Long>> sizes) {
+        TopicSettings topics = new TopicSettings(name -> config.current().value(name));
+        List<TopicView> all = new ArrayList<>();
+        now.topics().forEach(all::add);
+        all.sort(Comparator.comparing(TopicView::name));
+        List<PartitionFacts> partitions = new ArrayList<>();
+        for (TopicView topic : all) {
+            int minInSync = topics.minInsyncReplicas(now, topic.name());
+            for (PartitionView partition : topic.partitions()) {
+                partitions.add(facts(partition, minInSync, sizes.getOrDefault(partition.topicPartition(), Map.of())));
+            }
+        }
+        return partitions;
+    }
+
+    private static PartitionFacts facts(PartitionView partition, int minInSync, Map<Integer, Long> sizes) {
+        Long ofLeader = sizes.get(partition.leader());
+        Map<Integer, Long> copied = partition.addingReplicas().isEmpty() ? Map.of() : new HashMap<>(sizes);
+        if (!copied.isEmpty()) {
+            copied.keySet().retainAll(partition.addingReplicas());
+        }
+        return new PartitionFacts(
+                partition.topic(),
+                partition.index(),
+                partition.replicas(),
+                partition.addingReplicas(),
+                partition.removingReplicas(),
+                partition.inSyncReplicas(),
+                partition.leader(),
+                minInSync,
+                ofLeader != null
+                        ? ofLeader
+                        : sizes.values().stream().max(Long::compare).orElse(0L),
+                copied);
+    }
+
+    private BrokerFacts facts(
+            BrokerView broker, ClusterImage now, @Nullable DescribeLogDirsResponseData response, long nowMs) {
+        int id = broker.id();
+        if (!broker.active()) {
+            return new BrokerFacts(id, broker.rack(), Health.DOWN, uptimes.downMs(id, nowMs), now.isCordoned(id), 0, 0);
+        }
+        if (response == null || response.errorCode() != Errors.NONE.code()) {
+            return new BrokerFacts(id, broker.rack(), Health.SILENT, 0, now.isCordoned(id), 0, 0);
+        }
+        int maxPercent = config.current().getInt("highwater.balance.disk.max.percent");
+        return up(id, broker.rack(), now.isCordoned(id), response.results(), maxPercent);
+    }
+
+    /** A broker that has described these log directories. */
+    static BrokerFacts up(
+            int id, @Nullable String rack, boolean cordoned, List<DescribeLogDirsResult> directories, int maxPercent) {
+        List<DescribeLogDirsResult> disks = new ArrayList<>();
+        for (DescribeLogDirsResult directory : directories) {
+            if (directory.errorCode() == Errors.NONE.code()
+                    && !directory.isCordoned()
+                    && disks.stream().noneMatch(other -> isSameDisk(directory, other))) {
+                disks.add(directory);
+            }
+        }
+        long leastRoom = disks.stream()
+                .mapToLong(disk -> disk.usableBytes() - disk.totalBytes() / 100 * (100 - maxPercent))
+                .min()
+                .orElse(0);
+        // The broker spreads new replicas over its directories by their number, so the fullest one is the limit.
+        return new BrokerFacts(
+                id, rack, Health.UP, 0, disks.isEmpty() || cordoned, leastRoom * disks.size(), leastRoom);
+    }
+
+    private static boolean isSameDisk(DescribeLogDirsResult one, DescribeLogDirsResult other) {
+        return one.totalBytes() == other.totalBytes()
+                && Math.abs(one.usableBytes() - other.usableBytes()) < SAME_DISK_BYTES;
+    }
+
+    private static void addSizes(
+            int broker, DescribeLogDirsResponseData response, Map<TopicPartition, Map<Integer, Long>> sizes) {
+        for (DescribeLogDirsResult directory : response.results()) {
+            directory
+                    .topics()
+                    .forEach(topic -> topic.partitions().stream()
+                            .filter(log -> !log.isFutureKey())
+                            .forEach(log -> sizes.computeIfAbsent(
+                                            new TopicPartition(topic.name(), log.partitionIndex()),
+                                            key -> new TreeMap<>())
+                                    .put(broker, log.partitionSize())));
+        }
+    }
+
+    /** The responses of the brokers that can lead. One that is missing shows in the status as a silent broker. */
+    private Map<Integer, DescribeLogDirsResponseData> ask(PeerRequests peers, DescribeLogDirsRequestData request)
+            throws InterruptedException {
+        Map<Integer, Future<ApiMessage>> asked = new HashMap<>();
+        for (BrokerView broker : image.get().brokers()) {
+            if (broker.active()) {
+                asked.put(
+                        broker.id(),
+                        peers.send(broker.id(), ApiKeys.DESCRIBE_LOG_DIRS, request.duplicate())
+                                .toCompletionStage()
+                                .toCompletableFuture());
+            }
+        }
+        long endMs = clock.monotonicMs() + ANSWER_MS;
+        Map<Integer, DescribeLogDirsResponseData> responses = new HashMap<>();
+        for (Map.Entry<Integer, Future<ApiMessage>> each : asked.entrySet()) {
+            try {
+                ApiMessage response = each.getValue().get(endMs - clock.monotonicMs(), TimeUnit.MILLISECONDS);
+                responses.put(each.getKey(), (DescribeLogDirsResponseData) response);
+            } catch (ExecutionException | TimeoutException e) {
+                Balancer.LOG.debug("broker {} has not described its log directories: {}", each.getKey(), e.toString());
+            }
+        }
+        return responses;
+    }
+}

@@ -1,0 +1,38 @@
+package io.highwater.broker.cluster.balance.plan;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+
+/**
+ * What the balancer knows of the cluster at one moment.
+ *
+ * @param brokers by id, ascending; each broker that a partition names is among them
+ * @param partitions in the same order each time, so that equal clusters get equal plans
+ * @param steadyMs for how long no broker has started or stopped
+ */
+public record ClusterState(SortedMap<Integer, BrokerFacts> brokers, List<PartitionFacts> partitions, long steadyMs) {
+    BrokerFacts broker(int id) {
+        return Objects.requireNonNull(brokers.get(id));
+    }
+
+    /** The brokers that have a replica. */
+    Set<Integer> holders() {
+        Set<Integer> ids = new HashSet<>();
+        partitions.forEach(partition -> ids.addAll(partition.replicas()));
+        return ids;
+    }
+
+    /** What reassignments under way still copy to each broker. */
+    Map<Integer, Long> arrivingBytes() {
+        Map<Integer, Long> bytes = new HashMap<>();
+        for (PartitionFacts partition : partitions) {
+            partition.adding().forEach(id -> bytes.merge(id, partition.bytesLeft(id), Long::sum));
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,46 @@
+package io.highwater.broker.cluster.balance.plan;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * New replicas for one partition, or a new order of its replicas.
+ *
+ * @param to as many as it has now, the preferred leader first
+ */
+public record Move(PartitionFacts partition, List<Integer> to) {
+    /** The brokers that get a copy. */
+    public List<Integer> adding() {
+        return without(to, partition.replicas());
+    }
+
+    /** The brokers that delete theirs. */
+    public List<Integer> removing() {
+        return without(partition.replicas(), to);
+    }
+
+    /** What it copies. */
+    public long bytes() {
+        return adding().size() * partition.bytes();
+    }
+
+    /** Why it cannot start now, as a clause; null if it can. */
+    @Nullable
+    String whyNotNow(Set<Integer> leaving) {
+        List<Integer> behind = without(without(partition.replicas(), partition.inSync()), leaving);
+        boolean empties = !Collections.disjoint(removing(), leaving);
+        return partition.hasLeader() && !empties && !behind.isEmpty()
+                ? "the replica on broker " + behind.get(0) + " is out of sync"
+                : partition.whyNoMove(to, adding());
+    }
+
+    static List<Integer> without(List<Integer> ids, Collection<Integer> removed) {
+        List<Integer> rest = new ArrayList<>(ids);
+        rest.removeAll(removed);
+        return rest;
+    }
+}

@@ -1,0 +1,228 @@
+package io.highwater.broker.cluster.fencing;
+
+import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.Client;
+import io.highwater.broker.cluster.fencing.FencingEffect.ConnectTo;
+import io.highwater.broker.cluster.fencing.FencingEffect.Dismiss;
+import io.highwater.broker.cluster.fencing.FencingEffect.EndSession;
+import io.highwater.broker.cluster.fencing.FencingEffect.Fence;
+import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.peer.ListenerProbe;
+import io.highwater.broker.peer.ListenerProbe.Outcome;
+import io.highwater.broker.time.Clock;
+import io.highwater.controlplane.BrokerView;
+import io.highwater.controlplane.ControlPlane;
+import io.highwater.controlplane.Hosts;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
+import org.apache.kafka.common.message.BrokerRegistrationRequestData;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Does what {@link FailureDetector} decides: connects to listeners, asks the controller to fence brokers, and logs it.
+ * Everything runs on one event loop, and nothing blocks; calls from other threads are passed to it.
+ */
+public final class EarlyFencing implements AutoCloseable, FencingEffect.Performer {
+    /** Time between two checks for missing heartbeats, and for this controller becoming the active one. */
+    static final long CHECK_INTERVAL_MS = 200;
+
+    /** If the time between two checks is longer, this process was paused. */
+    static final long OWN_PAUSE_FROM_MS = 5 * CHECK_INTERVAL_MS;
+
+    private static final Logger LOG = LoggerFactory.getLogger(EarlyFencing.class);
+
+    private final Vertx vertx;
+    private final Context context;
+    private final ControlPlane controlPlane;
+    private final FencingSettings settings;
+    private final Clock clock;
+    private final ListenerProbe probe;
+    private final FailureDetector detector;
+    private final UnansweredHeartbeats unanswered = new UnansweredHeartbeats();
+    private long timer = -1;
+    private long lastCheckMs;
+    private boolean closed;
+
+    public EarlyFencing(Vertx vertx, ControlPlane controlPlane, FencingSettings settings, Clock clock) {
+        this.vertx = vertx;
+        this.context = vertx.getOrCreateContext();
+        this.controlPlane = controlPlane;
+        this.settings = settings;
+        this.clock = clock;
+        this.probe = new ListenerProbe(vertx);
+        this.detector = new FailureDetector(settings);
+        this.lastCheckMs = clock.monotonicMs();
+        context.runOnContext(started -> check());
+    }
+
+    /** A BrokerHeartbeat request came in. Any thread; does not block. */
+    public void onHeartbeat(ApiRequest request, Future<?> answer) {
+        BrokerHeartbeatRequestData heartbeat = (BrokerHeartbeatRequestData) request.body();
+        int brokerId = heartbeat.brokerId();
+        long brokerEpoch = heartbeat.brokerEpoch();
+        Client client = request.client();
+        context.runOnContext(onLoop -> {
+            unanswered.onArrived(clock.monotonicMs());
+            answer.onComplete(done -> context.runOnContext(back -> unanswered.onAnswered(clock.monotonicMs())));
+            handleHeartbeat(brokerId, brokerEpoch, client);
+        });
+    }
+
+    private void handleHeartbeat(int brokerId, long brokerEpoch, Client client) {
+        BrokerView broker = controlPlane.image().broker(brokerId);
+        if (broker == null || broker.brokerEpoch() != brokerEpoch) {
+            return;
+        }
+        String connectionId = client.connectionId();
+        boolean known = detector.isLatestConnection(brokerId, connectionId);
+        perform(detector.onHeartbeat(brokerId, brokerEpoch, connectionId, clock.monotonicMs()));
+        if (!known) {
+            client.closed()
+                    .onComplete(ended -> context.runOnContext(onLoop -> {
+                        detector.onConnectionEnded(brokerId, connectionId, clock.monotonicMs());
+                        check();
+                    }));
+        }
+    }
+
+    /**
+     * The controller refused a BrokerRegistration request, because that broker has a session. Any thread; does not
+     * block.
+     */
+    public void onRegistrationRefused(ApiRequest request) {
+        BrokerRegistrationRequestData registration = (BrokerRegistrationRequestData) request.body();
+        context.runOnContext(onLoop -> {
+            BrokerView registered = controlPlane.image().broker(registration.brokerId());
+            if (registered != null
+                    && !registered.incarnationId().equals(registration.incarnationId())
+                    && !registered.directories().isEmpty()
+                    && registration.logDirs().containsAll(registered.directories())) {
+                detector.onReplacementRefused(registered.id(), registered.brokerEpoch(), clock.monotonicMs());
+                check();
+            }
+        });
+    }
+
+    private void check() {
+        if (closed) {
+            return;
+        }
+        long nowMs = clock.monotonicMs();
+        if (nowMs - lastCheckMs > OWN_PAUSE_FROM_MS || unanswered.isStalled(nowMs)) {
+            detector.onOwnPause(nowMs - lastCheckMs, nowMs);
+        }
+        lastCheckMs = nowMs;
+        controlPlane
+                .lastLeaderContact()
+                .ifPresent(last -> detector.onLeaderContact(last.nodeId(), nowMs - last.ageMs()));
+        perform(detector.onCheck(controlPlane.isActiveController(), unfenced(), nowMs));
+        scheduleCheck();
+    }
+
+    private void scheduleCheck() {
+        vertx.cancelTimer(timer);
+        long dueMs = Math.min(detector.nextAttemptMs(), detector.nextFencingMs()) - clock.monotonicMs();
+        timer = vertx.setTimer(Math.max(1, Math.min(CHECK_INTERVAL_MS, dueMs)), passed -> check());
+    }
+
+    private Map<Integer, Long> unfenced() {
+        Map<Integer, Long> epochs = new HashMap<>();
+        for (BrokerView broker : controlPlane.image().brokers()) {
+            if (broker.active()) {
+                epochs.put(broker.id(), broker.brokerEpoch());
+            }
+        }
+        return epochs;
+    }
+
+    private void perform(List<FencingEffect> effects) {
+        effects.forEach(effect -> effect.performBy(this));
+    }
+
+    @Override
+    public void perform(ConnectTo connectTo) {
+        Endpoint endpoint = endpoint(connectTo.brokerId());
+        Future<Outcome> outcome = endpoint == null
+                ? Future.succeededFuture(Outcome.UNCLEAR)
+                : probe.connect(endpoint.host(), endpoint.port());
+        outcome.onComplete(connectResult -> context.runOnContext(onLoop -> {
+            perform(detector.onConnectResult(
+                    connectTo,
+                    connectResult.succeeded() ? connectResult.result() : Outcome.UNCLEAR,
+                    clock.monotonicMs()));
+            check();
+        }));
+    }
+
+    @Override
+    public void perform(Fence fence) {
+        Endpoint endpoint = endpoint(fence.brokerId());
+        String address = endpoint == null ? "its listener" : Hosts.withPort(endpoint.host(), endpoint.port());
+        String since = fence.cause().sentence(fence.causeAgeMs());
+        String cause =
+                fence.cause() == SuspicionCause.FROZEN ? since : since + " and " + address + " refuses connections";
+        Future.fromCompletionStage(controlPlane.fence(fence.brokerId(), fence.brokerEpoch()), context)
+                .onSuccess(done -> {
+                    LOG.info(
+                            "Broker {} is fenced: {}; its session would have lasted {} ms more",
+                            fence.brokerId(),
+                            cause,
+                            fence.sessionLeftMs());
+                    detector.onFenced(fence);
+                    check();
+                })
+                .onFailure(failure -> {
+                    LOG.info("Broker {} is not fenced although {}: {}", fence.brokerId(), cause, failure.toString());
+                    detector.onFencingFailed(fence);
+                });
+    }
+
+    @Override
+    public void perform(EndSession endSession) {
+        controlPlane.endSession(endSession.brokerId(), endSession.brokerEpoch());
+    }
+
+    @Override
+    public void perform(Dismiss dismiss) {
+        LOG.debug(
+                "Broker {} is not fenced before its session ends, suspected because of {}: {}",
+                dismiss.brokerId(),
+                dismiss.cause(),
+                dismiss.reason());
+    }
+
+    /**
+     * The listener for other brokers. The configuration of a controller that is not a broker may not have its name;
+     * then the broker's only listener is used.
+     */
+    private @Nullable Endpoint endpoint(int brokerId) {
+        BrokerView broker = controlPlane.image().broker(brokerId);
+        if (broker == null) {
+            return null;
+        }
+        Map<String, Endpoint> endpoints = new HashMap<>(broker.endpoints());
+        endpoints.remove(BrokerConfig.HTTP_LISTENER);
+        Endpoint named = endpoints.get(settings.listener());
+        return named == null && endpoints.size() == 1
+                ? endpoints.values().iterator().next()
+                : named;
+    }
+
+    /** Stops the checks and ignores pending connection attempts. Any thread; does not block. */
+    @Override
+    public void close() {
+        context.runOnContext(onLoop -> {
+            closed = true;
+            vertx.cancelTimer(timer);
+        });
+        probe.close();
+    }
+}

@@ -1,0 +1,404 @@
+package io.highwater.broker.cluster.fencing;
+
+import io.highwater.broker.cluster.fencing.FencingEffect.ConnectTo;
+import io.highwater.broker.cluster.fencing.FencingEffect.Dismiss;
+import io.highwater.broker.cluster.fencing.FencingEffect.EndSession;
+import io.highwater.broker.cluster.fencing.FencingEffect.Fence;
+import io.highwater.broker.cluster.fencing.WatchedBroker.Suspicion;
+import io.highwater.broker.peer.ListenerProbe.Outcome;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Finds brokers that are dead although their sessions have not timed out. A broker is suspected when the connection of
+ * its heartbeats closes, when a heartbeat is late, or when this controller has just become the active one. It is dead
+ * if its listener, which has accepted a connection before, refuses {@value #REFUSALS} in a row and no heartbeat comes
+ * in between. In all other cases the session timeout decides.
+ *
+ * <p>A broker is also suspected when another process with the same log directories wants to register in its place. Then
+ * its listener need not have accepted a connection before: after a power failure of the whole cluster, no controller
+ * has ever connected to the registered process. But the connection of its heartbeats must be closed, and it must have
+ * missed one, because the other process may have a copy of the directories.
+ *
+ * <p>A broker that has been silent for much longer than usual is fenced in any case, because the operating system still
+ * accepts connections for a frozen process (ADR 14).
+ *
+ * <p>The next heartbeat undoes a wrong fencing, but nothing undoes the registration of another process. So a session
+ * ends early only under the same two conditions (ADR 12).
+ *
+ * <p>Pure: no clock, no thread, no I/O. For one thread.
+ */
+final class FailureDetector {
+    /** The number of refused connections in a row after which a broker is dead. */
+    static final int REFUSALS = 2;
+
+    /**
+     * On a busy machine, the listener of a dying process can close long after its connections. A live broker sends a
+     * heartbeat before these attempts end.
+     */
+    static final int MAX_ATTEMPTS = 10;
+
+    /** More attempts have to wait. */
+    static final int MAX_ATTEMPTS_AT_ONCE = 8;
+
+    /** After so many wrong decisions about a registration, only its session timeout counts. */
+    static final int MAX_MISTAKES = 3;
+
+    /**
+     * Time between two checks of a broker that another process wants to replace; that process asks several times a
+     * second.
+     */
+    static final long REPLACEMENT_CHECK_INTERVAL_MS = 1_000;
+
+    /** Time between two attempts to connect to a broker for the first time. */
+    static final long FIRST_CONTACT_RETRY_MS = 10_000;
+
+    /** A former controller that was silent for so long has neither resigned nor ended its connections. */
+    private static final long HANGS_FROM_MS = 1_500;
+
+    /** For so long after that, the other brokers may still wait for its responses, also after a heartbeat to this one. */
+    private static final long SEARCH_MS = 9_000;
+
+    /** No deadline. */
+    static final long NEVER = Long.MAX_VALUE;
+
+    private final FencingSettings settings;
+    private final Map<Integer, WatchedBroker> brokers = new HashMap<>();
+    private boolean active;
+    private int runningAttempts;
+    private long lastAttemptNumber;
+    private int lastLeaderId = -1;
+
+    /** Since when this node has waited for {@link #lastLeaderId}, while it was neither paused nor active itself. */
+    private long leaderSilentFromMs = Long.MIN_VALUE;
+
+    FailureDetector(FencingSettings settings) {
+        this.settings = settings;
+    }
+
+    /** A heartbeat came in, with the broker epoch of the latest metadata. */
+    List<FencingEffect> onHeartbeat(int brokerId, long brokerEpoch, String connectionId, long nowMs) {
+
+        WatchedBroker broker = watched(brokerId, brokerEpoch, nowMs);
+        broker.connectionId = connectionId;
+        broker.earlierSilenceMs = 0;
+        if (brokerId == lastLeaderId) {
+            leaderSilentFromMs = nowMs; // it may come before the check that finds this controller active
+        }
+        if (active && nowMs >= broker.searchEndsMs) {
+            broker.gaps.add(nowMs - broker.lastHeartbeatMs, nowMs);
+        }
+        broker.replacementRequestedMs = WatchedBroker.NONE;
+        broker.sessionEndPending = false;
+        broker.lastHeartbeatMs = nowMs;
+        broker.silenceCountsFromMs = nowMs;
+        broker.connectionEndedMs = WatchedBroker.NONE;
+        broker.becameActiveMs = WatchedBroker.NONE;
+        if (broker.fencedMs != WatchedBroker.NONE) {
+            // The broker is alive although its listener refused connections. So refusals mean nothing until it accepts
+            // one again.
+            broker.fencedMs = WatchedBroker.NONE;
+            broker.mistakes++;
+            broker.reachable = false;
+            broker.nextFirstContactMs = nowMs;
+        }
+        return broker.suspicion == null ? List.of() : List.of(dismiss(broker, "it sent a heartbeat"));
+    }
+
+    /** Whether the last heartbeat of that broker came on this connection, and it is still open. */
+    boolean isLatestConnection(int brokerId, String connectionId) {
+        WatchedBroker broker = brokers.get(brokerId);
+        return broker != null && connectionId.equals(broker.connectionId);
+    }
+
+    /** A connection with heartbeats has closed. Call {@link #onCheck} afterwards. */
+    void onConnectionEnded(int brokerId, String connectionId, long nowMs) {
+        WatchedBroker broker = brokers.get(brokerId);
+        if (broker != null && connectionId.equals(broker.connectionId)) {
+            broker.connectionId = null;
+            broker.connectionEndedMs = nowMs;
+        }
+    }
+
+    /**
+     * The controller refused to register another process that has the directories of this registration. Call
+     * {@link #onCheck} afterwards.
+     */
+    void onReplacementRefused(int brokerId, long brokerEpoch, long nowMs) {
+        WatchedBroker broker = watched(brokerId, brokerEpoch, nowMs);
+        if (nowMs >= broker.nextReplacementMs
+                && broker.connectionId == null
+                && broker.mistakes < MAX_MISTAKES
+                && broker.fencedMs == WatchedBroker.NONE) {
+            broker.replacementRequestedMs = nowMs;
+            broker.nextReplacementMs = nowMs + REPLACEMENT_CHECK_INTERVAL_MS;
+        }
+    }
+
+    /**
+     * Decides what to do now. Call this regularly and after each event.
+     *
+     * @param isActive whether this node is the active controller
+     * @param unfenced broker epochs by broker id, of the brokers that are neither fenced nor shutting down
+     */
+    List<FencingEffect> onCheck(boolean isActive, Map<Integer, Long> unfenced, long nowMs) {
+        List<FencingEffect> effects = new ArrayList<>();
+        updateBrokers(unfenced, nowMs);
+        if (isActive != active) {
+            active = isActive;
+            brokers.values().forEach(broker -> onControllerChange(broker, nowMs));
+            leaderSilentFromMs = nowMs;
+        }
+        for (WatchedBroker broker : brokers.values()) {
+            if (broker.suspicion != null && !broker.unfenced && broker.suspicion.cause != SuspicionCause.REPLACED) {
+                effects.add(dismiss(broker, "it is fenced or shutting down"));
+            }
+            if (broker.sessionEndPending && nowMs >= sessionEndMs(broker)) {
+                broker.sessionEndPending = false;
+                effects.add(new EndSession(broker.id, broker.epoch));
+            }
+            if (nowMs >= frozenAtMs(broker)) {
+                effects.add(
+                        fence(broker, SuspicionCause.FROZEN, broker.lastHeartbeatMs - broker.earlierSilenceMs, nowMs));
+                continue;
+            }
+            if (active) {
+                suspect(broker, nowMs);
+            }
+            if (runningAttempts < MAX_ATTEMPTS_AT_ONCE && isAttemptDue(broker, nowMs)) {
+                effects.add(connectTo(broker));
+            }
+        }
+        return effects;
+    }
+
+    /** The last response of another active controller came at this time. */
+    void onLeaderContact(int nodeId, long atMs) {
+        WatchedBroker leader = brokers.get(nodeId);
+        if (leader != null && !active && nodeId == lastLeaderId && atMs > leaderSilentFromMs) {
+            // Its heartbeats do not come here, but late responses tell as well that it is busy.
+            leader.gaps.add(Math.max(atMs - leaderSilentFromMs, settings.heartbeatIntervalMs()), atMs);
+        }
+        lastLeaderId = nodeId;
+        leaderSilentFromMs = Math.max(leaderSilentFromMs, atMs);
+    }
+
+    /** This process was paused for {@code pauseMs}, so missing heartbeats from that time do not count. */
+    void onOwnPause(long pauseMs, long nowMs) {
+        leaderSilentFromMs = nowMs;
+        for (WatchedBroker broker : brokers.values()) {
+            broker.lastHeartbeatMs = Math.min(nowMs, broker.lastHeartbeatMs + pauseMs);
+            broker.silenceCountsFromMs = Math.min(nowMs, broker.silenceCountsFromMs + pauseMs);
+        }
+    }
+
+    /** The result of a connection attempt. */
+    List<FencingEffect> onConnectResult(ConnectTo connectTo, Outcome outcome, long nowMs) {
+        runningAttempts--;
+        WatchedBroker broker = brokers.get(connectTo.brokerId());
+        if (broker == null || broker.attemptNumber != connectTo.number()) {
+            return List.of();
+        }
+        broker.attemptNumber = WatchedBroker.NONE;
+        broker.reachable |= outcome == Outcome.CONNECTED;
+        Suspicion suspicion = broker.suspicion;
+        if (suspicion == null) {
+            broker.nextFirstContactMs = nowMs + FIRST_CONTACT_RETRY_MS;
+            return List.of();
+        }
+        return switch (outcome) {
+            case REFUSED -> refused(broker, suspicion, nowMs);
+            case CONNECTED -> notRefused(broker, suspicion, nowMs, "its listener accepts connections");
+            case UNCLEAR ->
+                notRefused(broker, suspicion, nowMs, "its listener neither accepts nor refuses connections");
+        };
+    }
+
+    /** The controller has fenced it. Call {@link #onCheck} afterwards. */
+    void onFenced(Fence fence) {
+        WatchedBroker broker = brokers.get(fence.brokerId());
+        if (broker != null && broker.epoch == fence.brokerEpoch()) {
+            broker.sessionEndPending = broker.fencedMs != WatchedBroker.NONE;
+        }
+    }
+
+    /** The controller did not fence it. */
+    void onFencingFailed(Fence fence) {
+        WatchedBroker broker = brokers.get(fence.brokerId());
+        if (broker != null && broker.epoch == fence.brokerEpoch()) {
+            broker.fencedMs = WatchedBroker.NONE;
+        }
+    }
+
+    /**
+     * When {@link #onCheck} must be called for the next connection attempt; {@link #NEVER} if none is planned, or if it
+     * has to wait until another one has finished.
+     */
+    long nextAttemptMs() {
+        if (runningAttempts >= MAX_ATTEMPTS_AT_ONCE) {
+            return NEVER;
+        }
+        long next = NEVER;
+        for (WatchedBroker broker : brokers.values()) {
+            if (broker.suspicion != null && broker.attemptNumber == WatchedBroker.NONE) {
+                next = Math.min(next, broker.suspicion.nextAttemptMs);
+            }
+        }
+        return next;
+    }
+
+    /** When {@link #onCheck} must be called to fence the next broker that stays silent; {@link #NEVER} if none. */
+    long nextFencingMs() {
+        return brokers.values().stream().mapToLong(this::frozenAtMs).min().orElse(NEVER);
+    }
+
+    private WatchedBroker watched(int brokerId, long brokerEpoch, long nowMs) {
+        WatchedBroker broker = brokers.get(brokerId);
+        if (broker == null || broker.epoch != brokerEpoch) {
+            broker = new WatchedBroker(brokerId, brokerEpoch, settings.heartbeatIntervalMs(), nowMs);
+            brokers.put(brokerId, broker);
+        }
+        return broker;
+    }
+
+    private void updateBrokers(Map<Integer, Long> unfenced, long nowMs) {
+        brokers.values()
+                .removeIf(broker -> !unfenced.containsKey(broker.id)
+                        && !broker.sessionEndPending
+                        && broker.attemptNumber == WatchedBroker.NONE
+                        && nowMs - broker.lastHeartbeatMs > settings.sessionTimeoutMs());
+        brokers.values().forEach(broker -> broker.unfenced = false);
+        unfenced.forEach((id, epoch) -> {
+            if (id != settings.nodeId()) {
+                watched(id, epoch, nowMs).unfenced = true;
+            }
+        });
+    }
+
+    /** A new active controller starts a new session for every broker. */
+    private void onControllerChange(WatchedBroker broker, long nowMs) {
+        broker.suspicion = null;
+        broker.gaps.forgetOld(nowMs);
+        broker.connectionEndedMs = WatchedBroker.NONE;
+        broker.earlierSilenceMs = broker.id == lastLeaderId ? nowMs - leaderSilentFromMs : 0;
+        boolean formerHangs = lastLeaderId >= 0 && nowMs - leaderSilentFromMs >= HANGS_FROM_MS;
+        broker.searchEndsMs = formerHangs && broker.id != lastLeaderId ? nowMs + SEARCH_MS : WatchedBroker.NONE;
+        broker.becameActiveMs = active ? nowMs : WatchedBroker.NONE;
+        broker.sessionEndPending = false;
+        broker.replacementRequestedMs = WatchedBroker.NONE;
+        broker.fencedMs = WatchedBroker.NONE;
+        broker.lastHeartbeatMs = nowMs;
+        broker.silenceCountsFromMs = nowMs;
+    }
+
+    private void suspect(WatchedBroker broker, long nowMs) {
+        suspectIfSilent(broker, nowMs); // first, because these causes do not wait for a missed heartbeat
+        if (broker.suspicion == null && broker.replacementRequestedMs != WatchedBroker.NONE) {
+            // A fenced broker counts too: one that was killed during its start has a session.
+            broker.suspicion = new Suspicion(SuspicionCause.REPLACED, broker.replacementRequestedMs, nowMs);
+            broker.replacementRequestedMs = WatchedBroker.NONE;
+        }
+    }
+
+    private void suspectIfSilent(WatchedBroker broker, long nowMs) {
+
+        if (broker.suspicion != null
+                || !broker.unfenced
+                || !broker.reachable
+                || broker.fencedMs != WatchedBroker.NONE
+                || broker.mistakes >= MAX_MISTAKES) {
+            return;
+        }
+        if (broker.connectionEndedMs != WatchedBroker.NONE) {
+            broker.suspicion = new Suspicion(SuspicionCause.CONNECTION_ENDED, broker.connectionEndedMs, nowMs);
+        } else if (broker.becameActiveMs != WatchedBroker.NONE) {
+            broker.suspicion = new Suspicion(SuspicionCause.NEW_CONTROLLER, broker.becameActiveMs, nowMs);
+        } else if (nowMs - broker.silenceCountsFromMs > settings.silenceMs()) {
+            broker.suspicion = new Suspicion(SuspicionCause.SILENT, broker.lastHeartbeatMs, nowMs);
+        } else {
+            return;
+        }
+        broker.connectionEndedMs = WatchedBroker.NONE;
+        broker.becameActiveMs = WatchedBroker.NONE;
+        broker.silenceCountsFromMs = nowMs;
+    }
+
+    private static boolean isAttemptDue(WatchedBroker broker, long nowMs) {
+        if (broker.attemptNumber != WatchedBroker.NONE) {
+            return false;
+        }
+        return broker.suspicion != null
+                ? nowMs >= broker.suspicion.nextAttemptMs
+                : broker.unfenced && !broker.reachable && nowMs >= broker.nextFirstContactMs;
+    }
+
+    private ConnectTo connectTo(WatchedBroker broker) {
+        runningAttempts++;
+        broker.attemptNumber = ++lastAttemptNumber;
+        if (broker.suspicion != null) {
+            broker.suspicion.attempts++;
+        }
+        return new ConnectTo(broker.id, broker.epoch, broker.attemptNumber);
+    }
+
+    private List<FencingEffect> refused(WatchedBroker broker, Suspicion suspicion, long nowMs) {
+        suspicion.refusals++;
+        long earliestMs = suspicion.cause == SuspicionCause.REPLACED ? broker.overdueAtMs() : nowMs;
+        if (suspicion.refusals >= REFUSALS && nowMs >= earliestMs) {
+            return List.of(fence(broker, suspicion.cause, suspicion.sinceMs, nowMs));
+        }
+        suspicion.nextAttemptMs = Math.max(earliestMs, nowMs + settings.graceMs());
+        return List.of();
+    }
+
+    /** The controller takes the fencing for a heartbeat, so it would time the session out too late. */
+    private long sessionEndMs(WatchedBroker broker) {
+        long timeoutMs = broker.lastHeartbeatMs + settings.sessionTimeoutMs();
+        return broker.connectionId == null ? Math.min(timeoutMs, broker.overdueAtMs()) : timeoutMs;
+    }
+
+    private long frozenAtMs(WatchedBroker broker) {
+        if (!active || !broker.unfenced || broker.fencedMs != WatchedBroker.NONE || broker.mistakes >= MAX_MISTAKES) {
+            return NEVER;
+        }
+        // A former controller needs time to find this one, however long it has been silent.
+        long allowedMs = Math.max(settings.heartbeatIntervalMs(), broker.gaps.maxSilenceMs() - broker.earlierSilenceMs);
+        return Math.max(broker.searchEndsMs, broker.lastHeartbeatMs + allowedMs + 1);
+    }
+
+    private Fence fence(WatchedBroker broker, SuspicionCause cause, long sinceMs, long nowMs) {
+        broker.suspicion = null;
+        broker.attemptNumber = WatchedBroker.NONE;
+        broker.fencedMs = nowMs;
+        broker.replacementRequestedMs = WatchedBroker.NONE;
+        return new Fence(
+                broker.id,
+                broker.epoch,
+                cause,
+                nowMs - sinceMs,
+                Math.max(0, broker.lastHeartbeatMs + settings.sessionTimeoutMs() - nowMs));
+    }
+
+    private List<FencingEffect> notRefused(WatchedBroker broker, Suspicion suspicion, long nowMs, String reason) {
+        boolean mayBeDying = suspicion.cause == SuspicionCause.CONNECTION_ENDED && suspicion.attempts < MAX_ATTEMPTS;
+        if (!mayBeDying) {
+            return List.of(dismiss(broker, reason));
+        }
+        suspicion.refusals = 0;
+        suspicion.nextAttemptMs = nowMs + settings.graceMs();
+        return List.of();
+    }
+
+    private static Dismiss dismiss(WatchedBroker broker, String reason) {
+        Suspicion suspicion = broker.suspicion;
+        if (suspicion == null) {
+            throw new IllegalStateException("broker " + broker.id + " is not suspected");
+        }
+        broker.suspicion = null;
+        // Ignore the result of a pending attempt.
+        broker.attemptNumber = WatchedBroker.NONE;
+        return new Dismiss(broker.id, suspicion.cause, reason);
+    }
+}

@@ -1,0 +1,60 @@
+package io.highwater.broker.metrics.mbeans;
+
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The thread that keeps an {@link MBeanView} up to date: every second, and less often if it is large. */
+final class MBeanRefresher implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MBeanRefresher.class);
+    private static final int BEANS_PER_SECOND = 10_000;
+    private static final long MAX_PAUSE_SECONDS = 10;
+    private static final long MAX_CLOSE_WAIT_MS = 5_000;
+
+    private final MBeanView view;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Thread thread = new Thread(this::run, "highwater-mbeans");
+    private boolean failing;
+
+    MBeanRefresher(MBeanView view) {
+        this.view = view;
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void run() {
+        try {
+            do {
+                refresh();
+            } while (!closed.await(Math.min(MAX_PAUSE_SECONDS, 1 + view.size() / BEANS_PER_SECOND), TimeUnit.SECONDS));
+        } catch (InterruptedException e) {
+            LOG.error("the thread that updates the MBeans was interrupted; they are removed", e);
+        } finally {
+            view.clear();
+        }
+    }
+
+    private void refresh() {
+        try {
+            view.refresh(System.nanoTime());
+            failing = false;
+        } catch (RuntimeException | LinkageError e) {
+            if (!failing) {
+                LOG.warn("the MBeans cannot be updated; they keep their values until this works again", e);
+            }
+            failing = true;
+        }
+    }
+
+    /** Removes the MBeans. */
+    @Override
+    public void close() {
+        closed.countDown();
+        try {
+            thread.join(MAX_CLOSE_WAIT_MS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,295 @@
+package io.highwater.broker.metrics.watch;
+
+import java.lang.management.ClassLoadingMXBean;
+import java.lang.management.CompilationMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.lang.management.ThreadMXBean;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds event loops that work too long on one item, and locks that are held too long. One thread checks every
+ * {@link #LONG_INTERVAL_MS} whether an event loop still works on the same item, or the same lock is still held; while
+ * that is so, it checks every {@link #SHORT_INTERVAL_MS}. It reports a {@link Stall} after {@link #LIMIT_MS}, but
+ * misses some that are shorter than 150 ms. Each check costs about 0.1 ms of CPU.
+ *
+ * <p>Only the time counts in which the thread ran, or waited for a disk or another thread; not the time in which it
+ * waited for a processor or the whole process was paused. A JVM that has just started runs code slowly and loads
+ * classes. So the limit is raised by the time that the compiler worked in the meantime, and by {@link #CLASS_MICROS}
+ * for each loaded class. Waiting for a class does not count.
+ *
+ * <p>An item of an event loop ends when the loop starts with the next frame ({@link ThreadActivity#begins}) or with its
+ * next task. To notice the latter, this class adds a task of its own to a busy event loop. Idle ones are not woken.
+ */
+public final class StallWatch {
+    /** Blocking for longer is a bug. */
+    public static final long LIMIT_MS = 50;
+
+    static final long SHORT_INTERVAL_MS = 10;
+    static final long LONG_INTERVAL_MS = 50;
+    static final long CLASS_MICROS = 500;
+
+    /** An event loop that used less CPU between two checks, and handled no frame, counts as idle. */
+    private static final long IDLE_NANOS = 100_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(StallWatch.class);
+    private static final StallWatch INSTANCE = new StallWatch();
+
+    private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    private final ClassLoadingMXBean classes = ManagementFactory.getClassLoadingMXBean();
+    private final @Nullable CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
+    private final List<Consumer<Stall>> listeners = new CopyOnWriteArrayList<>();
+
+    /** Used by the watching thread only. */
+    private final Map<ThreadActivity, Watched> watched = new HashMap<>();
+
+    /** While there are any, the short interval is used whenever there is activity. */
+    private final List<Consumer<Stall>> bugListeners = new CopyOnWriteArrayList<>();
+
+    /** Guarded by this. */
+    private @Nullable Thread thread;
+
+    private StallWatch() {}
+
+    /**
+     * Reports all stalls in this process to {@code listener}, on the watching thread.
+     *
+     * @return stops the reports
+     */
+    public static Runnable watch(Consumer<Stall> listener) {
+        return INSTANCE.add(INSTANCE.listeners, listener);
+    }
+
+    /**
+     * For tests: reports only stalls whose {@link OwnTime} is over the limit, also if only by a little. This costs 1 %
+     * of a processor.
+     */
+    public static Runnable watchForBugs(Consumer<Stall> listener) {
+        return INSTANCE.add(INSTANCE.bugListeners, listener);
+    }
+
+    private synchronized Runnable add(List<Consumer<Stall>> to, Consumer<Stall> listener) {
+        to.add(listener);
+        if (thread == null) {
+            thread = new Thread(this::run, "highwater-stall-watch");
+            thread.setDaemon(true);
+            thread.start();
+        }
+        return () -> to.remove(listener);
+    }
+
+    /** Whether the thread continues; it ends with the last listener. */
+    private synchronized boolean continues() {
+        if (listeners.isEmpty() && bugListeners.isEmpty()) {
+            thread = null;
+        }
+        return thread != null;
+    }
+
+    private void run() {
+        boolean soon = false;
+        while (continues()) {
+            try {
+                TimeUnit.MILLISECONDS.sleep(soon ? SHORT_INTERVAL_MS : LONG_INTERVAL_MS);
+                Set<ThreadActivity> all = ThreadActivity.all();
+                watched.keySet().retainAll(all);
+                soon = false;
+                for (ThreadActivity activity : all) {
+                    soon |= watched.computeIfAbsent(activity, Watched::new).check();
+                }
+            } catch (InterruptedException e) {
+                return;
+            } catch (RuntimeException e) {
+                LOG.error("A check for stalls failed; the next one follows", e);
+            }
+        }
+    }
+
+    /** The stack trace of a thread; or the holder's, if it waits for a lock whose holder is in a blocking call. */
+    private List<StackTraceElement> stackToBlame(Thread of) {
+        ThreadInfo waiter = threads.getThreadInfo(of.getId(), Integer.MAX_VALUE);
+        if (waiter == null) {
+            return List.of();
+        }
+        List<StackTraceElement> stack = List.of(waiter.getStackTrace());
+        if (waiter.getLockOwnerId() < 0) {
+            return stack;
+        }
+        // Both are read at one moment, because the holder may have released the lock by now.
+        ThreadInfo[] both = threads.getThreadInfo(new long[] {of.getId(), waiter.getLockOwnerId()}, Integer.MAX_VALUE);
+        if (both[0] == null || both[1] == null || both[0].getLockOwnerId() != both[1].getThreadId()) {
+            return stack;
+        }
+        List<StackTraceElement> holder = List.of(both[1].getStackTrace());
+        return CallKind.of(holder) == CallKind.BLOCKING ? holder : stack;
+    }
+
+    /** The time that the JVM has spent on compiling and loading classes so far. */
+    private long warmUpNanos() {
+        long compiledMs = compiler == null || !compiler.isCompilationTimeMonitoringSupported()
+                ? 0
+                : compiler.getTotalCompilationTime();
+        return TimeUnit.MILLISECONDS.toNanos(compiledMs)
+                + TimeUnit.MICROSECONDS.toNanos(CLASS_MICROS * classes.getTotalLoadedClassCount());
+    }
+
+    /** The state of one thread at the last check. */
+    private final class Watched {
+        private final ThreadActivity activity;
+        private final Span work;
+        private final Span lock;
+        private long cpuNanos;
+        private long workItems;
+        private long lockChanges;
+        private int waitingTasks;
+
+        /** Whether a task of this class waits in the event loop. */
+        private volatile boolean probeWaits;
+
+        Watched(ThreadActivity activity) {
+            this.activity = activity;
+            this.work = new Span(Stall.Kind.EVENT_LOOP, activity);
+            this.lock = new Span(Stall.Kind.LOCK, activity);
+        }
+
+        /**
+         * Returns whether to check again soon. Reads the CPU time of the thread only if necessary, because that costs
+         * more than everything else here.
+         */
+        boolean check() {
+            long lockChangesBefore = lockChanges;
+            lockChanges = activity.lockChanges();
+            boolean holdsLock = lockChanges % 2 == 1;
+            ThreadActivity.EventLoop loop = activity.loop();
+            long usedNanos = holdsLock || loop != null ? usedNanos() : 0;
+            if (holdsLock && lockChanges == lockChangesBefore) {
+                lock.add(usedNanos, () -> activity.lockChanges() == lockChanges);
+            } else {
+                lock.begin();
+            }
+            if (loop != null) {
+                checkWork(loop, usedNanos);
+            }
+            return lock.isOpen()
+                    || work.isOpen()
+                    || (!bugListeners.isEmpty()
+                            && (holdsLock || usedNanos > IDLE_NANOS || lockChanges != lockChangesBefore || probeWaits));
+        }
+
+        /** The CPU time since the last call. */
+        private long usedNanos() {
+            long before = cpuNanos;
+            cpuNanos = Math.max(
+                    cpuNanos, threads.getThreadCpuTime(activity.thread().getId()));
+            return cpuNanos - before;
+        }
+
+        private void checkWork(ThreadActivity.EventLoop loop, long usedNanos) {
+            long piecesBefore = workItems;
+            int waitedBefore = waitingTasks;
+            workItems = activity.workItems();
+            waitingTasks = loop.waitingTasks().getAsInt();
+            if (probeWaits && workItems == piecesBefore && waitingTasks >= waitedBefore) {
+                work.add(usedNanos, () -> probeWaits && activity.workItems() == workItems);
+                return;
+            }
+            work.begin();
+            if (!probeWaits && (usedNanos > IDLE_NANOS || workItems != piecesBefore)) {
+                probeWaits = true;
+                try {
+                    loop.executor().execute(() -> probeWaits = false);
+                    waitingTasks = loop.waitingTasks().getAsInt();
+                } catch (RejectedExecutionException e) {
+                    probeWaits = false; // the event loop is shutting down
+                }
+            }
+        }
+    }
+
+    /** One work item, or one time that a lock is held. */
+    private final class Span {
+        private final Stall.Kind kind;
+        private final ThreadActivity activity;
+        private long busyNanos;
+        private long warmUpBefore;
+        private boolean reported;
+        private boolean reportedAsBug;
+        private OwnTime ownTime = new OwnTime();
+        private List<StackTraceElement> stack = List.of();
+
+        Span(Stall.Kind kind, ThreadActivity activity) {
+            this.kind = kind;
+            this.activity = activity;
+        }
+
+        void begin() {
+            busyNanos = 0;
+            reported = false;
+            reportedAsBug = false;
+            ownTime = new OwnTime();
+            stack = List.of();
+        }
+
+        /** Whether it has taken so long that it may become a stall. */
+        boolean isOpen() {
+            return busyNanos > TimeUnit.MILLISECONDS.toNanos(SHORT_INTERVAL_MS) / 2;
+        }
+
+        /** It is the same as at the last check. */
+        void add(long usedNanos, BooleanSupplier continues) {
+            if (busyNanos == 0) {
+                warmUpBefore = warmUpNanos();
+            }
+            busyNanos += usedNanos + (activity.isWaiting() ? TimeUnit.MILLISECONDS.toNanos(SHORT_INTERVAL_MS) : 0);
+            if (!bugListeners.isEmpty() && !reportedAsBug && !activity.isExcused()) {
+                lookForBug(usedNanos, continues);
+            }
+            long limitNanos = TimeUnit.MILLISECONDS.toNanos(LIMIT_MS);
+            if (reported || busyNanos < limitNanos / 2) {
+                return;
+            }
+            StackTraceElement[] now = activity.thread().getStackTrace();
+            if (continues.getAsBoolean()) {
+                stack = List.of(now);
+            }
+            if (busyNanos > limitNanos + warmUpNanos() - warmUpBefore && !stack.isEmpty()) {
+                reported = true;
+                report(listeners, TimeUnit.NANOSECONDS.toMillis(busyNanos), stack);
+            }
+        }
+
+        private void lookForBug(long usedNanos, BooleanSupplier continues) {
+            SystemState state = activity.systemState();
+            if (usedNanos == 0 && !state.waits()) {
+                return; // it has no processor
+            }
+            // This waits until running Java code reaches a safepoint, so a stolen processor yields only one sample.
+            List<StackTraceElement> now = stackToBlame(activity.thread());
+            if (!continues.getAsBoolean()) {
+                return;
+            }
+            ownTime.add(CallKind.of(now), state, usedNanos);
+            long ownMs = ownTime.ms(warmUpNanos() - warmUpBefore);
+            if (ownMs > LIMIT_MS) {
+                reportedAsBug = true;
+                report(bugListeners, ownMs, now);
+            }
+        }
+
+        private void report(List<Consumer<Stall>> to, long ms, List<StackTraceElement> at) {
+            Stall stall = new Stall(kind, activity.thread().getName(), ms, at);
+            to.forEach(listener -> listener.accept(stall));
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.highwater.broker.observe.plugin;
+
+import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.config.TopicSettings;
+import io.highwater.broker.observe.http.AnswerThread;
+import io.highwater.broker.observe.http.HttpPeers;
+import io.highwater.broker.observe.http.NewestRecords;
+import io.highwater.broker.observe.status.BrokerStatus;
+import io.highwater.broker.observe.why.Inquiry;
+import io.highwater.controlplane.ClusterImage;
+import io.vertx.core.Vertx;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the console may use of its node.
+ *
+ * @param config the settings at the start
+ * @param status what this node knows about itself
+ * @param peers the other brokers, to be asked the same
+ * @param image the cluster's metadata, the newest
+ * @param controllerId the active controller, -1 if it is not known
+ * @param topicSettings how topics are set
+ * @param why says why groups rebalance or stand still
+ * @param records reads the newest records; null until the node serves as a broker
+ * @param whyNoRecords why records are shown to nobody; null if they are shown
+ * @param thread where answers are put together
+ */
+public record ConsoleContext(
+        BrokerConfig config,
+        Vertx vertx,
+        BrokerStatus status,
+        HttpPeers peers,
+        Supplier<ClusterImage> image,
+        IntSupplier controllerId,
+        TopicSettings topicSettings,
+        Inquiry why,
+        Supplier<@Nullable NewestRecords> records,
+        @Nullable String whyNoRecords,
+        AnswerThread thread) {}

@@ -1,0 +1,275 @@
+package io.highwater.broker.replicas.cleaner;
+
+import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.config.LiveConfig;
+import io.highwater.broker.disk.FatalErrors;
+import io.highwater.broker.metrics.CleanerMetrics;
+import io.highwater.broker.metrics.CleanerMetrics.Pass;
+import io.highwater.broker.metrics.CleanerMetrics.Uncleanable;
+import io.highwater.broker.partition.Partition;
+import io.highwater.broker.replicas.DirectoryView;
+import io.highwater.broker.replicas.Partitions;
+import io.highwater.broker.replicas.cleaner.DirtyLogs.DirtyLog;
+import io.highwater.storage.compaction.CleanerSettings;
+import io.highwater.storage.compaction.CleaningAbortedException;
+import io.highwater.storage.compaction.CleaningResult;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The threads that compact logs, {@code log.cleaner.threads} of them. Each compacts one log after the other as long as
+ * any is due, and looks again after {@code log.cleaner.backoff.ms}. Changed settings hold from the next log on. A
+ * thread is never interrupted: that would close the files it reads.
+ */
+public final class LogCleaner implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
+    private static final long CLOSE_WAIT_SECONDS = 60;
+
+    /** A thread that waits for the limit looks this often whether it has to end. */
+    private static final long MOST_WAIT_MS = 100;
+
+    /** A compaction that takes longer says so this often. */
+    private static final long PROGRESS_MS = 30_000;
+
+    /** All compactions together use at most the heap divided by this for their keys. */
+    private static final int HEAP_PARTS = 4;
+
+    /** A buffer for reading and one for writing. */
+    private static final int BUFFERS = 2;
+
+    private static final double BYTES_PER_MB = 1e6;
+
+    private final LiveConfig config;
+    private final Partitions partitions;
+    private final DirtyLogs dirtyLogs;
+    private final IoLimit limit;
+    private final LongAdder ioBytes = new LongAdder();
+    private final AtomicInteger threadNumber = new AtomicInteger();
+    private final ScheduledThreadPoolExecutor threads;
+
+    /** By name of the thread. */
+    private final Map<String, Pass> lastPasses = new ConcurrentHashMap<>();
+
+    /** One for each thread that is wanted. Guarded by this. */
+    private final List<Future<?>> rounds = new ArrayList<>();
+
+    private volatile long lookedAtNanos = System.nanoTime();
+    private volatile boolean closed;
+
+    /** Compacts nothing before {@link #start}. */
+    public LogCleaner(LiveConfig config, Partitions partitions) {
+        this.config = config;
+        this.partitions = partitions;
+        this.dirtyLogs = new DirtyLogs(partitions::hosted);
+        this.limit = new IoLimit(() -> config.current().getDouble("log.cleaner.io.max.bytes.per.second"));
+        this.threads = new ScheduledThreadPoolExecutor(1, task -> {
+            Thread thread = new Thread(task, "highwater-cleaner-" + threadNumber.incrementAndGet());
+            thread.setDaemon(true);
+            return thread;
+        });
+        threads.setRemoveOnCancelPolicy(true);
+    }
+
+    /** Begins, when the logs are open. */
+    public void start() {
+        if (config.current().getBoolean("log.cleaner.enable")) {
+            schedule(config.current());
+            config.onChange(this::schedule);
+        } else {
+            LOG.warn("log.cleaner.enable=false: no topic is compacted, internal ones neither");
+        }
+    }
+
+    private synchronized void schedule(BrokerConfig now) {
+        if (closed) {
+            return;
+        }
+        rounds.forEach(round -> round.cancel(false)); // a compaction under way goes on
+        rounds.clear();
+        int count = now.getInt("log.cleaner.threads");
+        long backoffMs = Math.max(1, now.getLong("log.cleaner.backoff.ms"));
+        threads.setCorePoolSize(Math.max(1, count));
+        for (int i = 0; i < count; i++) {
+            rounds.add(threads.scheduleWithFixedDelay(this::cleanWhatIsDue, 0, backoffMs, TimeUnit.MILLISECONDS));
+        }
+    }
+
+    private void cleanWhatIsDue() {
+        try {
+            // A log whose pass ends early, for example for want of room, is still the dirtiest: the others come first.
+            Set<Partition> skipped = new HashSet<>();
+            long skippedAtNanos = System.nanoTime();
+            while (!closed) {
+                lookedAtNanos = System.nanoTime();
+                DirtyLog next = dirtyLogs.take(config.current().getInt("log.cleaner.threads"), skipped);
+                if (next == null) {
+                    return;
+                }
+                if (!clean(next)) {
+                    skipped.add(next.partition());
+                    skippedAtNanos = System.nanoTime();
+                } else if (msSince(skippedAtNanos) >= config.current().getLong("log.cleaner.backoff.ms")) {
+                    skipped.clear();
+                }
+            }
+        } catch (RuntimeException | OutOfMemoryError | InternalError e) {
+            FatalErrors.check(e);
+            LOG.error("The log cleaner has failed, and tries again after log.cleaner.backoff.ms", e);
+        }
+    }
+
+    /** Returns false if it ended early. */
+    private boolean clean(DirtyLog next) {
+        Partition partition = next.partition();
+        Progress progress = new Progress(partition);
+        try {
+            CleaningResult result = partition.cleaning().clean(settings(), progress::before);
+            progress.ended(result, next.range().overdueMs());
+            return true;
+        } catch (CleaningAbortedException e) {
+            LOG.info("[{}] the compaction ended early: {}", partition.topicPartition(), e.getMessage());
+            return false;
+        } catch (RuntimeException e) {
+            DirtyLogs.warnUncleanable(partition, e);
+            return true;
+        } finally {
+            dirtyLogs.release(partition);
+        }
+    }
+
+    private CleanerSettings settings() {
+        BrokerConfig now = config.current();
+        int count = Math.max(1, now.getInt("log.cleaner.threads"));
+        long mapBytes = Math.min(
+                now.getLong("log.cleaner.dedupe.buffer.size"),
+                Runtime.getRuntime().maxMemory() / HEAP_PARTS);
+        return new CleanerSettings(
+                mapBytes / count,
+                now.getDouble("log.cleaner.io.buffer.load.factor"),
+                now.getInt("log.cleaner.io.buffer.size") / count / BUFFERS);
+    }
+
+    /** One compaction. For its thread. */
+    private final class Progress {
+        private final Partition partition;
+        private final long startNanos = System.nanoTime();
+        private long toldAtNanos = startNanos;
+        private long bytes;
+
+        Progress(Partition partition) {
+            this.partition = partition;
+        }
+
+        /** Before each read and write. */
+        void before(int moreBytes) throws CleaningAbortedException {
+            for (long waitMs = waitMs(); waitMs > 0; waitMs = waitMs()) {
+                try {
+                    TimeUnit.MILLISECONDS.sleep(Math.min(waitMs, MOST_WAIT_MS));
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                    throw new CleaningAbortedException("interrupted");
+                }
+            }
+            limit.take(moreBytes);
+            ioBytes.add(moreBytes);
+            bytes += moreBytes;
+            if (msSince(toldAtNanos) >= PROGRESS_MS) {
+                toldAtNanos = System.nanoTime();
+                LOG.info(
+                        "[{}] is being compacted for {} s; {} MB read and written",
+                        partition.topicPartition(),
+                        TimeUnit.MILLISECONDS.toSeconds(msSince(startNanos)),
+                        megabytes(bytes));
+            }
+        }
+
+        private long waitMs() throws CleaningAbortedException {
+            if (closed) {
+                throw new CleaningAbortedException("the broker stops");
+            }
+            return partition.cleaning().isEnding() ? 0 : limit.waitMs(System.nanoTime());
+        }
+
+        void ended(CleaningResult result, long overdueMs) {
+            long durationMs = msSince(startNanos);
+            lastPasses.put(
+                    Thread.currentThread().getName(),
+                    new Pass(result.mapFill(), result.readBytes(), result.writtenBytes(), durationMs, overdueMs));
+            LOG.info(
+                    "[{}] compacted up to offset {} in {} ms: {} MB became {} MB",
+                    partition.topicPartition(),
+                    result.endOffset(),
+                    durationMs,
+                    megabytes(result.readBytes()),
+                    megabytes(result.writtenBytes()));
+            if (result.withoutKey() > 0) {
+                LOG.warn(
+                        "[{}] had {} records without a key, which a compacted topic may not have; they were removed",
+                        partition.topicPartition(),
+                        result.withoutKey());
+            }
+        }
+    }
+
+    /** For the metrics. */
+    public CleanerMetrics.Sample sample() {
+        return new CleanerMetrics.Sample(
+                dirtyLogs.largestRatio(),
+                msSince(lookedAtNanos),
+                deadThreads(),
+                ioBytes.sum(),
+                List.copyOf(lastPasses.values()),
+                partitions.directories().stream().map(LogCleaner::sample).toList());
+    }
+
+    private static CleanerMetrics.Directory sample(DirectoryView directory) {
+        return new CleanerMetrics.Directory(
+                directory.path().toString(),
+                directory.partitions().stream()
+                        .filter(partition -> partition.cleaning().isUncleanable())
+                        .map(partition -> new Uncleanable(
+                                partition.topicPartition(), partition.log().sizeBytes()))
+                        .toList());
+    }
+
+    private synchronized int deadThreads() {
+        return (int) rounds.stream().filter(Future::isDone).count();
+    }
+
+    /** Ends a compaction after the buffer that it is at. Segments that it has replaced stay replaced. Blocks. */
+    @Override
+    public void close() {
+        synchronized (this) {
+            closed = true;
+            rounds.forEach(round -> round.cancel(false));
+            rounds.clear();
+        }
+        threads.shutdown();
+        try {
+            if (!threads.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn("A compaction has not ended after {} s", CLOSE_WAIT_SECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static long msSince(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
+    }
+
+    private static double megabytes(long bytes) {
+        return Math.round(bytes / BYTES_PER_MB * 10) / 10.0;
+    }
+}

@@ -1,0 +1,47 @@
+package io.highwater.broker.replicas.diskwatch;
+
+import io.highwater.broker.disk.DirectoryDisk;
+import io.highwater.broker.time.Clock;
+import io.highwater.replication.DiskHealth;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Says when the disk of a node that is only a controller stalls. There is nothing to give up: the quorum itself replaces
+ * a leader whose log hangs.
+ */
+public final class ControllerDiskWatch implements AutoCloseable {
+    private final WatchedDisk watched;
+    private final DiskReports reports = new DiskReports((disk, kind, text) -> {});
+    private final Repeater thread;
+    private long lastTickMs = Clock.SYSTEM.monotonicMs();
+
+    /** Starts its threads. */
+    public ControllerDiskWatch(Path metadataLogDirectory) {
+        watched = new WatchedDisk(new DirectoryDisk(metadataLogDirectory, () -> 0, Clock.SYSTEM), 1);
+        thread = new Repeater("highwater-disk-watch", WatchedDisk.TICK_MS, this::onTick, () -> {});
+    }
+
+    public DirectoryDisk disk() {
+        return watched.disk();
+    }
+
+    /** Null unless the disk hangs. Any thread. */
+    public @Nullable String whyNotReady() {
+        return disk().state() == DiskHealth.State.HANGS ? disk().trouble() : null;
+    }
+
+    @Override
+    public void close() {
+        thread.stop();
+        watched.stop();
+        reports.close();
+    }
+
+    private void onTick() {
+        long nowMs = Clock.SYSTEM.monotonicMs();
+        watched.onTick(nowMs - lastTickMs);
+        lastTickMs = nowMs;
+        reports.look(disk());
+    }
+}

@@ -1,0 +1,142 @@
+package io.highwater.broker.replicas.fetcher;
+
+import io.highwater.broker.limits.quota.ReplicationThrottle;
+import io.highwater.broker.partition.FetcherAction;
+import io.highwater.broker.time.Clock;
+import io.highwater.replication.FetchPosition;
+import io.vertx.core.Future;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Hands the responses of one {@link ReplicaFetcher} to its partitions, which decide what they mean, and does what these
+ * ask for: wait, or ask for the leader's offsets. Used on its event loop.
+ */
+final class FetchResults {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaFetcher.class);
+
+    private final LeaderConnector connector;
+    private final PeerSettings settings;
+    private final ReplicationThrottle throttle;
+    private final Clock clock;
+    private final Runnable onIdle;
+    private final LongAdder bytes = new LongAdder();
+
+    /** @param onIdle called when the disk work of a partition has ended */
+    FetchResults(
+            LeaderConnector connector,
+            PeerSettings settings,
+            ReplicationThrottle throttle,
+            Clock clock,
+            Runnable onIdle) {
+        this.connector = connector;
+        this.settings = settings;
+        this.throttle = throttle;
+        this.clock = clock;
+        this.onIdle = onIdle;
+    }
+
+    /** The number of bytes of records so far. Any thread. */
+    long bytes() {
+        return bytes.sum();
+    }
+
+    /** @param afterBounds called later, if the leader had to be asked for its offsets */
+    void onResponse(
+            FetchResponseData answer, FetchSessionHandler session, LeaderConnection leader, Runnable afterBounds) {
+        Map<FollowedPartition, FetchPosition> outOfRange = new LinkedHashMap<>();
+        for (FetchableTopicResponse topic : answer.responses()) {
+            for (PartitionData data : topic.partitions()) {
+                FollowedPartition followed = session.asked(topic.topicId(), data.partitionIndex());
+                if (followed != null && !followed.isRemoved()) {
+                    handle(followed, data, outOfRange);
+                }
+            }
+        }
+        if (!outOfRange.isEmpty()) {
+            askBounds(leader, outOfRange, afterBounds);
+        }
+    }
+
+    private void handle(
+            FollowedPartition followed, PartitionData data, Map<FollowedPartition, FetchPosition> outOfRange) {
+        FetchPosition asked = followed.sentPosition();
+        if (asked == null) {
+            return;
+        }
+        Errors error = Errors.forCode(data.errorCode());
+        int sizeBytes = LeaderAnswers.records(data).sizeInBytes();
+        bytes.add(sizeBytes);
+        if (sizeBytes > 0) {
+            throttle.record(followed.partition().topicPartition(), sizeBytes);
+        }
+        Future<FetcherAction> outcome = followed.partition()
+                .followerSide()
+                .onAnswer(asked, LeaderAnswers.of(data), LeaderAnswers.records(data));
+        if (error == Errors.NONE) {
+            followed.updateLag(data.highWatermark());
+        }
+        if (outcome.isComplete() && outcome.result() == FetcherAction.ASK_BOUNDS) {
+            outOfRange.put(followed, asked);
+        } else {
+            whenDone(followed, outcome, error);
+        }
+    }
+
+    /** Acts on the outcome of a partition; until it is known, the partition is not fetched. */
+    void whenDone(FollowedPartition followed, Future<FetcherAction> outcome, Errors error) {
+        if (outcome.isComplete()) {
+            onOutcome(followed, outcome.result(), error);
+            return;
+        }
+        followed.setBusy();
+        followed.setDiskWork(outcome);
+        outcome.onComplete(done -> connector.loop().execute(() -> {
+            followed.setIdle();
+            onOutcome(followed, done.succeeded() ? done.result() : FetcherAction.BACK_OFF, error);
+            onIdle.run();
+        }));
+    }
+
+    private void onOutcome(FollowedPartition followed, FetcherAction outcome, Errors error) {
+        switch (outcome) {
+            case GO_ON, IGNORED, HALTED -> followed.succeeded();
+            case ASK_BOUNDS, BACK_OFF -> backOff(followed, error);
+        }
+    }
+
+    private void backOff(FollowedPartition followed, Errors error) {
+        if (followed.failed(error, clock.monotonicMs(), settings.backoffMs()) && error != Errors.NONE) {
+            LOG.info("{} received {} for {}; it tries again", connector, error, followed);
+        }
+    }
+
+    private void askBounds(LeaderConnection leader, Map<FollowedPartition, FetchPosition> asked, Runnable afterBounds) {
+        asked.keySet().forEach(FollowedPartition::setBusy);
+        new LeaderBounds(settings.nodeId(), asked).ask(leader, bounds -> {
+            asked.forEach((followed, position) -> {
+                followed.setIdle();
+                if (followed.isRemoved()) {
+                    return;
+                }
+                LeaderBounds.LogRange range = bounds.of(followed);
+                if (range.error() != Errors.NONE) {
+                    backOff(followed, range.error());
+                } else {
+                    whenDone(
+                            followed,
+                            followed.partition().followerSide().onLeaderBounds(position, range.start(), range.end()),
+                            Errors.OFFSET_OUT_OF_RANGE);
+                }
+            });
+            afterBounds.run();
+        });
+    }
+}

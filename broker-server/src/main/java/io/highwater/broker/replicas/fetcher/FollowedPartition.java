@@ -1,0 +1,172 @@
+package io.highwater.broker.replicas.fetcher;
+
+import io.highwater.broker.partition.Partition;
+import io.highwater.replication.FetchPosition;
+import io.vertx.core.Future;
+import java.util.Objects;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one partition in its fetcher: its position, the position that the leader knows, and whether it has to
+ * wait. Used on the fetcher's event loop.
+ */
+final class FollowedPartition {
+    private static final int FIRST_BACKOFF_MS = 20;
+
+    private final Partition partition;
+
+    private @Nullable FetchPosition position;
+    private @Nullable FetchPosition sentPosition;
+
+    /**
+     * Whether the log is being flushed or truncated, or the leader is being asked for its offsets. Then the partition
+     * is not fetched.
+     */
+    private boolean busy;
+
+    /** How many fetches have gone without it since it became busy. */
+    private int missedFetches;
+
+    /** Whether the leader has committed records that are not here yet. Also true before the first response. */
+    private boolean lagging = true;
+
+    private long retryAtMs;
+    private int failures;
+    private Errors lastError = Errors.NONE;
+    private boolean removed;
+
+    /** The number of the last request of its fetcher that it was part of. */
+    private long lastRequest = -1;
+
+    private Future<?> diskWork = Future.succeededFuture();
+
+    FollowedPartition(Partition partition) {
+        this.partition = partition;
+    }
+
+    Partition partition() {
+        return partition;
+    }
+
+    Uuid topicId() {
+        return partition.topicId();
+    }
+
+    int index() {
+        return partition.topicPartition().partition();
+    }
+
+    /** Reads the current position. Returns whether to fetch from {@code leaderId}, now or later. */
+    boolean updatePosition(int leaderId) {
+        FetchPosition now = partition.followerSide().next();
+        if (now == null || now.leaderId() != leaderId) {
+            position = null;
+        } else if (!now.equals(position)) {
+            position = now; // only then: each new object in an old one is work for the collector
+        }
+        return position != null;
+    }
+
+    /** The position at the last {@link #updatePosition}. */
+    FetchPosition position() {
+        return Objects.requireNonNull(position);
+    }
+
+    /** The position in the last request, which the response is about; null before the first one. */
+    @Nullable
+    FetchPosition sentPosition() {
+        return sentPosition;
+    }
+
+    void setSentPosition(FetchPosition now) {
+        sentPosition = now;
+    }
+
+    long lastRequest() {
+        return lastRequest;
+    }
+
+    void setLastRequest(long number) {
+        lastRequest = number;
+    }
+
+    /** The leader has sent its high watermark. */
+    void updateLag(long leaderHighWatermark) {
+        lagging = leaderHighWatermark > partition.logEndOffset();
+    }
+
+    boolean isLagging() {
+        return lagging;
+    }
+
+    boolean isBusy() {
+        return busy;
+    }
+
+    void setBusy() {
+        busy = true;
+        missedFetches = 0;
+    }
+
+    /**
+     * A fetch goes without this busy partition; returns how many ms it may wait. A request cannot be called back, so
+     * the partition would stand still for the rest of a long poll. The time grows, so that a slow disk costs few fetches.
+     */
+    int missFetch() {
+        return ++missedFetches;
+    }
+
+    /** The latest append, flush or truncation that a disk worker has taken. */
+    Future<?> diskWork() {
+        return diskWork;
+    }
+
+    void setDiskWork(Future<?> work) {
+        diskWork = work;
+    }
+
+    void setIdle() {
+        busy = false;
+    }
+
+    /** Ends a series of failures. */
+    void succeeded() {
+        failures = 0;
+        retryAtMs = 0;
+        lastError = Errors.NONE;
+    }
+
+    /**
+     * Waits before the next attempt, longer after each failure, up to {@code maxMs}.
+     *
+     * @return whether to log this: it is the first error of its kind
+     */
+    boolean failed(Errors error, long nowMs, int maxMs) {
+        retryAtMs = nowMs + Math.min(maxMs, (long) FIRST_BACKOFF_MS << Math.min(failures, 16));
+        failures++;
+        boolean news = error != lastError;
+        lastError = error;
+        return news;
+    }
+
+    /** When to fetch again (monotonic time). */
+    long retryAtMs() {
+        return retryAtMs;
+    }
+
+    /** The partition was removed from its fetcher; late responses are ignored. */
+    void onRemoved() {
+        removed = true;
+    }
+
+    boolean isRemoved() {
+        return removed;
+    }
+
+    @Override
+    public String toString() {
+        return partition.topicPartition() + " from " + partition.logEndOffset();
+    }
+}

@@ -1,0 +1,10 @@
+/**
+ * Followers fetch from their leaders here.
+ *
+ * <p>Each fetcher runs on one event loop; other threads call only {@code ReplicaFetchers}. It passes responses to
+ * {@code partition}, which decides what they mean for a log.
+ */
+@NullMarked
+package io.highwater.broker.replicas.fetcher;
+
+import org.jspecify.annotations.NullMarked;

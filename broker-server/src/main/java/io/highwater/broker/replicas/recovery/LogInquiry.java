@@ -1,0 +1,173 @@
+package io.highwater.broker.replicas.recovery;
+
+import io.highwater.broker.peer.PeerRequests;
+import io.highwater.controlplane.PartitionView;
+import io.highwater.replication.LastEpochSearch;
+import io.highwater.replication.LogExtent;
+import io.vertx.core.Future;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks one broker how far its logs reach, with requests that Kafka's followers answer too: ListOffsets as a debugging
+ * replica, and a consumer's Fetch at the log end. Each names the leader epoch, so only a replica that has stopped
+ * fetching from earlier leaders answers. One request at a time; used once.
+ */
+final class LogInquiry {
+    private static final Logger LOG = LoggerFactory.getLogger(LogInquiry.class);
+
+    /** To ask again would not help. */
+    private static final Set<Errors> FINAL = Set.of(Errors.KAFKA_STORAGE_ERROR, Errors.TOPIC_AUTHORIZATION_FAILED);
+
+    /** The log has no epoch after the one asked about, or none with records. */
+    private static final Set<Errors> NOT_DIVERGING = Set.of(Errors.OFFSET_OUT_OF_RANGE, Errors.OFFSET_NOT_AVAILABLE);
+
+    private final PeerRequests peers;
+    private final int brokerId;
+    private final Map<TopicPartition, Question> open = new HashMap<>();
+    private final Map<Uuid, String> topicNames = new HashMap<>();
+    private final Map<PartitionView, LogExtent> answers = new HashMap<>();
+
+    private static final class Question {
+        final PartitionView view;
+        long start;
+        long end;
+        long highWatermark;
+        LastEpochSearch search = new LastEpochSearch(0, 0);
+
+        Question(PartitionView view) {
+            this.view = view;
+        }
+    }
+
+    LogInquiry(PeerRequests peers, int brokerId, Collection<PartitionView> partitions) {
+        this.peers = peers;
+        this.brokerId = brokerId;
+        for (PartitionView view : partitions) {
+            open.put(view.topicPartition(), new Question(view));
+            topicNames.put(view.topicId(), view.topic());
+        }
+    }
+
+    /** Completes without the partitions that the broker is not ready for. Fails if it does not respond. */
+    Future<Map<PartitionView, LogExtent>> ask() {
+        return listOffsets(ListOffsetsRequest.EARLIEST_TIMESTAMP, (question, offset) -> question.start = offset)
+                .compose(done -> listOffsets(ListOffsetsRequest.LATEST_TIMESTAMP, (question, offset) -> {
+                    question.end = offset;
+                    question.search = new LastEpochSearch(offset, question.view.leaderEpoch());
+                }))
+                .compose(done -> searchEpochs())
+                .map(answers);
+    }
+
+    private Future<?> listOffsets(long timestamp, ObjLongConsumer<Question> onOffset) {
+        Map<TopicPartition, Question> asked = takeOpen();
+        Map<String, ListOffsetsTopic> topics = new HashMap<>();
+        asked.forEach(
+                (name, question) -> topics.computeIfAbsent(name.topic(), topic -> new ListOffsetsTopic().setName(topic))
+                        .partitions()
+                        .add(new ListOffsetsPartition()
+                                .setPartitionIndex(name.partition())
+                                .setCurrentLeaderEpoch(question.view.leaderEpoch())
+                                .setTimestamp(timestamp)));
+        var request = new ListOffsetsRequestData()
+                .setReplicaId(ListOffsetsRequest.DEBUGGING_REPLICA_ID)
+                .setTopics(List.copyOf(topics.values()));
+        return peers.send(brokerId, ApiKeys.LIST_OFFSETS, request).map(response -> {
+            for (var topic : ((ListOffsetsResponseData) response).topics()) {
+                for (var partition : topic.partitions()) {
+                    onAnswer(
+                            asked.get(new TopicPartition(topic.name(), partition.partitionIndex())),
+                            Errors.forCode(partition.errorCode()),
+                            question -> onOffset.accept(question, partition.offset()));
+                }
+            }
+            return response;
+        });
+    }
+
+    private Future<?> searchEpochs() {
+        Map<TopicPartition, Question> asked = takeOpen();
+        Map<Uuid, FetchTopic> topics = new HashMap<>();
+        for (Question question : asked.values()) {
+            PartitionView view = question.view;
+            if (question.search.isDone()) {
+                answers.put(view, question.search.extent(question.start, question.highWatermark));
+            } else {
+                topics.computeIfAbsent(
+                                view.topicId(),
+                                id -> new FetchTopic().setTopicId(id).setTopic(view.topic()))
+                        .partitions()
+                        .add(new FetchPartition()
+                                .setPartition(view.index())
+                                .setCurrentLeaderEpoch(view.leaderEpoch())
+                                .setFetchOffset(question.end)
+                                .setLastFetchedEpoch(question.search.epoch()));
+            }
+        }
+        if (topics.isEmpty()) {
+            return Future.succeededFuture();
+        }
+        return peers.send(brokerId, ApiKeys.FETCH, new FetchRequestData().setTopics(List.copyOf(topics.values())))
+                .compose(response -> {
+                    for (var topic : ((FetchResponseData) response).responses()) {
+                        String name = topicNames.getOrDefault(topic.topicId(), topic.topic());
+                        for (var partition : topic.partitions()) {
+                            Errors error = Errors.forCode(partition.errorCode());
+                            onAnswer(
+                                    asked.get(new TopicPartition(name, partition.partitionIndex())),
+                                    NOT_DIVERGING.contains(error) ? Errors.NONE : error,
+                                    question -> {
+                                        question.search.onEpochEnd(
+                                                partition.divergingEpoch().endOffset());
+                                        question.highWatermark =
+                                                Math.max(question.highWatermark, partition.highWatermark());
+                                    });
+                        }
+                    }
+                    return searchEpochs();
+                });
+    }
+
+    /** Only an answer opens a question again. */
+    private Map<TopicPartition, Question> takeOpen() {
+        Map<TopicPartition, Question> taken = new HashMap<>(open);
+        open.clear();
+        return taken;
+    }
+
+    private void onAnswer(@Nullable Question question, Errors error, Consumer<Question> onSuccess) {
+        if (question != null && error == Errors.NONE) {
+            onSuccess.accept(question);
+            open.put(question.view.topicPartition(), question);
+        } else if (question != null && FINAL.contains(error)) {
+            LOG.warn(
+                    "[{}] Broker {} does not tell where its log ends: {}",
+                    question.view.topicPartition(),
+                    brokerId,
+                    error);
+            answers.put(question.view, LogExtent.UNKNOWN);
+        }
+    }
+}

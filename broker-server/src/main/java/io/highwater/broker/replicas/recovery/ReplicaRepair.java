@@ -1,0 +1,172 @@
+package io.highwater.broker.replicas.recovery;
+
+import io.highwater.broker.config.LiveConfig;
+import io.highwater.broker.disk.DiskFull;
+import io.highwater.broker.partition.Partition;
+import io.highwater.broker.time.Clock;
+import io.highwater.replication.CopyRules;
+import io.highwater.replication.CopyRules.Verdict;
+import io.highwater.replication.RepairRules;
+import io.highwater.replication.RepairRules.Outcome;
+import io.highwater.replication.RepairRules.Shortfall;
+import io.highwater.storage.damage.AsideBatches;
+import io.highwater.storage.damage.Damage;
+import io.highwater.storage.dir.AsideFiles;
+import io.highwater.storage.log.PartitionLog;
+import io.highwater.storage.repair.Hole;
+import io.highwater.storage.repair.RepairAbortedException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicIdPartition;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The attempts to repair one open log. The thread of repairs makes them; between two, the thread that applies images
+ * reports what is left.
+ */
+final class ReplicaRepair {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaRepair.class);
+
+    private final Partition partition;
+    private final PartitionLog log;
+    private final RepairEvents events;
+    private final AcceptedLosses losses;
+    private final SourceCheck sources;
+    private final RepairReports reports;
+
+    /** By segment. As long as no replica has these offsets, the segment is not read again. */
+    private final Map<Long, List<Hole>> missing = new TreeMap<>();
+
+    // Of the last attempt.
+    private final Set<Shortfall> shortfalls = EnumSet.noneOf(Shortfall.class);
+    private final Set<String> reasons = new TreeSet<>();
+    private Outcome outcome = Outcome.NOTHING_MISSING;
+
+    ReplicaRepair(Partition partition, LiveConfig config, RepairEvents events, Clock clock) {
+        this.partition = partition;
+        this.log = partition.log();
+        this.events = events;
+        this.losses = new AcceptedLosses(partition, config);
+        this.sources = new SourceCheck(log, clock);
+        this.reports = new RepairReports(partition, events, losses);
+    }
+
+    Partition partition() {
+        return partition;
+    }
+
+    /**
+     * Repairs what can be repaired now.
+     *
+     * @param aside what was cut off this log earlier
+     * @param skipsUnwritten whether offsets that a crash has left unwritten are given up, if no source has them
+     */
+    Outcome attempt(List<PeerLog> peers, @Nullable AsideFiles aside, boolean skipsUnwritten) {
+        shortfalls.clear();
+        reasons.clear();
+        List<Long> segments = log.damage().list().stream()
+                .map(Damage::segmentBaseOffset)
+                .distinct()
+                .sorted()
+                .toList();
+        missing.keySet().retainAll(segments);
+        AsideBatches kept = aside == null
+                ? null
+                : AsideBatches.of(aside, new TopicIdPartition(partition.topicId(), partition.topicPartition()));
+        Predicate<Hole> isAccepted = losses.now();
+        Predicate<Hole> mayBeSkipped = hole -> skipsUnwritten && isUnwritten(hole);
+        List<PeerLog> all = new ArrayList<>(peers);
+        if (log.settings().tiering().enabled()) {
+            all.add(new StoreLog(partition));
+        }
+        segments.forEach(segment -> repair(segment, () -> new PeerCopies(log, all, kept, isAccepted, mayBeSkipped)));
+        if (peers.isEmpty() && !missing.isEmpty()) {
+            reasons.add("there is no other replica");
+        }
+        outcome = missing.isEmpty() && shortfalls.isEmpty() ? Outcome.NOTHING_MISSING : RepairRules.outcome(shortfalls);
+        return outcome;
+    }
+
+    /** Reads all committed records of these replicas. */
+    Map<Integer, Verdict> verify(List<PeerLog> peers) {
+        Map<Integer, Verdict> verdicts = new HashMap<>();
+        try {
+            for (PeerLog peer : peers) {
+                verdicts.put(peer.brokerId(), sources.verify(peer, partition.highWatermark()));
+            }
+        } catch (RepairAbortedException e) {
+            LOG.debug("[{}] The verification has ended early", partition.topicPartition(), e);
+        } catch (RuntimeException e) {
+            LOG.error("[{}] A verification has failed, and is repeated", partition.topicPartition(), e);
+        }
+        return verdicts;
+    }
+
+    /** @param awayFromOffset see {@link RecoveringReplica#awayFromOffset} */
+    void report(CopyRules.Obstacle obstacle, long awayFromOffset) {
+        if (partition.isGone()) {
+            return;
+        }
+        if (log.damage().isEmpty() && awayFromOffset >= 0) {
+            reports.cannotFollow(whyCopy(awayFromOffset), obstacle);
+        } else if (!log.damage().isEmpty() && !reasons.isEmpty()) {
+            reports.damaged(
+                    outcome,
+                    missing.values().stream().flatMap(List::stream).toList(),
+                    String.join("; ", reasons),
+                    obstacle);
+        }
+    }
+
+    String whyCopy(long awayFromOffset) {
+        return awayFromOffset >= 0
+                ? "the leader has compacted records from offset " + awayFromOffset
+                        + " on, and this replica may have been behind for longer than delete.retention.ms"
+                : "it has damage that cannot be repaired in place: " + String.join("; ", reasons);
+    }
+
+    private boolean isUnwritten(Hole hole) {
+        return log.damage().list().stream()
+                .anyMatch(damage -> damage.isLeftByCrash()
+                        && damage.firstOffset() <= hole.firstOffset()
+                        && hole.endOffset() <= damage.endOffset());
+    }
+
+    private void repair(long baseOffset, Supplier<PeerCopies> newCopies) {
+        try {
+            PeerCopies copies = newCopies.get();
+            List<Hole> parts = copies.missingOf(missing.getOrDefault(baseOffset, List.of()));
+            if (parts.isEmpty()) {
+                missing.remove(baseOffset);
+                copies = newCopies.get();
+                parts = partition.cleaning().repairing().rewrite(baseOffset, copies);
+            }
+            if (parts.isEmpty()) {
+                events.onRewritten(partition, baseOffset, copies);
+                return;
+            }
+            missing.put(baseOffset, parts);
+            shortfalls.addAll(copies.shortfalls());
+            reasons.addAll(copies.reasons());
+        } catch (RepairAbortedException e) {
+            reasons.add(String.valueOf(e.getMessage()));
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("[{}] Segment {} cannot be written anew", partition.topicPartition(), baseOffset, e);
+            reasons.add("segment " + baseOffset + " cannot be written anew: " + e);
+            if (!DiskFull.causes(e)) {
+                shortfalls.add(Shortfall.UNFIT);
+            }
+        }
+    }
+}

@@ -1,0 +1,292 @@
+package io.highwater.broker.replicas.recovery;
+
+import io.highwater.broker.metrics.ScrubMetrics;
+import io.highwater.broker.partition.Partition;
+import io.highwater.broker.partition.RoleListener;
+import io.highwater.broker.time.Clock;
+import io.highwater.storage.damage.Damage;
+import io.highwater.storage.damage.DamageWatcher;
+import io.highwater.storage.damage.SegmentReader;
+import io.highwater.storage.log.BackgroundTasks;
+import io.highwater.storage.segment.LogSlice;
+import io.vertx.core.Context;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds damage in this broker's logs. One thread checks all of them every {@code highwater.scrub.interval.ms}, at a limited
+ * rate and past the page cache. Another checks at once what reads, loaders and the cleaner report. Fetches of older
+ * records check what they send, as far as the same rate allows. No thread is interrupted: that would close files.
+ */
+public final class Scrubber implements RoleListener, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
+
+    /** After a start, replicas need the disks to catch up. */
+    private static final long START_DELAY_MS = 300_000;
+
+    /** Changed settings hold after at most this time. */
+    private static final long MAX_WAIT_MS = 1_000;
+
+    private static final long CLOSE_WAIT_SECONDS = 60;
+
+    /** How much is checked from an offset on that is read again and again: more than fetches usually get. */
+    private static final int REPEATED_BYTES = 4 << 20;
+
+    private final LongSupplier intervalMs;
+    private final Clock clock;
+    private final ByteBudget forRounds;
+    private final ByteBudget forFetches;
+    private final SuspicionFilter filter;
+    private final List<DamageListener> listeners = new CopyOnWriteArrayList<>();
+    private final Map<Path, DirectoryScrub> scrubs = new ConcurrentHashMap<>();
+    private final ExecutorService rounds = WorkerThread.named("highwater-scrub");
+    private final ExecutorService urgent;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final LongAdder checkedBytes = new LongAdder();
+    private final LongAdder suspicions = new LongAdder();
+    private final LongAdder findings = new LongAdder();
+
+    /** For the thread of the rounds; made when it is needed. */
+    private @Nullable SegmentReader pastCache;
+
+    /**
+     * Checks suspicions from now on, and all logs after {@link #start}. Both settings may change.
+     *
+     * @param intervalMs from the start of one round to that of the next; 0 or -1 for no rounds and no checks by fetches
+     */
+    public Scrubber(LongSupplier intervalMs, LongSupplier bytesPerSecond, Clock clock) {
+        this(intervalMs, bytesPerSecond, clock, WorkerThread.named("highwater-suspicions"));
+    }
+
+    /** @param urgent checks suspicions */
+    public Scrubber(LongSupplier intervalMs, LongSupplier bytesPerSecond, Clock clock, ExecutorService urgent) {
+        this.urgent = urgent;
+        this.intervalMs = intervalMs;
+        this.clock = clock;
+        this.forRounds = new ByteBudget(bytesPerSecond, clock);
+        this.forFetches = new ByteBudget(bytesPerSecond, clock);
+        this.filter = new SuspicionFilter(clock);
+    }
+
+    /** To be called before the logs are opened. */
+    public void addListener(DamageListener listener) {
+        listeners.add(listener);
+    }
+
+    @Override
+    public void onRoleChanged(Partition partition) {
+        if (!partition.isGone()) {
+            partition.log().checks().watch(new Watcher(partition));
+        }
+    }
+
+    /** Begins the rounds over the replicas of each working log directory, when the logs are open. */
+    public void start(Supplier<Map<Path, List<Partition>>> directories) {
+        rounds.execute(() -> runRounds(directories));
+    }
+
+    /** For the metrics. */
+    public ScrubMetrics.Sample sample(Collection<Partition> hosted) {
+        Map<TopicPartition, Long> damaged = new HashMap<>();
+        for (Partition partition : hosted) {
+            for (Damage damage : partition.log().damage().list()) {
+                damaged.merge(partition.topicPartition(), damage.endOffset() - damage.firstOffset(), Long::sum);
+            }
+        }
+        return new ScrubMetrics.Sample(
+                checkedBytes.sum(),
+                suspicions.sum(),
+                findings.sum(),
+                damaged,
+                scrubs.values().stream().map(DirectoryScrub::sample).toList());
+    }
+
+    /** Ends the checks after the buffer that they are at, and stores the progress. Blocks. */
+    @Override
+    public void close() {
+        closed.countDown();
+        try {
+            for (ExecutorService thread : List.of(rounds, urgent)) {
+                thread.shutdown();
+                if (!thread.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
+                    LOG.warn("A check for damage has not ended after {} s", CLOSE_WAIT_SECONDS);
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void runRounds(Supplier<Map<Path, List<Partition>>> directories) {
+        long startedMs = clock.monotonicMs();
+        directories
+                .get()
+                .keySet()
+                .forEach(path ->
+                        scrubs.put(path, new DirectoryScrub(path, () -> replicasIn(path, directories.get()), clock)));
+        try {
+            while (true) {
+                long interval = intervalMs.getAsLong();
+                boolean goesOn = false;
+                if (interval > 0 && clock.monotonicMs() - startedMs >= Math.min(interval, START_DELAY_MS)) {
+                    for (DirectoryScrub scrub : scrubs.values()) {
+                        goesOn |= scrub.step(interval, (partition, offset) -> check(partition, offset, pastCache()));
+                    }
+                }
+                pause(goesOn ? 0 : interval > 0 ? interval : MAX_WAIT_MS);
+            }
+        } catch (InterruptedIOException e) {
+            scrubs.values().forEach(DirectoryScrub::store);
+        }
+    }
+
+    private List<Partition> replicasIn(Path path, Map<Path, List<Partition>> directories) {
+        if (!directories.containsKey(path)) {
+            scrubs.remove(path);
+        }
+        return directories.getOrDefault(path, List.of());
+    }
+
+    private SegmentReader pastCache() {
+        if (pastCache == null) {
+            pastCache = SegmentReader.pastCache(bytes -> {
+                do {
+                    pause(forRounds.waitMs());
+                } while (forRounds.waitMs() > 0);
+                forRounds.take(bytes);
+                checkedBytes.add(bytes);
+            });
+        }
+        return pastCache;
+    }
+
+    /** Returns where the next segment begins. */
+    private static long check(Partition partition, long offset, SegmentReader reader) throws InterruptedIOException {
+        try {
+            return partition.isGone()
+                    ? Long.MAX_VALUE
+                    : partition.log().checks().check(offset, reader);
+        } catch (InterruptedIOException e) {
+            throw e;
+        } catch (IOException | RuntimeException e) {
+            if (!partition.isGone()) {
+                LOG.error(
+                        "[{}] Cannot check the segment with offset {} for damage",
+                        partition.topicPartition(),
+                        offset,
+                        e);
+            }
+            return partition.log().checks().segmentBehind(offset);
+        }
+    }
+
+    /** @throws InterruptedIOException if the broker stops */
+    private void pause(long ms) throws InterruptedIOException {
+        try {
+            if (!closed.await(Math.min(ms, MAX_WAIT_MS), TimeUnit.MILLISECONDS)) {
+                return;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        throw new InterruptedIOException("the broker stops");
+    }
+
+    /** Where the log of one replica reports. */
+    private final class Watcher implements DamageWatcher {
+        private final Partition partition;
+
+        Watcher(Partition partition) {
+            this.partition = partition;
+        }
+
+        @Override
+        public void onReadFailed(long offset, String cause) {
+            suspect(offset, true, () -> {
+                LOG.warn(
+                        "[{}] A read from offset {} has failed, its segment is checked: {}",
+                        partition.topicPartition(),
+                        offset,
+                        cause);
+                check(partition, offset, SegmentReader.throughCache(bytes -> pause(0)));
+            });
+        }
+
+        /** A checked read reports the bad bytes that it meets. */
+        @Override
+        public void onReadRepeated(long offset) {
+            suspect(offset, false, () -> {
+                LogSlice slice = partition.log().readChecked(offset, REPEATED_BYTES);
+                if (slice != null) {
+                    slice.release();
+                }
+            });
+        }
+
+        @Override
+        public void onFound(Damage damage) {
+            findings.increment();
+            listeners.forEach(listener -> listener.onDamageFound(partition, damage));
+        }
+
+        @Override
+        public void onWrongEpochs() {
+            urgent.execute(() -> {
+                String change = partition.maintenance().correctEpochs();
+                if (change != null) {
+                    findings.increment();
+                    LOG.warn("[{}] {}", partition.topicPartition(), change);
+                }
+            });
+        }
+
+        @Override
+        public boolean mayCheckRead() {
+            return intervalMs.getAsLong() > 0 && !Context.isOnEventLoopThread() && forFetches.waitMs() == 0;
+        }
+
+        @Override
+        public void onReadChecked(int sizeBytes) {
+            forFetches.take(sizeBytes);
+        }
+
+        private void suspect(long offset, boolean failed, BackgroundTasks.Task check) {
+            var suspicion = new SuspicionFilter.Suspicion(
+                    partition.topicPartition(), partition.log().segmentBaseOffset(offset), failed);
+            if (filter.admit(suspicion)) {
+                urgent.execute(() -> run(suspicion, check));
+            }
+        }
+
+        private void run(SuspicionFilter.Suspicion suspicion, BackgroundTasks.Task check) {
+            long startMs = clock.monotonicMs();
+            try {
+                pause(0);
+                check.run();
+            } catch (IOException | KafkaStorageException e) {
+                LOG.debug("The check of {} has ended early", suspicion, e); // the reader gets the same, and reports it
+            } finally {
+                filter.onChecked(suspicion, clock.monotonicMs() - startMs);
+                suspicions.increment();
+            }
+        }
+    }
+}

@@ -1,0 +1,222 @@
+package io.highwater.broker.replicas.tier;
+
+import io.highwater.controlplane.ControlPlane;
+import io.highwater.controlplane.PartitionView;
+import io.highwater.controlplane.TopicView;
+import io.highwater.coordination.runtime.StateTopicSettings;
+import io.highwater.tiering.metadata.MetadataTopic;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
+import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes the metadata topic over the connections between brokers, so that it needs no listener or login of
+ * its own. A request that meets a change of the leader is sent again for a few seconds. Any thread.
+ */
+final class MetadataTopicClient implements MetadataTopic {
+    private static final short ACKS_ALL = -1;
+    private static final int TIMEOUT_MS = 10_000;
+    private static final int FETCH_BYTES = 1 << 20;
+    private static final long RETRY_MS = 3_000;
+    private static final long PAUSE_MS = 100;
+
+    private final int nodeId;
+    private final ControlPlane controlPlane;
+    private final StateTopicSettings settings;
+    private final IndexSettings indexSettings;
+    private final Calls reads;
+    private final Calls writes;
+    private volatile boolean stopped;
+
+    private interface Request<T> {
+        T sendTo(PartitionView partition) throws IOException;
+    }
+
+    MetadataTopicClient(int nodeId, ControlPlane controlPlane, StateTopicSettings settings, Calls reads, Calls writes) {
+        this.nodeId = nodeId;
+        this.controlPlane = controlPlane;
+        this.settings = settings;
+        this.indexSettings = new IndexSettings(controlPlane);
+        this.reads = reads;
+        this.writes = writes;
+    }
+
+    /** Nothing is sent again from now on. */
+    void stop() {
+        stopped = true;
+    }
+
+    @Override
+    public @Nullable Description describe() {
+        TopicView topic = controlPlane.image().topic(NAME);
+        return topic == null
+                ? null
+                : new Description(
+                        topic.id(),
+                        topic.partitions().size(),
+                        topic.partitions().stream()
+                                .filter(partition -> partition.leader() == nodeId)
+                                .map(PartitionView::index)
+                                .collect(Collectors.toSet()));
+    }
+
+    @Override
+    public void create() throws IOException {
+        CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
+        request.topics().add(settings.asCreatable());
+        CreatableTopicResult result = ((CreateTopicsResponseData) Calls.await(controlPlane.ask(request)))
+                .topics()
+                .iterator()
+                .next();
+        ApiError error = new ApiError(result.errorCode(), result.errorMessage());
+        if (error.isFailure() && !error.is(Errors.TOPIC_ALREADY_EXISTS)) {
+            throw new IOException(NAME + " cannot be created: " + error.messageWithFallback()
+                    + " It has as many replicas as offsets.topic.replication.factor, or rlmm.config."
+                    + TierSettings.TOPIC + "replication.factor");
+        }
+    }
+
+    @Override
+    public void mendSettings() {
+        indexSettings.mend();
+    }
+
+    @Override
+    public long append(int index, byte[] value) throws IOException {
+        return toLeader(index, partition -> {
+            ProduceRequestData request =
+                    new ProduceRequestData().setAcks(ACKS_ALL).setTimeoutMs(TIMEOUT_MS);
+            MemoryRecords records =
+                    MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(System.currentTimeMillis(), value));
+            request.topicData()
+                    .add(new TopicProduceData()
+                            .setName(NAME)
+                            .setTopicId(partition.topicId())
+                            .setPartitionData(List.of(
+                                    new PartitionProduceData().setIndex(index).setRecords(records))));
+            PartitionProduceResponse only = writes.ask(
+                            partition.leader(), ApiKeys.PRODUCE, request, ProduceResponseData.class)
+                    .responses()
+                    .iterator()
+                    .next()
+                    .partitionResponses()
+                    .get(0);
+            Calls.check(partition.leader(), partition.topicPartition(), only.errorCode());
+            return only.baseOffset();
+        });
+    }
+
+    @Override
+    public @Nullable Read read(int index, long offset) throws IOException {
+        return toLeader(index, partition -> {
+                    FetchRequestData request = new FetchRequestData().setMaxBytes(FETCH_BYTES);
+                    request.topics()
+                            .add(new FetchTopic()
+                                    .setTopic(NAME)
+                                    .setTopicId(partition.topicId())
+                                    .setPartitions(List.of(new FetchPartition()
+                                            .setPartition(index)
+                                            .setCurrentLeaderEpoch(partition.leaderEpoch())
+                                            .setFetchOffset(offset)
+                                            .setPartitionMaxBytes(FETCH_BYTES))));
+                    FetchResponseData response =
+                            reads.ask(partition.leader(), ApiKeys.FETCH, request, FetchResponseData.class);
+                    if (response.responses().isEmpty()) {
+                        throw new IOException("broker " + partition.leader() + " throttles the reads of " + NAME);
+                    }
+                    FetchResponseData.PartitionData only =
+                            response.responses().get(0).partitions().get(0);
+                    if (only.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code()) {
+                        return Optional.<Read>empty();
+                    }
+                    Calls.check(partition.leader(), partition.topicPartition(), only.errorCode());
+                    return Optional.of(
+                            new Read((MemoryRecords) FetchResponse.recordsOrFail(only), only.highWatermark()));
+                })
+                .orElse(null);
+    }
+
+    @Override
+    public long offsetFor(int index, long timestampMs) throws IOException {
+        return toLeader(
+                index,
+                partition -> reads.offsetFor(
+                        partition.leader(),
+                        ListOffsetsRequest.CONSUMER_REPLICA_ID,
+                        partition.topicPartition(),
+                        partition.leaderEpoch(),
+                        timestampMs));
+    }
+
+    @Override
+    public void deleteBefore(int index, long offset) throws IOException {
+        PartitionView partition = led(index);
+        DeleteRecordsRequestData request = new DeleteRecordsRequestData().setTimeoutMs(TIMEOUT_MS);
+        request.topics()
+                .add(new DeleteRecordsTopic()
+                        .setName(NAME)
+                        .setPartitions(List.of(new DeleteRecordsPartition()
+                                .setPartitionIndex(index)
+                                .setOffset(offset))));
+        short errorCode = writes.ask(
+                        partition.leader(), ApiKeys.DELETE_RECORDS, request, DeleteRecordsResponseData.class)
+                .topics()
+                .iterator()
+                .next()
+                .partitions()
+                .iterator()
+                .next()
+                .errorCode();
+        Calls.check(partition.leader(), partition.topicPartition(), errorCode);
+    }
+
+    private <T> T toLeader(int index, Request<T> request) throws IOException {
+        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RETRY_MS);
+        while (true) {
+            try {
+                return request.sendTo(led(index));
+            } catch (IOException e) {
+                if (stopped || System.nanoTime() - endNanos >= 0) {
+                    throw e;
+                }
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MS));
+            }
+        }
+    }
+
+    private PartitionView led(int index) throws IOException {
+        PartitionView partition = controlPlane.image().partition(NAME, index);
+        if (partition == null || partition.leader() == PartitionView.NO_LEADER) {
+            throw new IOException(NAME + "-" + index + " has no leader");
+        }
+        return partition;
+    }
+}

@@ -1,5 +1,0 @@
-/** Connects tiered storage with the partitions, settings and connections of a broker. */
-@NullMarked
-package io.highwater.broker.tier;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,392 @@
+package io.highwater.broker.cluster.fencing;
+
+import static io.highwater.broker.peer.ListenerProbe.Outcome.CONNECTED;
+import static io.highwater.broker.peer.ListenerProbe.Outcome.REFUSED;
+import static io.highwater.broker.peer.ListenerProbe.Outcome.UNCLEAR;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.highwater.broker.cluster.fencing.FencingEffect.ConnectTo;
+import io.highwater.broker.cluster.fencing.FencingEffect.Dismiss;
+import io.highwater.broker.cluster.fencing.FencingEffect.Fence;
+import io.highwater.broker.peer.ListenerProbe.Outcome;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class FailureDetectorTest {
+    private static final int SELF = 1;
+    private static final int BROKER = 2;
+    private static final long EPOCH = 70;
+    private static final long GRACE_MS = 200;
+    private static final long OVERDUE_MS = 4_000;
+    private static final FencingSettings SETTINGS = new FencingSettings(SELF, "BROKER", GRACE_MS, 2_000, 9_000);
+
+    private final FailureDetector detector = new FailureDetector(SETTINGS);
+    private final Map<Integer, Long> unfenced = new HashMap<>(Map.of(SELF, 60L, BROKER, EPOCH));
+    private boolean active = true;
+    private long nowMs = 1_000_000;
+
+    /** The controller has connected to the broker and received its heartbeat, and does not suspect it. */
+    @BeforeEach
+    void connectToBroker() {
+        active = false;
+        assertThat(connectResult(CONNECTED)).isEmpty();
+        active = true;
+        only(Dismiss.class, connectResult(CONNECTED));
+        detector.onHeartbeat(BROKER, EPOCH, "connection", nowMs);
+        assertThat(check()).isEmpty();
+    }
+
+    @Test
+    void aBrokerThatClosesItsConnectionAndRefusesTwoIsFenced() {
+        pass(700);
+        detector.onConnectionEnded(BROKER, "connection", nowMs);
+
+        assertThat(detector.onConnectResult(only(ConnectTo.class, check()), REFUSED, nowMs))
+                .isEmpty();
+        assertThat(detector.nextAttemptMs()).isEqualTo(nowMs + GRACE_MS);
+        pass(GRACE_MS - 1);
+        assertThat(check()).as("during the grace period").isEmpty();
+        pass(1);
+        List<FencingEffect> effects = detector.onConnectResult(only(ConnectTo.class, check()), REFUSED, nowMs);
+
+        assertThat(effects)
+                .containsExactly(new Fence(BROKER, EPOCH, SuspicionCause.CONNECTION_ENDED, GRACE_MS, 9_000 - 900));
+        assertThat(check()).as("only once").isEmpty();
+    }
+
+    @Test
+    void aListenerThatClosesLaterThanTheConnectionIsNoticed() {
+        detector.onConnectionEnded(BROKER, "connection", nowMs);
+
+        assertThat(connectResult(CONNECTED)).isEmpty();
+        pass(GRACE_MS);
+        assertThat(connectResult(UNCLEAR)).isEmpty();
+        pass(GRACE_MS);
+        assertThat(connectResult(REFUSED)).isEmpty();
+        pass(GRACE_MS);
+        assertThat(connectResult(REFUSED)).hasOnlyElementsOfType(Fence.class).hasSize(1);
+    }
+
+    @Test
+    void aBrokerThatOnlyLostItsConnectionIsNotFenced() {
+        detector.onConnectionEnded(BROKER, "connection", nowMs);
+
+        for (int connectTo = 1; connectTo < FailureDetector.MAX_ATTEMPTS; connectTo++) {
+            assertThat(connectResult(CONNECTED)).isEmpty();
+            pass(GRACE_MS);
+        }
+        only(Dismiss.class, connectResult(CONNECTED));
+        pass(GRACE_MS);
+        assertThat(check()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            value = Outcome.class,
+            names = {"CONNECTED", "UNCLEAR"})
+    void oneRefusalIsNotEnough(Outcome second) {
+        pass(3_001);
+
+        assertThat(connectResult(REFUSED)).isEmpty();
+        pass(GRACE_MS);
+        only(Dismiss.class, connectResult(second));
+    }
+
+    @Test
+    void onlyRefusalsInARowCount() {
+        detector.onConnectionEnded(BROKER, "connection", nowMs);
+
+        for (Outcome outcome : List.of(REFUSED, CONNECTED, REFUSED, UNCLEAR, REFUSED)) {
+            assertThat(connectResult(outcome)).isEmpty();
+            pass(GRACE_MS);
+        }
+        only(Fence.class, connectResult(REFUSED));
+    }
+
+    @Test
+    void aHeartbeatBetweenTheRefusalsEndsTheSuspicion() {
+        detector.onConnectionEnded(BROKER, "connection", nowMs);
+        connectResult(REFUSED);
+        pass(GRACE_MS);
+        ConnectTo second = only(ConnectTo.class, check());
+
+        only(Dismiss.class, detector.onHeartbeat(BROKER, EPOCH, "another", nowMs));
+
+        assertThat(detector.onConnectResult(second, REFUSED, nowMs))
+                .as("too late")
+                .isEmpty();
+        assertThat(check()).isEmpty();
+    }
+
+    @Test
+    void theEndOfAnOldConnectionIsIgnored() {
+        detector.onHeartbeat(BROKER, EPOCH, "another", nowMs);
+        detector.onConnectionEnded(BROKER, "connection", nowMs);
+
+        assertThat(check()).isEmpty();
+    }
+
+    @Test
+    void aBrokerWithALateHeartbeatIsChecked() {
+        pass(3_000);
+        assertThat(check()).isEmpty();
+        pass(1);
+
+        assertThat(connectResult(REFUSED)).isEmpty();
+        pass(GRACE_MS);
+        Fence fence = only(Fence.class, connectResult(REFUSED));
+        assertThat(fence.cause()).isEqualTo(SuspicionCause.SILENT);
+        assertThat(fence.sessionLeftMs()).isEqualTo(9_000 - 3_201);
+    }
+
+    @Test
+    void aSilentBrokerThatAcceptsConnectionsIsCheckedAgainLater() {
+        pass(3_001);
+        only(Dismiss.class, connectResult(CONNECTED));
+        pass(3_000);
+        assertThat(check()).isEmpty();
+        pass(1);
+        only(ConnectTo.class, check());
+    }
+
+    @Test
+    void aNewActiveControllerChecksAllBrokersAtOnce() {
+        active = false;
+        check();
+        active = true;
+
+        assertThat(connectResult(REFUSED)).isEmpty();
+        pass(GRACE_MS);
+        assertThat(only(Fence.class, connectResult(REFUSED)).cause()).isEqualTo(SuspicionCause.NEW_CONTROLLER);
+    }
+
+    @Test
+    void onlyTheActiveControllerSuspectsBrokers() {
+        detector.onConnectionEnded(BROKER, "connection", nowMs);
+        connectResult(REFUSED);
+        active = false;
+        pass(GRACE_MS);
+        assertThat(check()).isEmpty();
+
+        detector.onHeartbeat(BROKER, EPOCH, "another", nowMs);
+        detector.onConnectionEnded(BROKER, "another", nowMs);
+        pass(60_000);
+        assertThat(check()).isEmpty();
+    }
+
+    @Test
+    void aFencedBrokerIsNotChecked() {
+        detector.onConnectionEnded(BROKER, "connection", nowMs);
+        connectResult(REFUSED);
+        unfenced.remove(BROKER);
+        pass(GRACE_MS);
+
+        only(Dismiss.class, check());
+    }
+
+    @Test
+    void refusalsOfAListenerThatNeverAcceptedAConnectionAreIgnored() {
+        unfenced.put(BROKER, EPOCH + 1);
+        for (int attempt = 0; attempt < 3; attempt++) {
+            assertThat(connectResult(REFUSED)).isEmpty();
+            detector.onHeartbeat(BROKER, EPOCH + 1, "behind a firewall", nowMs);
+            detector.onConnectionEnded(BROKER, "behind a firewall", nowMs);
+            assertThat(check()).isEmpty();
+            pass(FailureDetector.FIRST_CONTACT_RETRY_MS);
+            detector.onHeartbeat(BROKER, EPOCH + 1, "behind a firewall", nowMs);
+        }
+    }
+
+    @Test
+    void afterAWrongDecisionRefusalsOnlyCountAfterANewConnection() {
+        fence();
+        detector.onHeartbeat(BROKER, EPOCH, "connection", nowMs);
+        detector.onConnectionEnded(BROKER, "connection", nowMs);
+
+        ConnectTo firstContact = only(ConnectTo.class, check());
+        assertThat(detector.onConnectResult(firstContact, REFUSED, nowMs)).isEmpty();
+        pass(GRACE_MS);
+        assertThat(check()).isEmpty();
+    }
+
+    @Test
+    void afterThreeWrongDecisionsOnlyTheSessionTimeoutCounts() {
+        for (int i = 0; i < FailureDetector.MAX_MISTAKES; i++) {
+            fence();
+            detector.onHeartbeat(BROKER, EPOCH, "connection", nowMs);
+            detector.onConnectResult(only(ConnectTo.class, check()), CONNECTED, nowMs);
+        }
+
+        detector.onConnectionEnded(BROKER, "connection", nowMs);
+        assertThat(check()).isEmpty();
+    }
+
+    @Test
+    void failedFencingIsTriedAgainAfterTheNextLateHeartbeat() {
+        Fence fence = fence();
+        detector.onFencingFailed(fence);
+
+        pass(3_001);
+        only(ConnectTo.class, check());
+    }
+
+    @Test
+    void aFrozenBrokerIsFencedAlthoughItsListenerAcceptsConnections() {
+        FailureDetector withHeartbeats = heartbeatsEvery(700);
+
+        assertThat(withHeartbeats.onCheck(true, Map.of(BROKER, EPOCH), nowMs + 3_000))
+                .doesNotHaveAnyElementsOfTypes(Fence.class);
+        assertThat(withHeartbeats.onCheck(true, Map.of(BROKER, EPOCH), nowMs + 3_001))
+                .containsExactly(new Fence(BROKER, EPOCH, SuspicionCause.FROZEN, 3_001, 9_000 - 3_001));
+    }
+
+    @Test
+    void aBrokerWhoseHeartbeatsAreUsuallyLateMayBeSilentForLonger() {
+        FailureDetector withHeartbeats = heartbeatsEvery(1_500);
+
+        assertThat(withHeartbeats.onCheck(true, Map.of(BROKER, EPOCH), nowMs + 6_000))
+                .doesNotHaveAnyElementsOfTypes(Fence.class);
+        assertThat(withHeartbeats.onCheck(true, Map.of(BROKER, EPOCH), nowMs + 6_001))
+                .hasAtLeastOneElementOfType(Fence.class);
+    }
+
+    @ParameterizedTest(name = "the former controller was silent for {0} ms")
+    @CsvSource({"2100, 9000", "300, 3101"})
+    void aBrokerHasTimeToLeaveAControllerThatHangs(long silentMs, long fencedAfterMs) {
+        FailureDetector successor = new FailureDetector(new FencingSettings(SELF, "BROKER", GRACE_MS, 700, 9_000));
+        successor.onLeaderContact(7, nowMs - silentMs);
+        successor.onCheck(true, unfenced, nowMs);
+
+        successor.onHeartbeat(BROKER, EPOCH, "connection", nowMs + 100);
+
+        assertThat(successor.nextFencingMs()).isEqualTo(nowMs + fencedAfterMs);
+    }
+
+    @Test
+    void aControllerThatWasFrozenDoesNotFenceBrokersForThatTime() {
+        FailureDetector withHeartbeats = heartbeatsEvery(700);
+
+        withHeartbeats.onOwnPause(20_000, nowMs + 20_000);
+
+        assertThat(withHeartbeats.onCheck(true, Map.of(BROKER, EPOCH), nowMs + 20_000 + 3_000))
+                .doesNotHaveAnyElementsOfTypes(Fence.class);
+    }
+
+    /** A controller that has received heartbeats for some minutes, the last one just now. */
+    private FailureDetector heartbeatsEvery(long intervalMs) {
+        FailureDetector withHeartbeats = new FailureDetector(new FencingSettings(SELF, "BROKER", GRACE_MS, 700, 9_000));
+        withHeartbeats.onCheck(true, Map.of(BROKER, EPOCH), nowMs);
+        for (int i = 0; i < 300; i++) {
+            pass(intervalMs);
+            withHeartbeats.onHeartbeat(BROKER, EPOCH, "connection", nowMs);
+        }
+        return withHeartbeats;
+    }
+
+    @Test
+    void aBrokerThatAnotherProcessReplacesIsFencedIfItsListenerRefuses() {
+        unfenced.put(BROKER, EPOCH + 1); // no controller has connected to that process
+        detector.onReplacementRefused(BROKER, EPOCH + 1, nowMs);
+
+        assertThat(connectResult(REFUSED)).isEmpty();
+        pass(OVERDUE_MS);
+
+        assertThat(connectResult(REFUSED))
+                .containsExactly(new Fence(BROKER, EPOCH + 1, SuspicionCause.REPLACED, OVERDUE_MS, 9_000 - OVERDUE_MS));
+    }
+
+    @Test
+    void aBrokerThatWasKilledDuringItsStartIsReplacedToo() {
+        unfenced.remove(BROKER);
+        detector.onConnectionEnded(BROKER, "connection", nowMs);
+        detector.onReplacementRefused(BROKER, EPOCH, nowMs);
+
+        assertThat(connectResult(REFUSED)).isEmpty();
+        pass(OVERDUE_MS);
+        only(Fence.class, connectResult(REFUSED));
+    }
+
+    @Test
+    void aLiveBrokerIsNotReplacedAndCheckedOnlyOnceASecond() {
+        unfenced.remove(BROKER);
+        detector.onConnectionEnded(BROKER, "connection", nowMs);
+        for (int second = 0; second < 3; second++) {
+            detector.onReplacementRefused(BROKER, EPOCH, nowMs);
+            only(Dismiss.class, connectResult(CONNECTED));
+            pass(FailureDetector.REPLACEMENT_CHECK_INTERVAL_MS - 1);
+            detector.onReplacementRefused(BROKER, EPOCH, nowMs);
+            assertThat(check()).isEmpty();
+            pass(1);
+        }
+    }
+
+    @Test
+    void onlyEightConnectionAttemptsRunAtATime() {
+        for (int id = 10; id < 30; id++) {
+            unfenced.put(id, 500L + id);
+        }
+
+        List<FencingEffect> first = check();
+        assertThat(first).hasSize(FailureDetector.MAX_ATTEMPTS_AT_ONCE);
+        assertThat(check()).isEmpty();
+        detector.onConnectResult((ConnectTo) first.get(0), UNCLEAR, nowMs);
+        assertThat(check()).hasSize(1);
+    }
+
+    /** Otherwise it would check again and again without a pause. */
+    @Test
+    void anAttemptThatWaitsForAnotherOneIsNotDueBeforeThatEnds() {
+        for (int id = 10; id < 10 + FailureDetector.MAX_ATTEMPTS_AT_ONCE; id++) {
+            unfenced.put(id, 500L + id);
+        }
+        List<FencingEffect> others = check();
+        detector.onConnectionEnded(BROKER, "connection", nowMs);
+
+        assertThat(check()).isEmpty();
+        assertThat(detector.nextAttemptMs()).isEqualTo(FailureDetector.NEVER);
+
+        detector.onConnectResult((ConnectTo) others.get(0), UNCLEAR, nowMs);
+        assertThat(detector.nextAttemptMs()).isEqualTo(nowMs);
+    }
+
+    @Test
+    void aControllerDoesNotSuspectItself() {
+        detector.onHeartbeat(SELF, 60, "own", nowMs);
+        detector.onConnectionEnded(SELF, "own", nowMs);
+
+        assertThat(check()).isEmpty();
+    }
+
+    /** The broker closes its connection and refuses new ones. */
+    private Fence fence() {
+        detector.onHeartbeat(BROKER, EPOCH, "connection", nowMs);
+        detector.onConnectionEnded(BROKER, "connection", nowMs);
+        connectResult(REFUSED);
+        pass(GRACE_MS);
+        return only(Fence.class, connectResult(REFUSED));
+    }
+
+    private List<FencingEffect> connectResult(Outcome outcome) {
+        return detector.onConnectResult(only(ConnectTo.class, check()), outcome, nowMs);
+    }
+
+    private List<FencingEffect> check() {
+        return new ArrayList<>(detector.onCheck(active, unfenced, nowMs));
+    }
+
+    private void pass(long ms) {
+        nowMs += ms;
+    }
+
+    private static <E> E only(Class<E> type, List<FencingEffect> effects) {
+        assertThat(effects).hasSize(1).hasOnlyElementsOfType(type);
+        return type.cast(effects.get(0));
+    }
+}

@@ -1,0 +1,69 @@
+package io.highwater.broker.replicas.recovery.sweep;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Damages each kind of file in each way, on three simulated brokers. No committed record with a good copy is lost or
+ * skipped, no aborted one shows, the replicas end equal, and no repair stops writes.
+ *
+ * <p>{@code -Dhighwater.sweep.cases=100000} runs more cases, from number {@code -Dhighwater.sweep.from} on.
+ */
+class DamageSweepTest {
+    private static final int MAX_FAILURES = Integer.getInteger("highwater.sweep.failures", 5);
+    private static final int PROGRESS_EVERY = 5_000;
+
+    @Test
+    void theFirstCasesKeepThePromises() throws IOException {
+        sweep(Long.getLong("highwater.sweep.from", 0), Integer.getInteger("highwater.sweep.cases", 150));
+    }
+
+    /** Rare cases that have found a fault. */
+    @Test
+    void casesThatOnceFailed() throws IOException {
+        try (Sweep sweep = new Sweep()) {
+            for (long number : List.of(
+                    2338L, 3481L, 10862L, 12681L, 20253L, 24099L, 24598L, 33870L, 123566L, 332622L, 339201L, 343710L,
+                    350633L)) {
+                assertThat(sweep.apply(number)).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void laterOnesToo() throws IOException {
+        sweep(SweepCase.COUNT / 2, 1_000);
+    }
+
+    private static void sweep(long from, int count) throws IOException {
+        List<String> failures = new ArrayList<>();
+        int done = 0;
+        long number = from;
+        try (Sweep sweep = new Sweep()) {
+            while (done < count && failures.size() < MAX_FAILURES) {
+                String result = sweep.apply(number++);
+                if (!result.equals(Sweep.SKIPPED)) {
+                    if (!result.isEmpty()) {
+                        failures.add(result.lines().findFirst().orElseThrow());
+                        System.out.println(result + "\n");
+                    }
+                    if (++done % PROGRESS_EVERY == 0) {
+                        System.out.printf("%d cases, %d failed%n", done, failures.size());
+                    }
+                }
+            }
+        }
+        System.out.printf(
+                "%d cases among the numbers %d to %d of %d: %d failed%n",
+                done, from, number - 1, SweepCase.COUNT, failures.size());
+        assertThat(failures)
+                .as("-Dhighwater.sweep.from=NUMBER -Dhighwater.sweep.cases=1 repeats one")
+                .isEmpty();
+    }
+}
