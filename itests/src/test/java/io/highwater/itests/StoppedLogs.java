@@ -2,6 +2,7 @@ package io.highwater.itests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.SegmentReader;
 import io.highwater.storage.damage.StoppedLogCheck;
 import io.highwater.storage.dir.CheckpointFormat;
@@ -24,20 +25,23 @@ public final class StoppedLogs {
                     .toList();
             assertThat(logs).isNotEmpty();
             for (Path log : logs) {
-                StoppedLogCheck check = new StoppedLogCheck(
-                        log,
-                        offset(log, "log-start"),
-                        offset(log, "recovery-point"),
-                        offset(log, "cleaner") > 0,
-                        Files.exists(data.resolve(".kafka_cleanshutdown")),
-                        !entries(log, "log-start").isEmpty());
-                assertThat(check.run(SegmentReader.throughCache(SegmentReader.Pace.FREE)))
-                        .as("damage in %s", log)
-                        .isEmpty();
+                assertThat(damageOf(log)).as("damage in %s", log).isEmpty();
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** What a check finds in the directory of one partition. */
+    public static List<Damage> damageOf(Path log) throws IOException {
+        StoppedLogCheck check = new StoppedLogCheck(
+                log,
+                offset(log, "log-start"),
+                offset(log, "recovery-point"),
+                offset(log, "cleaner") > 0,
+                Files.exists(log.resolveSibling(".kafka_cleanshutdown")),
+                !entries(log, "log-start").isEmpty());
+        return check.run(SegmentReader.throughCache(SegmentReader.Pace.FREE));
     }
 
     private static long offset(Path log, String checkpoint) throws IOException {

@@ -14,6 +14,8 @@ import org.awaitility.core.ConditionFactory;
 
 /** A node of a {@link Build} in its own process. Node 1 is the only controller. */
 final class BuildNode implements AutoCloseable {
+    static final String CLUSTER_ID = "SGlnaHdhdGVySXRlc3RzMQ";
+
     private static final String NEVER = Integer.toString(Integer.MAX_VALUE);
 
     private final Path directory;
@@ -74,7 +76,7 @@ final class BuildNode implements AutoCloseable {
         settings.put("log.retention.ms", "-1");
         settings.put("offsets.retention.minutes", NEVER);
         settings.put("transaction.remove.expired.transaction.cleanup.interval.ms", NEVER);
-        settings.put("highwater.cluster.id", "SGlnaHdhdGVySXRlc3RzMQ");
+        settings.put("highwater.cluster.id", CLUSTER_ID);
         settings.put("highwater.http.port", "-1");
         settings.put("highwater.controller.disconnect.grace.ms", "-1"); // no early fencing on a busy machine
         settings.put("highwater.step.enabled", "true");

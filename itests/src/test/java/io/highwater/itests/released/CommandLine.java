@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -27,7 +28,7 @@ final class CommandLine {
     private final Path directory;
     private final Set<String> lines = new TreeSet<>();
 
-    private CommandLine(Build build, Path directory) {
+    CommandLine(Build build, Path directory) {
         this.build = build;
         this.directory = directory;
     }
@@ -40,16 +41,37 @@ final class CommandLine {
         return commands.lines;
     }
 
+    /** The output of a command for the cluster at this address. */
+    String ask(String address, String... words) {
+        List<String> arguments = new ArrayList<>(List.of(words));
+        arguments.addAll(List.of("--bootstrap-server", address));
+        return output(build.main(arguments));
+    }
+
     private void addCommands() {
         String help = java("--help");
-        addAccepted("command", find("(?m)^  ([a-z]+)  ", help), word -> java(word, "?"));
+        addAccepted("command", find("(?m)^  ([a-z][a-z-]*)  ", help), word -> java(word, "?"));
         addAccepted("flag", find(FLAG, help), word -> java("version", word, "a=b", "?"));
+        addOwnFlags(help);
         String cluster = launcher("cluster", "help");
         addAccepted(
                 "cluster command",
                 find("(?m)(?:^ +highwater cluster|ID \\|) ([a-z]+)", cluster),
                 word -> launcher("cluster", word, "?"));
         addAccepted("cluster flag", find(FLAG, cluster), word -> launcher("cluster", "up", "?", word));
+    }
+
+    /** From 0.4 on, some commands have flags that the others do not know. */
+    private void addOwnFlags(String help) {
+        for (String command : List.of("drain", "balance", "can-stop")) {
+            List<String> flags = find("(?m)^  " + FLAG + ".*  [a-z, ]*" + command + "[a-z, ]*:", help);
+            if (!flags.isEmpty()) {
+                addAccepted(command + " flag", flags, word -> java(command, word, "?"));
+            }
+        }
+        if (lines.contains("command rebuild-index")) {
+            addAccepted("rebuild-index flag", List.of("--execute"), word -> java("rebuild-index", word, "?"));
+        }
     }
 
     /** A word is accepted unless it gets the message of an unknown one. */

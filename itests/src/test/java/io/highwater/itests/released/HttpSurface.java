@@ -83,13 +83,13 @@ final class HttpSurface {
     }
 
     private String addRoute(HttpResponse<?> response) {
-        String route = response.uri().getPath().replaceFirst("(/topics|/partitions)/.*", "$1/*");
+        String route = response.uri().getPath().replaceFirst("(/topics|/partitions|/records)/.*", "$1/*");
         String type = response.headers().firstValue("Content-Type").orElse("-").replaceFirst(";.*", "");
         lines.add("route " + response.request().method() + " " + route + " " + type);
         return route;
     }
 
-    private void addFields(String path, @Nullable Object value) {
+    void addFields(String path, @Nullable Object value) {
         if (value instanceof JsonObject object) {
             object.forEach(member -> {
                 lines.add("field " + path + "." + member.getKey());

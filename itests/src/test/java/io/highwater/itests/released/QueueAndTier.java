@@ -3,6 +3,8 @@ package io.highwater.itests.released;
 import static io.highwater.itests.released.BuildNode.eventually;
 
 import io.highwater.itests.Clients;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,6 +54,20 @@ final class QueueAndTier {
                 "share.coordinator.state.topic.num.partitions", "1",
                 "group.share.heartbeat.interval.ms", "500",
                 "group.share.min.heartbeat.interval.ms", "500");
+    }
+
+    static void unpackStore(Release release, String end, Path store) throws IOException {
+        Archives.unpack(release.file(end + "-store.zip"), store);
+        Files.createDirectories(store.resolve(".uploads")); // the archive has no empty folders
+    }
+
+    /** The claim of broker 1, which releases write from 0.4 on. */
+    static Path claim(Path store) {
+        return store.resolve(".claims").resolve(BuildNode.CLUSTER_ID + ".1.claim");
+    }
+
+    static long countOf(Path claim) throws IOException {
+        return Long.parseLong(Files.readString(claim).split(" ", 3)[1]);
     }
 
     static void create(Admin admin) throws Exception {

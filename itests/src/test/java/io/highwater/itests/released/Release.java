@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 record Release(String name) {
     static final Path FOLDER = Path.of("src/test/resources/released");
 
+    /** How the node has ended whose data were recorded. */
+    static final List<String> ENDS = List.of("stopped", "killed");
+
     static List<Release> all() throws IOException {
         try (Stream<Path> files = Files.list(FOLDER)) {
             return files.filter(Files::isDirectory)
@@ -25,6 +28,10 @@ record Release(String name) {
 
     Path file(String file) {
         return FOLDER.resolve(name).resolve(file);
+    }
+
+    Set<String> commands() throws IOException {
+        return Set.copyOf(Files.readAllLines(file("commands.txt")));
     }
 
     /** The lines of a file in all releases, without those that a later release has replaced. */

@@ -30,7 +30,10 @@ class ReleaseRecorder {
 
         Files.write(release.file("commands.txt"), commands);
         Files.write(release.file("signatures.txt"), Signatures.of(build));
-        Files.write(release.file("running.txt"), shortened(RunningSurface.of(build, directory, allFeatures, hasTier)));
+        Files.write(
+                release.file("running.txt"),
+                shortened(RunningSurface.of(
+                        build, directory, allFeatures, hasTier, UnfinishedDrain.isOffered(commands))));
         recordData(build, release, allFeatures, hasTier, false);
         recordData(build, release, allFeatures, hasTier, true);
     }
@@ -59,19 +62,29 @@ class ReleaseRecorder {
             throws Exception {
         String name = kill ? "killed" : "stopped";
         Path store = directory.resolve("stored-objects");
-        BuildNode node = new BuildNode(
-                build,
-                directory.resolve("stored"),
-                1,
-                Ports.free(1).get(0),
-                hasTier ? QueueAndTier.settings(store) : Map.of());
+        boolean hasDrain = UnfinishedDrain.isOffered(release.commands());
+        CommandLine commands = new CommandLine(build, directory);
+        int controllerPort = Ports.free(1).get(0);
+        Map<String, String> more = hasTier ? QueueAndTier.settings(store) : Map.of();
+        BuildNode node = new BuildNode(build, directory.resolve("stored"), 1, controllerPort, more);
         try (node;
                 Workload workload = new Workload(node.address(), allFeatures, hasTier)) {
             if (!kill) {
                 workload.create();
             }
             workload.write(kill ? 2 : 1);
+            if (hasDrain && !kill) {
+                // Without the store, so that only broker 1 has a claim there.
+                try (BuildNode drained =
+                        new BuildNode(build, directory.resolve("drained"), 2, controllerPort, Map.of())) {
+                    UnfinishedDrain.leave(node, drained, workload.admin(), commands);
+                }
+            }
             Set<String> content = StoredContent.of(node.address(), allFeatures);
+            if (hasDrain) {
+                content.addAll(UnfinishedDrain.status(node.address(), commands));
+                assertThat(content).anyMatch(line -> line.startsWith("move "));
+            }
             assertThat(content).anyMatch(line -> line.startsWith("record orders"));
             Files.write(release.file(name + ".txt"), content);
             if (!kill) {

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -33,13 +34,12 @@ class ReleasedDataIT {
     Path store;
 
     static Stream<Arguments> directories() throws IOException {
-        return Release.all().stream()
-                .flatMap(release -> Stream.of("stopped", "killed").map(end -> Arguments.of(release, end)));
+        return Release.all().stream().flatMap(release -> Release.ENDS.stream().map(end -> Arguments.of(release, end)));
     }
 
     @ParameterizedTest(name = "{0}, {1}")
     @MethodSource("directories")
-    void opensWhole(Release release, String end) throws Exception {
+    void opensWhole(Release release, String end, @TempDir Path scratch) throws Exception {
         Archives.unpack(release.file(end + ".zip"), directory);
         StoppedLogs.assertUndamaged(directory);
         List<String> expected = Files.readAllLines(release.file(end + ".txt"));
@@ -50,13 +50,20 @@ class ReleasedDataIT {
 
         boolean hasTier = Files.exists(release.file(end + "-store.zip"));
         if (hasTier) {
-            Archives.unpack(release.file(end + "-store.zip"), store);
-            Files.createDirectories(store.resolve(".uploads")); // the archive has no empty folders
+            QueueAndTier.unpackStore(release, end, store);
             settings.putAll(QueueAndTier.settings(store));
         }
+        boolean hasDrain = UnfinishedDrain.isOffered(release.commands());
+        Path claim = QueueAndTier.claim(store);
+        long claimed = hasDrain ? QueueAndTier.countOf(claim) : 0;
         Broker broker = Broker.start(BrokerConfig.of(settings), "a test", new StopRequest());
         try {
-            assertThat(StoredContent.of(address, true)).containsExactlyInAnyOrderElementsOf(expected);
+            Set<String> content = StoredContent.of(address, true);
+            if (hasDrain) {
+                eventually().alias("the broker continues its claim").until(() -> QueueAndTier.countOf(claim) > claimed);
+                content.addAll(UnfinishedDrain.status(address, new CommandLine(Build.current(), scratch)));
+            }
+            assertThat(content).containsExactlyInAnyOrderElementsOf(expected);
             assertTheNextTransactionCommits(address);
             if (hasTier) {
                 assertThat(QueueAndTier.receive(address, 1)).containsOnly(QueueAndTier.UNFINISHED);

@@ -36,7 +36,7 @@ class ReleasedSurfaceIT {
         promised.removeIf(line -> !OS.LINUX.isCurrentOs() && line.matches(ONLY_ON_LINUX));
         promised.remove("field /api/why .gaps[] String"); // see below
 
-        assertNoneIsGone(promised, RunningSurface.of(Build.current(), directory, true, true));
+        assertNoneIsGone(promised, RunningSurface.of(Build.current(), directory, true, true, true));
     }
 
     /** A running cluster shows these only for a moment. */

@@ -4,6 +4,7 @@ import static io.highwater.itests.released.BuildNode.eventually;
 
 import io.highwater.itests.Clients;
 import io.highwater.itests.Ports;
+import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +72,8 @@ final class RunningSurface {
         this.leader = leader;
     }
 
-    static Set<String> of(Build build, Path directory, boolean allFeatures, boolean hasTier) throws Exception {
+    static Set<String> of(Build build, Path directory, boolean allFeatures, boolean hasTier, boolean hasDrain)
+            throws Exception {
         Map<String, String> more = hasTier ? QueueAndTier.settings(directory.resolve("store")) : Map.of();
         int controllerPort = Ports.free(1).get(0);
         try (BuildNode leader = new BuildNode(build, directory.resolve("1"), 1, controllerPort, more);
@@ -88,6 +90,9 @@ final class RunningSurface {
                         .all()
                         .get();
                 surface.whileAWriteWaits(follower);
+                if (hasDrain) {
+                    surface.addRecordsUsageAndPlans(new CommandLine(build, directory));
+                }
                 follower.stop();
             }
             surface.withoutTheFollower();
@@ -128,6 +133,25 @@ final class RunningSurface {
             step("end");
             written.get();
         }
+    }
+
+    private void addRecordsUsageAndPlans(CommandLine commands) throws Exception {
+        eventually().alias("in sync").until(() -> get("/readyz/in-sync").startsWith("ready"));
+        await("/api/records/orders/0", "\"headerCount\":1");
+        await("/api/usage", "\"rates\":{");
+        await("/api/usage", "\"complete\":true");
+        http.refusal(leader.http("/api/records/orders/9"));
+        awaitAnswer(commands, "can-stop 1", "\"offline\":[\"");
+        awaitAnswer(commands, "drain --status", "\"activeController\":true");
+        awaitAnswer(commands, "balance --dry-run", "\"moves\":[{");
+    }
+
+    private void awaitAnswer(CommandLine commands, String command, String text) {
+        String[] words = (command + " --json").split(" ", -1);
+        String answer = eventually()
+                .alias(command + " has " + text)
+                .until(() -> commands.ask(leader.address(), words), each -> each.contains(text));
+        http.addFields(command + " ", new JsonObject(answer));
     }
 
     private void withoutTheFollower() throws Exception {

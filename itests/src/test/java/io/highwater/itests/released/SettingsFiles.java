@@ -23,7 +23,8 @@ final class SettingsFiles {
     static final String FOLDER = "settings";
 
     private static final String OF_FEATURES =
-            "(?!highwater\\.).*(share\\.|streams\\.|remote\\.|metric|telemetry|deadletter).*";
+            "(?!highwater\\.).*(share\\.|streams\\.|remote\\.|metric|telemetry|deadletter).*"
+                    + "|highwater\\.(balance|disk|http\\.records)\\..*|leader\\.imbalance\\..*";
 
     private static final Map<String, Function<Setting, @Nullable String>> VALUES = Map.of(
             "negative", setting -> isNumber(setting) ? "-1" : null,
@@ -63,6 +64,9 @@ final class SettingsFiles {
     private static @Nullable String foreign(Setting setting) {
         if (setting.type() == ConfigDef.Type.BOOLEAN) {
             return Boolean.toString(!Boolean.parseBoolean(setting.defaultText()));
+        }
+        if (setting.name().equals("highwater.balance.leader.racks")) {
+            return "missing:nowhere";
         }
         return isNumber(setting) ? null : "com.example.Missing";
     }

@@ -31,6 +31,7 @@ final class Signatures {
             "broker.config.ListenerEndpoint",
             "broker.inspection.LeaderState",
             "broker.inspection.ReplicaState",
+            "controlplane.format.InitialVoters",
             "replication.FollowerView");
 
     private static final Pattern OMITTED =

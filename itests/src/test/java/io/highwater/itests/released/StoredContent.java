@@ -39,6 +39,7 @@ final class StoredContent {
             content.addGroups();
             if (allFeatures) {
                 content.addTransactionsAndQuotas();
+                content.addReassignments();
             }
             return content.lines;
         }
@@ -131,6 +132,14 @@ final class StoredContent {
                 .entities()
                 .get()
                 .forEach((entity, quotas) -> add("quota", entity.entries(), new TreeMap<>(quotas)));
+    }
+
+    private void addReassignments() throws Exception {
+        admin.listPartitionReassignments()
+                .reassignments()
+                .get()
+                .forEach((partition, move) ->
+                        add("reassignment", partition, move.addingReplicas(), move.removingReplicas()));
     }
 
     private void add(Object... words) {
