@@ -44,6 +44,11 @@ public interface ClusterImage {
         return false;
     }
 
+    /** Whether a controller has registered with {@link UnlistedControllers#MARK}. */
+    default boolean namesNoOtherController(int controllerId) {
+        return false;
+    }
+
     /** Brokers that are not fenced, as clients of {@code listenerName} should see them. */
     Collection<Node> aliveNodes(String listenerName);
 

@@ -3,9 +3,14 @@ package io.highwater.itests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.StopRequest;
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.controlplane.quorum.QuorumNode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -26,20 +32,42 @@ import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Nodes that are only controllers or only brokers, and a quorum that grows from one voter. */
 class SeparateRolesIT {
+    private static final String SERVERS = "controller.quorum.bootstrap.servers";
+    private static final String UNLISTED = "CONTROLLERS_UNLISTED";
+
     private final Deque<Broker> running = new ArrayDeque<>();
     private final HttpClient http = HttpClient.newHttpClient();
     private final String clusterId = Uuid.randomUuid().toString();
+    private final Logger quorumLog = (Logger) LoggerFactory.getLogger(QuorumNode.class);
+    private final List<String> warnings = new CopyOnWriteArrayList<>();
+    private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+        @Override
+        protected void append(ILoggingEvent line) {
+            if (line.getLevel().equals(Level.WARN) && line.getFormattedMessage().contains("second cluster")) {
+                warnings.add(line.getFormattedMessage());
+            }
+        }
+    };
 
     @TempDir
     Path directory;
 
+    @BeforeEach
+    void listenToTheLog() {
+        appender.start();
+        quorumLog.addAppender(appender);
+    }
+
     @AfterEach
     void stopTheLastFirst() {
+        quorumLog.detachAppender(appender);
         running.forEach(Broker::stop);
     }
 
@@ -71,8 +99,7 @@ class SeparateRolesIT {
                     .get();
             assertThat(voters(admin)).containsExactlyInAnyOrder(10, 11, 12);
 
-            first.stop();
-            running.remove(first);
+            stop(first);
 
             await().ignoreExceptions().until(() -> quorum(admin).leaderId() != 10);
             admin.createTopics(List.of(new NewTopic("grown", 2, (short) 2)))
@@ -81,6 +108,46 @@ class SeparateRolesIT {
             Clients.writeNumbered(servers, "grown", 0, 10, Map.of());
             assertThat(Clients.readValues(servers, "grown")).hasSize(10);
         }
+    }
+
+    @Test
+    void aFirstControllerThatNamesNoOtherIsWarnedOfUntilItDoes() throws Exception {
+        List<Integer> ports = Ports.free(3);
+        String own = "127.0.0.1:" + ports.get(0);
+        String both = own + ",127.0.0.1:" + ports.get(1);
+        String warning = "Controller 10 names no other controller in its settings, but the quorum has voter 11.";
+        Broker first = controller(10, ports.get(0), Map.of(SERVERS, own));
+        Broker broker = start(
+                1,
+                Map.of(
+                        "process.roles",
+                        "broker",
+                        "listeners",
+                        "PLAINTEXT://127.0.0.1:" + ports.get(2),
+                        "highwater.http.port",
+                        "0",
+                        SERVERS,
+                        both));
+        await().until(() -> broker.inside().image().namesNoOtherController(10));
+        assertThat(get(broker, "/api/why")).startsWith("200").doesNotContain(UNLISTED);
+        assertThat(warnings).isEmpty();
+
+        controller(11, ports.get(1), Map.of(SERVERS, both, "controller.quorum.auto.join.enable", "true"));
+        await().untilAsserted(() ->
+                assertThat(get(broker, "/api/why")).contains(warning, SERVERS).containsOnlyOnce(UNLISTED));
+        await().until(() -> !warnings.isEmpty());
+        stop(first);
+        assertThat(warnings).singleElement().asString().contains(warning, SERVERS);
+        assertThat(get(broker, "/api/why")).as("while it is down").contains(warning);
+
+        Broker unchanged = controller(10, ports.get(0), Map.of(SERVERS, own));
+        await().until(() -> warnings.size() == 2);
+        stop(unchanged);
+
+        controller(10, ports.get(0), Map.of(SERVERS, both));
+        await().untilAsserted(() ->
+                assertThat(get(broker, "/api/why")).startsWith("200").doesNotContain(UNLISTED));
+        assertThat(warnings).hasSize(2);
     }
 
     @Test
@@ -103,8 +170,17 @@ class SeparateRolesIT {
         await().until(() -> readiness(first).startsWith("503 not ready: no leader"));
     }
 
+    private void stop(Broker node) {
+        node.stop();
+        running.remove(node);
+    }
+
     private String readiness(Broker node) throws IOException, InterruptedException {
-        URI uri = URI.create("http://127.0.0.1:" + node.ports().get("highwater.http.port") + "/readyz");
+        return get(node, "/readyz");
+    }
+
+    private String get(Broker node, String path) throws IOException, InterruptedException {
+        URI uri = URI.create("http://127.0.0.1:" + node.ports().get("highwater.http.port") + path);
         HttpResponse<String> answer =
                 http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
         return answer.statusCode() + " " + answer.body();

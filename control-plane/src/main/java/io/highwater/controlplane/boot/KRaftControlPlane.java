@@ -229,7 +229,7 @@ public final class KRaftControlPlane implements ControlPlane {
                         faults)
                 : null;
         if (controller != null) {
-            feed.install(new ControllerRegistration(settings, channels.ask(), executor));
+            feed.install(new ControllerRegistration(settings, quorum.knowsOthers(), channels.ask(), executor));
         }
         return new Running(
                 clients,

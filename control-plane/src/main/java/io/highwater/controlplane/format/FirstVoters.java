@@ -86,6 +86,26 @@ final class FirstVoters {
         return InitialVoters.standalone();
     }
 
+    /**
+     * What to say after a format that has begun a quorum although no flag has asked for it; otherwise empty.
+     *
+     * @param named by the user, or null
+     * @param chosen by {@link #choose}
+     */
+    Optional<String> noticeOfNewQuorum(@Nullable InitialVoters named, InitialVoters chosen) {
+        boolean begins = config.staticVoters().isEmpty() ? chosen.kind() == Kind.STANDALONE : isOnlyStaticVoter();
+        if (!begins || (named != null && named.kind() != Kind.JOINING)) {
+            return Optional.empty();
+        }
+        return Optional.of("Controller " + settings.nodeId() + " begins a new quorum without any topic, because "
+                + settings.metadataLogDirectory() + " was empty and its settings name no other controller."
+                + (config.staticVoters().isEmpty()
+                        ? " If it should join a cluster that exists, stop it, remove what this format has written, name"
+                                + " the other controllers in controller.quorum.bootstrap.servers, and "
+                                + use(wording.join) + " when it is formatted again."
+                        : ""));
+    }
+
     /** Whether the bootstrap servers name no other controller. */
     boolean isAloneByAddress() {
         List<InetSocketAddress> servers = config.quorumBootstrapServers();

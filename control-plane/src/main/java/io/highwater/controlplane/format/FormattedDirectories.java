@@ -30,9 +30,13 @@ import org.apache.kafka.raft.DynamicVoter;
 import org.apache.kafka.raft.DynamicVoters;
 import org.apache.kafka.server.common.Feature;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads the {@code meta.properties} of a node's log directories, and writes missing ones. */
 final class FormattedDirectories {
+    private static final Logger LOG = LoggerFactory.getLogger(FormattedDirectories.class);
+
     private final NodeSettings settings;
     private final StaticConfig config;
     private final MetaPropertiesEnsemble found;
@@ -135,15 +139,20 @@ final class FormattedDirectories {
     /** They matter only for a controller whose metadata log begins now. */
     private InitialVoters voters(@Nullable InitialVoters named, OtherControllers others) {
         Path metadata = settings.metadataLogDirectory();
-        if (settings.isController()
-                && found.emptyLogDirs().contains(metadata.toString())
-                && !DirectoryContent.holdsMetadata(metadata)) {
+        if (beginsMetadataLog()) {
             boolean isInCluster = found.clusterId().isPresent()
                     || settings.logDirectories().stream()
                             .anyMatch(other -> !other.equals(metadata) && DirectoryContent.holdsData(other));
             return firstVoters.choose(named, others, isInCluster);
         }
         return named == null ? InitialVoters.joining() : named;
+    }
+
+    private boolean beginsMetadataLog() {
+        Path metadata = settings.metadataLogDirectory();
+        return settings.isController()
+                && found.emptyLogDirs().contains(metadata.toString())
+                && !DirectoryContent.holdsMetadata(metadata);
     }
 
     private boolean lacksClusterId(@Nullable String wished) {
@@ -202,6 +211,14 @@ final class FormattedDirectories {
         rules.checkPlaceOfMetadataLog();
         requireCluster(wishedClusterId);
         InitialVoters voters = voters(named, others);
+        Optional<String> notice = beginsMetadataLog() ? firstVoters.noticeOfNewQuorum(named, voters) : Optional.empty();
+        NodeIdentity identity = write(wishedClusterId, voters, first);
+        // It is no surprise on a node that no other controller can have joined.
+        notice.ifPresent(firstVoters.othersCanJoin() ? LOG::warn : LOG::info);
+        return identity;
+    }
+
+    private NodeIdentity write(@Nullable String wishedClusterId, InitialVoters voters, FirstMetadata first) {
         Set<Path> withData = paths(found.emptyLogDirs()).stream()
                 .filter(DirectoryContent::holdsData)
                 .collect(Collectors.toCollection(TreeSet::new));

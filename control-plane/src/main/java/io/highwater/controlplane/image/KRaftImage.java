@@ -4,6 +4,7 @@ import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
+import io.highwater.controlplane.UnlistedControllers;
 import io.highwater.controlplane.quota.ClientQuotas;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,6 +20,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
+import org.apache.kafka.metadata.ControllerRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,6 +91,12 @@ final class KRaftImage implements ClusterImage {
     public boolean isCordoned(int brokerId) {
         BrokerRegistration broker = image.cluster().broker(brokerId);
         return broker != null && !broker.hasUncordonedDirs();
+    }
+
+    @Override
+    public boolean namesNoOtherController(int controllerId) {
+        ControllerRegistration controller = image.cluster().controllers().get(controllerId);
+        return controller != null && controller.supportedFeatures().containsKey(UnlistedControllers.MARK);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.highwater.controlplane.LogDirectoryIdentity;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.QuorumState;
+import io.highwater.controlplane.UnlistedControllers;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -76,6 +77,7 @@ public final class QuorumNode {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumNode.class);
 
     private final NodeSettings settings;
+    private final boolean knowsOthers;
     private final String clusterId;
     private final ReplicaKey replica;
     private final ListenerName listenerName;
@@ -92,6 +94,9 @@ public final class QuorumNode {
     private volatile boolean started;
     private volatile long polledAtNanos = System.nanoTime();
     private volatile boolean ignoresStaticVoters;
+
+    /** Whether the warning of {@link UnlistedControllers} may still become due. Owned by the quorum's thread. */
+    private boolean watchesForVoters;
 
     /**
      * Opens and recovers the log. Blocks on the disk.
@@ -121,6 +126,8 @@ public final class QuorumNode {
                         settings.isController(),
                         others.knowsOthers(),
                         () -> others.awaitLeader(identity.clusterId())));
+        this.knowsOthers = others.knowsOthers();
+        this.watchesForVoters = settings.isController() && !knowsOthers;
         this.clusterId = identity.clusterId();
         this.replica = ReplicaKey.of(settings.nodeId(), directoryId(identity));
         this.earlyElection = new EarlyElection(
@@ -177,6 +184,11 @@ public final class QuorumNode {
     /** Whether {@code controller.quorum.voters} is ignored, because the voters are in the metadata log. */
     public boolean ignoresStaticVoters() {
         return ignoresStaticVoters;
+    }
+
+    /** Whether the settings name another controller. */
+    public boolean knowsOthers() {
+        return knowsOthers;
     }
 
     private boolean lacksOwnEpoch(int leaderId, int leaderEpoch) {
@@ -251,6 +263,7 @@ public final class QuorumNode {
     private void poll() {
         try {
             while (client.isRunning()) {
+                warnOfUnlistedVoters();
                 client.poll();
                 polledAtNanos = System.nanoTime();
             }
@@ -258,6 +271,15 @@ public final class QuorumNode {
             faults.fatal("metadata quorum").handleFault("its thread failed", broken);
         } finally {
             stopped.countDown();
+        }
+    }
+
+    private void warnOfUnlistedVoters() {
+        if (watchesForVoters) {
+            UnlistedControllers.warning(settings.nodeId(), voterIds()).ifPresent(warning -> {
+                watchesForVoters = false;
+                LOG.warn(warning);
+            });
         }
     }
 

@@ -3,6 +3,7 @@ package io.highwater.controlplane.session;
 import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.SupportedFeatures;
+import io.highwater.controlplane.UnlistedControllers;
 import io.highwater.controlplane.quorum.ControlExecutor;
 import io.highwater.controlplane.quorum.ControllerChannel;
 import org.apache.kafka.common.Uuid;
@@ -28,6 +29,7 @@ public final class ControllerRegistration implements MetadataPublisher {
     private static final long RETRY_MS = 500;
 
     private final NodeSettings settings;
+    private final boolean namesOthers;
     private final ControllerChannel channel;
     private final ControlExecutor executor;
     private final Uuid incarnationId = Uuid.randomUuid();
@@ -35,8 +37,11 @@ public final class ControllerRegistration implements MetadataPublisher {
     private boolean registered;
     private boolean supported;
 
-    public ControllerRegistration(NodeSettings settings, ControllerChannel channel, ControlExecutor executor) {
+    /** @param namesOthers whether the settings name another controller */
+    public ControllerRegistration(
+            NodeSettings settings, boolean namesOthers, ControllerChannel channel, ControlExecutor executor) {
         this.settings = settings;
+        this.namesOthers = namesOthers;
         this.channel = channel;
         this.executor = executor;
     }
@@ -91,6 +96,9 @@ public final class ControllerRegistration implements MetadataPublisher {
                         .setName(name)
                         .setMinSupportedVersion(range.min())
                         .setMaxSupportedVersion(range.max())));
+        if (!namesOthers) {
+            request.features().add(new ControllerRegistrationRequestData.Feature().setName(UnlistedControllers.MARK));
+        }
         return request;
     }
 

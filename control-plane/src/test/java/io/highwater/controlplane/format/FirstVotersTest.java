@@ -3,6 +3,10 @@ package io.highwater.controlplane.format;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.Role;
@@ -22,15 +26,34 @@ import org.apache.kafka.common.message.VotersRecord;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Every way to format an empty directory, with every kind of settings, and whatever the other controllers are doing. */
 class FirstVotersTest {
     private static final String CLUSTER = "oqJlKFK6TrSOJRS4PrJVuw";
 
+    private final Logger log = (Logger) LoggerFactory.getLogger(FormattedDirectories.class);
+    private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
+
     @TempDir
     Path root;
+
+    @BeforeEach
+    void listenToTheLog() {
+        logged.start();
+        log.setLevel(Level.INFO);
+        log.addAppender(logged);
+    }
+
+    @AfterEach
+    void stopListening() {
+        log.detachAppender(logged);
+        log.setLevel(null);
+    }
 
     private enum Quorum {
         ONE_VOTER,
@@ -221,8 +244,38 @@ class FirstVotersTest {
                 .hasMessageNotContaining("--");
     }
 
-    private static void check(Case one, Path directory) {
+    @Test
+    void aNewDiskBesideTheMetadataLogBeginsNoQuorum() {
+        Case one = new Case(
+                Set.of(Role.values()), Quorum.ONE_VOTER, false, "host-1", Way.FORMAT, Flag.NONE, Others.SILENT);
+        assertThat(attempt(one, settings(one, root.resolve("metadata")))).isNull();
+        logged.list.clear();
+
+        assertThat(attempt(one, settings(one, root.resolve("metadata"), root.resolve("data"))))
+                .isNull();
+
+        assertThat(logged.list).isEmpty();
+    }
+
+    private void checkNotice(Case one, boolean hasFormatted) {
+        boolean isUnasked = one.flag == Flag.NONE || (one.isStatic() && one.flag == Flag.JOINING);
+        if (!hasFormatted || !one.roles.contains(Role.CONTROLLER) || !one.isLone() || !isUnasked) {
+            assertThat(logged.list).as("%s", one).isEmpty();
+            return;
+        }
+        assertThat(logged.list).as("%s", one).singleElement().satisfies(line -> {
+            assertThat(line.getFormattedMessage()).startsWith("Controller 1 begins a new quorum");
+            assertThat(line.getFormattedMessage().contains("controller.quorum.bootstrap.servers"))
+                    .isEqualTo(!one.isStatic());
+            assertThat(line.getLevel())
+                    .isEqualTo(one.isStatic() || one.host.equals("localhost") ? Level.INFO : Level.WARN);
+        });
+    }
+
+    private void check(Case one, Path directory) {
+        logged.list.clear();
         String refusal = attempt(one, settings(one, directory));
+        checkNotice(one, refusal == null && one.way != Way.DOCTOR_WITH_FORMAT);
         assertThat(refusal == null).as("%s: %s", one, refusal).isEqualTo(isAccepted(one));
         if (refusal != null) {
             assertThat(refusal)

@@ -5,8 +5,10 @@ import static io.highwater.broker.observe.why.Sentences.count;
 import io.highwater.broker.inspection.NodeFacts;
 import io.highwater.broker.observe.why.WhyReport.Finding;
 import io.highwater.controlplane.BrokerView;
+import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.QuorumState;
+import io.highwater.controlplane.UnlistedControllers;
 import io.highwater.coordination.history.Phrases;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,6 +33,7 @@ final class NodeFindings {
     static List<Finding> of(Evidence evidence, List<PartitionView> partitions) {
         NodeFindings found = new NodeFindings(evidence, partitions);
         found.addQuorum();
+        found.addUnlistedControllers(evidence.image());
         found.addFenced();
         found.nodes.stalled().forEach(found::addStalledDisks);
         found.nodes.facts().forEach(found::addFailures);
@@ -82,6 +85,15 @@ final class NodeFindings {
                             + (quorum.voters().isEmpty() ? "" : ", although " + rollCall)
                             + ". If that lasts, read the logs of the controllers." + effect);
         }
+    }
+
+    private void addUnlistedControllers(ClusterImage image) {
+        List<Integer> voters =
+                nodes.quorum().voters().stream().map(QuorumState.Voter::id).toList();
+        voters.stream()
+                .filter(image::namesNoOtherController)
+                .flatMap(id -> UnlistedControllers.warning(id, voters).stream())
+                .forEach(warning -> add("CONTROLLERS_UNLISTED", false, warning));
     }
 
     private void addFenced() {
