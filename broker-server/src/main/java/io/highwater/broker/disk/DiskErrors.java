@@ -1,5 +1,6 @@
 package io.highwater.broker.disk;
 
+import java.io.SyncFailedException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -32,6 +33,7 @@ public final class DiskErrors {
         return cause instanceof FileSystemException
                 || cause instanceof FileNotFoundException
                 || cause instanceof ClosedChannelException
+                || cause instanceof SyncFailedException
                 || isLimitOfProcess(cause)
                 || DiskFull.causes(cause);
     }

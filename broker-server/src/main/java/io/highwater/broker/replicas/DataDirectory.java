@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One log directory with its replicas. Decides what a failure means: the directory fails only if its device does, and
- * everything else concerns one request or one log. Any thread.
+ * everything else concerns one request or one log. A failed sync concerns at least its log, whatever its text. Any
+ * thread.
  */
 final class DataDirectory implements ReplicaDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
@@ -267,7 +268,7 @@ final class DataDirectory implements ReplicaDirectory {
         if (partition == null || partition.isGone() || cause instanceof KafkaStorageException) {
             return; // the log was closed, or had failed, before
         }
-        if (concernsOneRequest(cause)) {
+        if (concernsOneRequest(cause) && !log.hasFailedSync()) {
             if (DiskFull.causes(cause)) {
                 onFull();
             } else if (DiskErrors.isLimitOfProcess(cause)) {
@@ -286,7 +287,11 @@ final class DataDirectory implements ReplicaDirectory {
         log.fail(cause);
         partition.stop(Errors.KAFKA_STORAGE_ERROR);
         onLogFailed.accept(partition);
-        var unused = services.disk().run(() -> checkDevice(cause));
+        if (DiskFull.causes(cause)) {
+            onFull();
+        } else {
+            var unused = services.disk().run(() -> checkDevice(cause));
+        }
     }
 
     @Override

@@ -144,7 +144,10 @@ final class ReplicaStore {
         }
         PartitionMetadata.confirm(options.directory(), replica.topicId());
         DirectoryTasks tasks = new DirectoryTasks(services.disk(), directory);
-        PartitionLog log = PartitionLog.open(options, tasks, services.clock().wallMs());
+        long nowMs = services.clock().wallMs();
+        PartitionLog log = known.wasOpen() && !known.clean()
+                ? PartitionLog.openFailed(options, tasks, nowMs)
+                : PartitionLog.open(options, tasks, nowMs);
         if (known.wasOpen()) { // a full disk may have kept the start from the file that has to confirm it
             log.raiseLogStartOffset(Math.min(known.logStart(), log.logEndOffset()));
         }

@@ -1,5 +1,10 @@
 package io.highwater.broker.replicas;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -75,6 +80,28 @@ class FailedLogTest {
         node.retryWithRoom();
 
         assertThat(produce("orders").baseOffset()).isEqualTo(2);
+    }
+
+    /** Linux fails each sync of {@code /dev/null}. */
+    @ParameterizedTest
+    @ValueSource(strings = {"No space left on device", "Disk quota exceeded", "Cannot allocate memory", "Unknown"})
+    @EnabledOnOs(OS.LINUX)
+    void aFailedSyncStopsTheReplicaWhateverItsText(String text) throws Exception {
+        node.configure("orders", Map.of());
+        produce("orders");
+        Partition partition = hosted();
+        Path index = files.resolve("00000000000000000000.index");
+        Files.delete(index);
+        Files.createSymbolicLink(index, Path.of("/dev/null"));
+        assertThatThrownBy(partition.log()::flush).isInstanceOf(IOException.class);
+        Files.delete(index);
+
+        node.fail(partition, new IOException(text));
+
+        assertThat(partition.gone()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+        assertThat(node.offline).singleElement().asString().contains("orders-0", text);
+        node.retryWithRoom();
+        assertThat(produce("orders").baseOffset()).isEqualTo(3);
     }
 
     @Test

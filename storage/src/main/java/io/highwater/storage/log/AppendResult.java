@@ -33,8 +33,8 @@ public record AppendResult(
         return new AppendResult(Errors.NONE, null, firstOffset, lastOffset, logAppendTimeMs, false, mustFlush, null);
     }
 
-    static AppendResult duplicate(long firstOffset, long lastOffset, long logAppendTimeMs) {
-        return new AppendResult(Errors.NONE, null, firstOffset, lastOffset, logAppendTimeMs, true, false, null);
+    static AppendResult duplicate(long firstOffset, long lastOffset, long logAppendTimeMs, boolean mustFlush) {
+        return new AppendResult(Errors.NONE, null, firstOffset, lastOffset, logAppendTimeMs, true, mustFlush, null);
     }
 
     static AppendResult refused(Errors error, @Nullable String message) {

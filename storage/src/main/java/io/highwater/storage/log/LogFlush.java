@@ -1,5 +1,6 @@
 package io.highwater.storage.log;
 
+import java.io.SyncFailedException;
 import io.highwater.storage.dir.DurableFiles;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentLease;
@@ -7,11 +8,12 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Flushes a log to disk and advances its recovery point. For disk workers; needs no lock. */
+/** Flushes a log to disk and advances its recovery point. For disk workers; needs no partition's lock. */
 final class LogFlush {
     private static final Logger log = LoggerFactory.getLogger(LogFlush.class);
 
     private final LogState state;
+    private final Object flushingAll = new Object();
 
     /** The directory of a new log is not fsynced before its first flush. */
     private volatile boolean isDirectorySynced;
@@ -23,15 +25,25 @@ final class LogFlush {
         this.isDirectorySynced = state.recoveryPoint() > state.localStartOffset;
     }
 
+    /** Waits until all records so far are on disk. One flush serves all callers that have waited for the one before. */
+    void all() throws IOException {
+        int truncations = state.truncations();
+        long wanted = state.logEndOffset;
+        synchronized (flushingAll) {
+            if (wanted > state.recoveryPoint() || truncations != state.truncations()) {
+                upTo(state.logEndOffset);
+            }
+        }
+    }
+
     /** Waits until all below {@code wanted} is on disk, or the whole log if it was truncated below that. */
     void upTo(long wanted) throws IOException {
         int truncations = state.truncations();
         long offset = Math.min(wanted, state.logEndOffset);
         long from = state.recoveryPoint();
-        if (offset <= from || state.closed) {
+        if (offset <= from || isClosed()) {
             return;
         }
-        refuseAfterFailure();
         boolean newFiles = false;
         long recoveryPoint = offset;
         for (Segment segment : state.segments.from(from)) {
@@ -43,25 +55,62 @@ final class LogFlush {
                 recoveryPoint = Math.min(recoveryPoint, segment.baseOffset());
             }
             newFiles |= segment.baseOffset() >= from;
-            try (SegmentLease lease = segment.lease()) {
-                if (lease != null) { // else it has been deleted meanwhile
-                    lease.flush();
-                }
-            } catch (IOException e) {
-                state.flushFailed(e);
-                throw e;
-            }
+            flush(segment);
         }
-        boolean mayBeFirst = !isDirectorySynced;
-        if (mayBeFirst) {
-            DurableFiles.syncName(state.files.directory());
+        if (isClosed()) {
+            return; // segments may have been left out
         }
-        if (newFiles || mayBeFirst) {
-            DurableFiles.syncDirectory(state.files.directory());
-            isDirectorySynced = true;
-        }
+        syncNames(newFiles);
         if (flushEpochs()) {
             state.flushed(recoveryPoint, truncations, System.currentTimeMillis());
+        }
+    }
+
+    /** @throws IOException if the log has failed before it was flushed: the caller must not acknowledge anything */
+    private boolean isClosed() throws IOException {
+        state.syncs.refuseAfterFailure();
+        boolean isClosed = state.closed;
+        IOException broken = state.broken;
+        if (isClosed && broken != null) {
+            throw new IOException("the log of " + state.topicPartition + " has failed before it was flushed", broken);
+        }
+        return isClosed;
+    }
+
+    private void flush(Segment segment) throws IOException {
+        try (SegmentLease lease = segment.lease()) {
+            if (lease != null) { // else it has been deleted meanwhile
+                if (lease.mayHaveLostPages()) {
+                    rewriteLostPages(lease);
+                }
+                state.syncs.run(lease::flush);
+            }
+        }
+    }
+
+    /** It may read for seconds, so the write-back does not wait for it. */
+    private void rewriteLostPages(SegmentLease lease) throws IOException {
+        try {
+            lease.rewriteLostPages();
+        } catch (IOException e) {
+            state.syncs.failed(e);
+            throw e;
+        }
+    }
+
+    private void syncNames(boolean newFiles) throws IOException {
+        boolean mayBeFirst = !isDirectorySynced;
+        try {
+            if (mayBeFirst) {
+                DurableFiles.syncName(state.files.directory());
+            }
+            if (newFiles || mayBeFirst) {
+                DurableFiles.syncDirectory(state.files.directory());
+                isDirectorySynced = true;
+            }
+        } catch (SyncFailedException e) {
+            state.syncs.failed(e);
+            throw e;
         }
     }
 
@@ -72,11 +121,8 @@ final class LogFlush {
         for (Segment segment : state.segments.from(from)) {
             try (SegmentLease lease = state.closed ? null : segment.lease()) {
                 if (lease != null && lease.isOpen()) {
-                    lease.writeBack();
+                    state.syncs.run(lease::writeBack);
                 }
-            } catch (IOException e) {
-                state.flushFailed(e); // the system reports a lost page only once
-                throw e;
             }
         }
         writtenBackOffset = endOffset;
@@ -88,18 +134,6 @@ final class LogFlush {
             if (lease != null) { // else it has been deleted meanwhile
                 lease.trimIndexes();
             }
-        }
-    }
-
-    /**
-     * After a failed fsync the operating system may mark the lost pages as clean, so that the next fsync succeeds. The
-     * recovery point therefore stays where it is until the log is recovered.
-     */
-    private void refuseAfterFailure() throws IOException {
-        IOException failure = state.flushFailure();
-        if (failure != null) {
-            throw new IOException(
-                    "an earlier flush of " + state.topicPartition + " failed; the log has to be recovered", failure);
         }
     }
 

@@ -12,8 +12,8 @@ import java.util.Set;
 final class LogLifecycle {
     private LogLifecycle() {}
 
-    /** See {@link PartitionLog#open}. */
-    static LogState open(LogOpenOptions stored, BackgroundTasks tasks, long nowMs) throws IOException {
+    /** See {@link PartitionLog#open} and {@link PartitionLog#openFailed}. */
+    static LogState open(LogOpenOptions stored, boolean hasFailed, BackgroundTasks tasks, long nowMs) throws IOException {
         Path directory = stored.directory();
         if (!Files.isDirectory(directory)) {
             Files.createDirectories(directory);
@@ -26,7 +26,7 @@ final class LogLifecycle {
         DamageAtStart damage = new DamageAtStart(stored, epochs, withLeftovers);
         LogOpenOptions options = damage.confirmedOptions();
         damage.replaceMissingFiles(names);
-        LogLoader loader = new LogLoader(options, files, epochs, producers, damage, nowMs);
+        LogLoader loader = new LogLoader(options, files, epochs, producers, damage, hasFailed, nowMs);
         try {
             LoadedLog loaded = loader.load(names);
             epochs.flush();

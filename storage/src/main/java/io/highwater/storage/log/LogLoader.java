@@ -47,6 +47,12 @@ final class LogLoader {
 
     private final LeaderEpochRepair epochRepair;
 
+    /**
+     * Whether the disk is compared with the page cache before a recovery reads, because a sync may just have failed or
+     * acknowledgements promise the disk. Otherwise the first flush does that, and a start after a kill is no slower.
+     */
+    private final boolean needsDiskAtOnce;
+
     private boolean hasRecovered;
 
     /** Whether the log was closed cleanly, and its end confirms that. */
@@ -60,6 +66,7 @@ final class LogLoader {
             LeaderEpochHistory epochs,
             ProducerStates producers,
             DamageAtStart damage,
+            boolean hasFailed,
             long nowMs) {
         this.options = options;
         this.files = files;
@@ -67,6 +74,7 @@ final class LogLoader {
         this.producers = producers;
         this.damage = damage;
         this.nowMs = nowMs;
+        this.needsDiskAtOnce = hasFailed || options.settings().flush().messages() < Long.MAX_VALUE;
         this.epochRepair = new LeaderEpochRepair(options.topicPartition(), epochs, segments, damage);
     }
     /** @param names of the directory's files, without leftovers */
@@ -226,7 +234,12 @@ final class LogLoader {
     private void recover() throws IOException {
         List<Segment> unflushed = unflushed();
         for (int i = 0; i < unflushed.size() && !wasCut; i++) {
-            recover(unflushed.get(i));
+            Segment segment = unflushed.get(i);
+            segment.distrustCache();
+            if (needsDiskAtOnce) {
+                segment.rewriteLostPages();
+            }
+            recover(segment);
             options.progress().onSegment(options.topicPartition(), i + 1, unflushed.size());
         }
     }

@@ -1,5 +1,6 @@
 package io.highwater.storage.log;
 
+import java.io.SyncFailedException;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.KnownDamage;
 import io.highwater.storage.epoch.LeaderEpochHistory;
@@ -26,6 +27,7 @@ final class LogState {
     final LogOpenOptions.Aside aside;
     final LogChecks checks = new LogChecks(this);
     final RecentBatchSearch recentBatches;
+    final LogSyncs syncs;
 
     /** See {@link LogOpenOptions#leaderEpoch}. */
     final int leaderEpochAtStart;
@@ -64,8 +66,8 @@ final class LogState {
     /** Why the checkpoints could not be written after the last truncation; nothing may be appended before they are. */
     volatile @Nullable IOException notCheckpointed;
 
-    /** The first failed flush; after it, later flushes prove nothing. */
-    private volatile @Nullable IOException flushFailure;
+    /** See {@link PartitionLog#hasFailedSync}. */
+    volatile boolean hasFailedSync;
 
     /** All below it is flushed. Guarded by this, for writing. */
     private volatile long recoveryPoint;
@@ -86,6 +88,7 @@ final class LogState {
             LoadedLog loaded) {
         this.topicPartition = options.topicPartition();
         this.settings = options.settings();
+        this.syncs = new LogSyncs(topicPartition, this::flushFailed);
         this.files = files;
         this.epochs = epochs;
         this.producers = producers;
@@ -122,16 +125,12 @@ final class LogState {
         }
     }
 
-    /**
-     * A flush has failed: what lies behind the recovery point may never reach the disk, even if later flushes succeed.
-     */
-    void flushFailed(IOException cause) {
-        flushFailure = cause;
-    }
-
-    @Nullable
-    IOException flushFailure() {
-        return flushFailure;
+    /** After a failed sync, what lies behind the recovery point may be in the page cache only, and must not be used. */
+    private void flushFailed(IOException cause) {
+        if (cause instanceof SyncFailedException) {
+            hasFailedSync = true;
+            broken = cause;
+        }
     }
 
     /** The log ends at {@code offset} now. */

@@ -69,7 +69,8 @@ final class LogWriter {
                 return AppendResult.duplicate(
                         result.duplicateOf().firstOffset(),
                         result.duplicateOf().lastOffset(),
-                        batch.logAppendTimeMs() < 0 ? -1 : result.duplicateOf().timestampMs());
+                        batch.logAppendTimeMs() < 0 ? -1 : result.duplicateOf().timestampMs(),
+                        result.duplicateOf().lastOffset() >= state.recoveryPoint() && flush.isOverdue());
             }
         }
         long last = header.lastOffset();

@@ -61,7 +61,13 @@ public final class PartitionLog implements AutoCloseable {
      * @throws IOException if the disk failed, or a segment cannot be read and must not be truncated
      */
     public static PartitionLog open(LogOpenOptions options, BackgroundTasks tasks, long nowMs) throws IOException {
-        return new PartitionLog(LogLifecycle.open(options, tasks, nowMs));
+        return new PartitionLog(LogLifecycle.open(options, false, tasks, nowMs));
+    }
+
+    /** As {@link #open}, for a log that has failed in this process: first writes again what a sync may have lost. */
+    public static PartitionLog openFailed(LogOpenOptions options, BackgroundTasks tasks, long nowMs)
+            throws IOException {
+        return new PartitionLog(LogLifecycle.open(options, true, tasks, nowMs));
     }
 
     // ---- state ----
@@ -155,7 +161,12 @@ public final class PartitionLog implements AutoCloseable {
 
     /** Whether a change was interrupted, or a flush has failed: the log has to be closed and recovered. */
     public boolean isBroken() {
-        return state.broken != null || state.flushFailure() != null;
+        return state.broken != null || state.syncs.hasFailed();
+    }
+
+    /** Whether the system has failed a sync of this log, with whatever error. The log refuses everything then. */
+    public boolean hasFailedSync() {
+        return state.hasFailedSync;
     }
 
     /** Bytes of batches in all segments. */
@@ -483,7 +494,7 @@ public final class PartitionLog implements AutoCloseable {
 
     /** Waits until all records appended so far are on disk; for disk workers. */
     public void flush() throws IOException {
-        flush.upTo(state.logEndOffset);
+        flush.all();
     }
 
     /** Waits until the system has written the newest batches. Unlike a flush, it moves no recovery point. */

@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import io.highwater.storage.system.FileRules;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.EOFException;
@@ -233,7 +234,7 @@ final class AbortedTxnIndex implements Closeable {
 
     void force() throws IOException {
         if (exists) {
-            channel().force(true);
+            FileRules.sync(channel(), true);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -182,7 +183,7 @@ final class IndexFile {
         }
         if (current != null || wasMapped) {
             try (FileChannel channel = FileChannel.open(path(), StandardOpenOption.WRITE)) {
-                channel.force(true);
+                FileRules.sync(channel, true);
             } catch (NoSuchFileException e) {
                 return; // the segment has been deleted meanwhile
             }

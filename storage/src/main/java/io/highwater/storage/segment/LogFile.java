@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import io.highwater.storage.system.FileRules;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -292,7 +293,23 @@ final class LogFile implements Closeable {
 
     /** Writes the data to the disk and waits for it. */
     void force() throws IOException {
-        channel().force(true);
+        FileRules.sync(channel(), true);
+    }
+
+    /** Writes bytes again as they are read now, as far as they are still data. The time of the last change stays. */
+    synchronized void rewrite(int position, int sizeBytes) throws IOException {
+        if (position >= end) {
+            return;
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(sizeBytes);
+        readInto(bytes, position, end);
+        bytes.flip();
+        while (bytes.hasRemaining()) {
+            channel().write(bytes, (long) position + bytes.position());
+        }
+        if (hasName) {
+            setModifiedMs(modifiedMs);
+        }
     }
 
     /** Unmaps and closes the file until it is needed again; there must be no readers. */

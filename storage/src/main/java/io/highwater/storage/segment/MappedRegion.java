@@ -87,7 +87,7 @@ final class MappedRegion implements AutoCloseable {
             try {
                 bytes.force(0, sizeBytes);
             } catch (UncheckedIOException e) {
-                throw new IOException("cannot write a mapped file: " + e.getMessage(), e);
+                throw FileRules.syncFailed(new IOException("cannot write a mapped file: " + e.getMessage(), e));
             }
         }
     }

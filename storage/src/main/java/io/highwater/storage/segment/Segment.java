@@ -32,6 +32,9 @@ public final class Segment {
     private final SegmentPositions positions;
     private final SegmentTimestamps timestamps;
 
+    /** Null unless a recovery has read this segment. */
+    private volatile @Nullable LostPages lostPages;
+
     // For the owner only.
     private final SegmentIndexer indexer;
     private final AppendSpace space;
@@ -340,7 +343,30 @@ public final class Segment {
         });
     }
 
+    /** A recovery is about to read it: an earlier sync of its batches may have failed. */
+    public void distrustCache() {
+        lostPages = new LostPages(logFile, UncachedFile::open);
+    }
+
     // ---- for any thread ----
+
+    /** After {@link #distrustCache}: writes again what the page cache has and the disk lacks. May read the whole file. */
+    public void rewriteLostPages() throws IOException {
+        LostPages possible = lostPages;
+        if (possible != null) {
+            handles.pin(); // without a check of the indexes, which a recovery has yet to rebuild
+            try {
+                possible.rewrite();
+            } finally {
+                handles.unpin();
+            }
+            lostPages = null;
+        }
+    }
+
+    boolean mayHaveLostPages() {
+        return lostPages != null;
+    }
 
     /** For checks for damage. */
     public SegmentCondition condition() {

@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -264,6 +265,16 @@ public final class SegmentLease implements AutoCloseable {
         leased().trimIndexes();
     }
 
+    /** Whether a recovery has read its batches, and only the page cache is known to have them. */
+    public boolean mayHaveLostPages() {
+        return segment.mayHaveLostPages();
+    }
+
+    /** See {@link Segment#rewriteLostPages}. */
+    public void rewriteLostPages() throws IOException {
+        leased().rewriteLostPages();
+    }
+
     /** Writes everything to the disk and waits for it. */
     public void flush() throws IOException {
         handles().run(() -> {
@@ -274,7 +285,7 @@ public final class SegmentLease implements AutoCloseable {
 
     /** Writes the batches to the disk and waits for it, but not the indexes. */
     public void writeBack() throws IOException {
-        handles().run(() -> segment.logFile().channel().force(false));
+        handles().run(() -> FileRules.sync(segment.logFile().channel(), false));
     }
 
     /** Returns the lease. May be called twice. */

@@ -1,5 +1,7 @@
 package io.highwater.storage.system;
 
+import java.nio.channels.ClosedChannelException;
+import java.io.SyncFailedException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -39,9 +41,31 @@ public final class FileRules {
     public static void syncDirectory(Path directory) throws IOException {
         if (!OF_WINDOWS) {
             try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-                channel.force(true);
+                sync(channel, true);
             }
         }
+    }
+
+    /**
+     * Writes a file to the disk and waits for it.
+     *
+     * @throws SyncFailedException whatever the system says: it may have dropped pages that it still shows
+     */
+    public static void sync(FileChannel file, boolean withMetadata) throws IOException {
+        try {
+            file.force(withMetadata);
+        } catch (ClosedChannelException e) {
+            throw e;
+        } catch (IOException e) {
+            throw syncFailed(e);
+        }
+    }
+
+    /** The exception for a sync that the system has answered with {@code cause}. */
+    public static SyncFailedException syncFailed(IOException cause) {
+        SyncFailedException failed = new SyncFailedException("a sync failed: " + cause.getMessage());
+        failed.initCause(cause);
+        return failed;
     }
 
     /** Renames a file or directory atomically; a file replaces one of that name. On Windows it waits for readers. */

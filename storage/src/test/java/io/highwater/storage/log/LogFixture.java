@@ -79,8 +79,11 @@ final class LogFixture implements BackgroundTasks {
     }
 
     PartitionLog open(long logStartOffset, long recoveryPoint, boolean clean) throws IOException {
-        return PartitionLog.open(
-                new LogOpenOptions(
+        return PartitionLog.open(options(logStartOffset, recoveryPoint, clean), this, NOW);
+    }
+
+    LogOpenOptions options(long logStartOffset, long recoveryPoint, boolean clean) {
+        return new LogOpenOptions(
                         directory,
                         PARTITION,
                         TestLogSettings.of(config),
@@ -93,9 +96,7 @@ final class LogFixture implements BackgroundTasks {
                         86_400_000,
                         openSegments,
                         LogOpenOptions.RecoveryProgress.NONE,
-                        aside),
-                this,
-                NOW);
+                        aside);
     }
 
     AppendResult append(PartitionLog log, int leaderEpoch, String... values) {

@@ -12,6 +12,7 @@ import java.nio.channels.WritableByteChannel;
 final class FullDisk extends FileChannel {
     private final FileChannel file;
     long roomBytes;
+    SegmentHandles.Action onForce = () -> {};
 
     FullDisk(FileChannel file, long roomBytes) {
         this.file = file;
@@ -53,6 +54,7 @@ final class FullDisk extends FileChannel {
 
     @Override
     public void force(boolean metaData) throws IOException {
+        onForce.run();
         file.force(metaData);
     }
 
