@@ -184,6 +184,11 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
         return partitions.shared().directories().all();
     }
 
+    /** While a test holds this monitor, the first directory writes no checkpoint. */
+    public Object checkpointLock() {
+        return directories().get(0).checkpoints();
+    }
+
     /** The log of that partition could not be written or read. */
     void fail(Partition partition, Throwable cause) {
         Objects.requireNonNull(partitions.shared().directories().of(partition)).failed(partition.log(), cause);

@@ -18,8 +18,8 @@ final class FetcherPartitions {
     private static final int MAX_LOGGED_PARTITIONS = 10;
     private static final int PARTITIONS_PER_GATHER_MS = 100;
 
-    /** Time until a throttled or paused partition is checked again. */
-    private static final long THROTTLED_RETRY_MS = 100;
+    /** Time until a partition is checked again that is throttled, paused, or has no position to fetch from. */
+    private static final long LOOK_AGAIN_MS = 100;
 
     private final LeaderConnector connector;
     private final ReplicationThrottle throttle;
@@ -69,25 +69,23 @@ final class FetcherPartitions {
     }
 
     /**
-     * Adds those that can be fetched now to {@code wanted}.
+     * Adds those that can be fetched now to {@code wanted}. Each of the others gets a time, so that a fetcher with
+     * partitions always has a request or a timer, and depends on no wake-up.
      *
-     * @return when the next of the others can be; {@link Long#MAX_VALUE} if none waits for a time
+     * @return when to look at the others again; {@link Long#MAX_VALUE} only if there are none
      */
     long choose(List<FollowedPartition> wanted, long nowMs) {
         long nextMs = Long.MAX_VALUE;
         for (FollowedPartition followed : partitions.values()) {
             if (followed.isBusy()) {
                 nextMs = Math.min(nextMs, nowMs + followed.missFetch());
-                continue;
-            }
-            if (!followed.updatePosition(connector.leaderId())) {
-                continue;
-            }
-            if (followed.retryAtMs() > nowMs) {
+            } else if (!followed.updatePosition(connector.leaderId())) {
+                nextMs = Math.min(nextMs, nowMs + LOOK_AGAIN_MS); // for example while its log restarts
+            } else if (followed.retryAtMs() > nowMs) {
                 nextMs = Math.min(nextMs, Math.max(followed.retryAtMs(), nowMs + gatherMs()));
             } else if (isThrottled(followed)
                     || followed.partition().followerSide().isPaused()) {
-                nextMs = Math.min(nextMs, nowMs + THROTTLED_RETRY_MS);
+                nextMs = Math.min(nextMs, nowMs + LOOK_AGAIN_MS);
             } else {
                 wanted.add(followed);
             }

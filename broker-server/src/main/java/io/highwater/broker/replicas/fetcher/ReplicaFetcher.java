@@ -46,7 +46,7 @@ final class ReplicaFetcher {
         @Override
         public void connected(LeaderConnection connected) {
             connection = connected;
-            fetchNext();
+            fetchNextOrRetry();
         }
 
         @Override
@@ -248,7 +248,7 @@ final class ReplicaFetcher {
             long nowMs = clock.monotonicMs();
             partitions.all().forEach(followed -> followed.failed(error, nowMs, settings.backoffMs()));
         }
-        results.onResponse(answer, session, leader, this::fetchNext);
+        results.onResponse(answer, session, leader, this::fetchNextOrRetry);
         fetchNext();
         // At the end, because an exception above closes the connection and must count as a failure.
         if (error == Errors.NONE) {

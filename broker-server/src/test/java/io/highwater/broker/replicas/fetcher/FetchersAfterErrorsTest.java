@@ -1,5 +1,8 @@
 package io.highwater.broker.replicas.fetcher;
 
+import java.util.Objects;
+import io.highwater.replication.FetchPosition;
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -98,6 +101,24 @@ class FetchersAfterErrorsTest extends FetchersFixture {
         leader.nextFetch();
 
         assertThat(failsOnce).isFalse();
+    }
+
+    /** Tiered storage restarts a log on a thread of its own, and does not tell the fetcher when that has ended. */
+    @Test
+    void fetchesAgainAfterSomethingElseHasHadTheLog() throws IOException {
+        follow(LEADER, EPOCH);
+        leader.nextFetch();
+        FetchPosition asked = Objects.requireNonNull(partition.followerSide().next());
+
+        synchronized (node.checkpointLock()) { // which the restart waits for
+            var unused = partition.followerSide().onLeaderBounds(asked, 100, 200);
+            await().until(() -> partition.followerSide().next() == null);
+            leader.answer(answer(MemoryRecords.EMPTY, 0));
+            await().until(() -> fetchers.sample().get(0).requests() > 0);
+            awaitEventLoops();
+        }
+
+        assertThat(asked(leader.nextFetch()).fetchOffset()).isEqualTo(100);
     }
 
     @Test
