@@ -12,7 +12,7 @@ import org.apache.kafka.common.Uuid;
  * @param id its directory id
  * @param online whether it works
  * @param cordoned whether it takes no new replicas
- * @param partitions its replicas
+ * @param partitions its replicas; one that is being opened again is stopped, and shows its last state
  * @param arriving replicas that are being moved to it
  */
 public record DirectoryView(

@@ -1,5 +1,6 @@
 package io.highwater.broker.replicas;
 
+import java.util.concurrent.Callable;
 import io.highwater.broker.partition.Partition;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.storage.damage.KnownDamage;
@@ -159,14 +160,13 @@ final class LogExchange {
 
     /** A disk worker closes the log and changes files. Then the replica is opened, or created if it has no log. */
     private void changeFiles(PartitionView view, @Nullable Partition open, DataDirectory directory, FileChange change) {
-        if (open != null) {
-            reopening.withdraw(open);
-        }
-        shared.work().begin("exchange of the log", view.topicPartition(), () -> {
+        ReopeningReplica replica = open == null
+                ? null
+                : new ReopeningReplica(open, Objects.requireNonNull(shared.directories().of(open)));
+        Callable<Runnable> task = () -> {
             try {
-                if (open != null) {
-                    var unused = reopening.close(
-                            open, Objects.requireNonNull(shared.directories().of(open)));
+                if (replica != null) {
+                    var unused = reopening.close(replica.stopped(), replica.directory());
                 }
                 change.run();
                 return () -> resume(view, () -> applyNewest.accept(view.topicPartition()));
@@ -174,7 +174,12 @@ final class LogExchange {
                 directory.checkDevice(e);
                 return () -> resume(view, () -> store.putOffline(view, e));
             }
-        });
+        };
+        if (replica == null) {
+            shared.work().begin("exchange of the log", view.topicPartition(), task);
+        } else {
+            reopening.withdraw("exchange of the log", replica, task);
+        }
     }
 
     private void resume(PartitionView view, Runnable ifWanted) {

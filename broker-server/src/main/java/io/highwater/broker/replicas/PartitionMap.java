@@ -1,5 +1,7 @@
 package io.highwater.broker.replicas;
 
+import java.util.HashMap;
+import java.nio.file.Path;
 import io.highwater.broker.partition.Partition;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
@@ -34,16 +36,18 @@ final class PartitionMap {
     }
 
     /**
-     * The entry of one partition. Without a partition, it means that there should be one, but its log or its log
-     * directory is offline.
+     * The entry of one partition. Without a partition, it means that there should be one, but its log is being opened
+     * again, or the log or its log directory is offline.
      */
-    private static final class Slot {
+    static final class Slot {
         private final @Nullable Partition partition;
         private final PartitionLookup found;
 
+        private final @Nullable ReopeningReplica reopening;
         private final @Nullable String whyOffline;
 
-        Slot(@Nullable Partition partition, @Nullable String whyOffline) {
+        private Slot(@Nullable Partition partition, @Nullable ReopeningReplica reopening, @Nullable String whyOffline) {
+            this.reopening = reopening;
             this.whyOffline = whyOffline;
             this.partition = partition;
             this.found = partition == null ? OFFLINE : PartitionLookup.found(partition);
@@ -54,7 +58,15 @@ final class PartitionMap {
             return partition;
         }
 
+        @Nullable
+        ReopeningReplica reopening() {
+            return reopening;
+        }
+
         PartitionLookup lookup() {
+            if (reopening != null) {
+                return reopening.directory().isOnline() ? ELSEWHERE : OFFLINE;
+            }
             Errors reason = partition == null ? Errors.NONE : partition.gone();
             return reason == Errors.NONE ? found : PartitionLookup.refused(reason);
         }
@@ -112,9 +124,34 @@ final class PartitionMap {
     /** The partition in any state, or null. */
     @Nullable
     Partition find(TopicPartition partition) {
-        Topic topic = byName.get(partition.topic());
-        Slot slot = topic == null ? null : topic.slot(partition.partition());
+        Slot slot = slot(partition);
         return slot == null ? null : slot.partition();
+    }
+
+    /** The state of a replica at one moment; null if this broker has none. */
+    @Nullable
+    Slot slot(TopicPartition partition) {
+        Topic topic = byName.get(partition.topic());
+        return topic == null ? null : topic.slot(partition.partition());
+    }
+
+    /** The replicas by the path of their log directory, with those that are being opened again. Each is there once. */
+    Map<Path, List<Partition>> byDirectory() {
+        Map<Path, List<Partition>> found = new HashMap<>();
+        for (Topic topic : byName.values()) {
+            for (Slot slot : topic.slots) {
+                ReopeningReplica reopening = slot == null ? null : slot.reopening();
+                Partition open = slot == null ? null : slot.partition();
+                if (reopening != null) {
+                    found.computeIfAbsent(reopening.directory().files().path(), path -> new ArrayList<>())
+                            .add(reopening.stopped());
+                } else if (open != null) {
+                    found.computeIfAbsent(open.log().directory().getParent(), path -> new ArrayList<>())
+                            .add(open);
+                }
+            }
+        }
+        return found;
     }
 
     /** The partition in the latest metadata; null if its topic is deleted. */
@@ -158,15 +195,33 @@ final class PartitionMap {
     synchronized @Nullable Partition putIfAbsent(Partition partition) {
         Partition there = find(partition.topicPartition());
         if (there == null) {
-            set(partition.topicPartition(), partition.topicId(), new Slot(partition, null));
+            set(partition.topicPartition(), partition.topicId(), new Slot(partition, null, null));
         }
         return there;
     }
+
+    /** Takes the place of its stopped partition, until the replica is put here again or {@link #endReopening}. */
+    synchronized void beginReopening(ReopeningReplica replica) {
+        Partition stopped = replica.stopped();
+        if (find(stopped.topicPartition()) == stopped) {
+            set(stopped.topicPartition(), stopped.topicId(), new Slot(null, replica, null));
+        }
+    }
+
+    /** Does nothing if something else has taken its place. */
+    synchronized void endReopening(ReopeningReplica replica) {
+        Partition stopped = replica.stopped();
+        Slot slot = slot(stopped.topicPartition());
+        if (slot != null && slot.reopening() == replica) {
+            remove(stopped.topicPartition(), stopped.topicId());
+        }
+    }
+
     /** Returns false if it was offline for the same reason already. */
     synchronized boolean putOffline(TopicPartition partition, Uuid topicId, String reason) {
         Topic topic = byId.get(topicId);
         Slot before = topic == null ? null : topic.slot(partition.partition());
-        set(partition, topicId, new Slot(null, reason));
+        set(partition, topicId, new Slot(null, null, reason));
         return before == null || !reason.equals(before.whyOffline);
     }
 

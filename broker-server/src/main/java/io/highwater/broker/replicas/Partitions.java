@@ -336,15 +336,29 @@ public final class Partitions implements ImageListener, AutoCloseable {
 
     /** The log directories. */
     public List<DirectoryView> directories() {
+        // The moves first: one that ends in between is then seen twice, and not missed.
+        Map<DataDirectory, List<ArrivingReplica>> arriving =
+                directories.all().stream().collect(Collectors.toMap(directory -> directory, moves::arrivingIn));
+        Map<Path, List<Partition>> replicas = map.byDirectory();
         return directories.all().stream()
-                .map(directory -> new DirectoryView(
-                        directory.files().path(),
-                        directory.id(),
-                        directory.isOnline(),
-                        directory.isCordoned(),
-                        List.copyOf(directory.partitions()),
-                        moves.arrivingIn(directory)))
+                .map(directory -> view(
+                        directory,
+                        replicas.getOrDefault(directory.files().path(), List.of()),
+                        arriving.getOrDefault(directory, List.of())))
                 .toList();
+    }
+
+    private static DirectoryView view(DataDirectory directory, List<Partition> replicas, List<ArrivingReplica> moved) {
+        Set<TopicPartition> present = moved.isEmpty()
+                ? Set.of()
+                : replicas.stream().map(Partition::topicPartition).collect(Collectors.toSet());
+        return new DirectoryView(
+                directory.files().path(),
+                directory.id(),
+                directory.isOnline(),
+                directory.isCordoned(),
+                replicas,
+                moved.stream().filter(one -> !present.contains(one.partition())).toList());
     }
 
     /** See {@link OpenSegments#limitSmallSegments}. */

@@ -1,5 +1,6 @@
 package io.highwater.broker.replicas;
 
+import java.util.stream.Stream;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.partition.Partition;
@@ -49,6 +50,12 @@ final class ReplicaMoves {
     /** Guarded by this. */
     private final Map<TopicPartition, Move> moves = new HashMap<>();
 
+    /** The moves whose replica has stopped for their last part. They cannot be cancelled. Guarded by this. */
+    private final Map<TopicPartition, Move> finishing = new HashMap<>();
+
+    /** The latest destination of each replica that is being opened again. Guarded by this. */
+    private final Map<TopicPartition, Postponed> postponed = new HashMap<>();
+
     /** @param applier the thread that applies images */
     ReplicaMoves(ReplicaServices shared, ReplicaStore store, ReplicaReopening reopening, Executor applier) {
         this.map = shared.map();
@@ -71,10 +78,18 @@ final class ReplicaMoves {
         TopicPartition name() {
             return partition.topicPartition();
         }
+
+        ArrivingReplica progress() {
+            return new ArrivingReplica(
+                    name(), copy.copiedBytes(), Math.max(0, partition.logEndOffset() - copy.copiedTo()));
+        }
     }
 
+    /** @param replica as it was before it stopped */
+    private record Postponed(Partition replica, DataDirectory to) {}
+
     /**
-     * Starts a move, and cancels an earlier one. A move to the current directory only cancels.
+     * Starts a move, and cancels an earlier one. A move to the current directory only cancels. The move of a replica that is being opened again starts when it is open.
      *
      * @return LOG_DIR_NOT_FOUND or KAFKA_STORAGE_ERROR if it cannot be; REPLICA_NOT_AVAILABLE or
      *     UNKNOWN_TOPIC_OR_PARTITION if the replica is not here, and will be created in that directory
@@ -84,35 +99,35 @@ final class ReplicaMoves {
         if (to == null) {
             return Errors.LOG_DIR_NOT_FOUND;
         }
-        PartitionLookup found = map.lookup(name.topic(), name.partition());
-        Partition partition = found.partition();
-        if (!to.isOnline() || found.error() == Errors.KAFKA_STORAGE_ERROR) {
+        Errors error = map.lookup(name.topic(), name.partition()).error();
+        if (!to.isOnline() || error == Errors.KAFKA_STORAGE_ERROR) {
             return Errors.KAFKA_STORAGE_ERROR;
         }
-        DataDirectory from = partition == null ? null : directories.of(partition);
-        if (partition == null || from == null) {
-            placement.prefer(name, to);
-            return found.error() == Errors.UNKNOWN_TOPIC_OR_PARTITION ? found.error() : Errors.REPLICA_NOT_AVAILABLE;
-        }
-        placement.takePreferred(name);
         try {
-            return start(partition, from, to);
+            if (startIfHere(name, to)) {
+                placement.takePreferred(name);
+                return Errors.NONE;
+            }
         } catch (IOException e) {
             to.failed(e);
             return Errors.KAFKA_STORAGE_ERROR;
         }
+        placement.prefer(name, to);
+        return error == Errors.UNKNOWN_TOPIC_OR_PARTITION ? error : Errors.REPLICA_NOT_AVAILABLE;
     }
 
-    /** The replicas that are being moved to a directory. */
+    /** The replicas that are being moved to a directory, or are about to be. */
     synchronized List<ArrivingReplica> arrivingIn(DataDirectory directory) {
-        return moves.values().stream()
+        Map<TopicPartition, ArrivingReplica> arriving = new HashMap<>();
+        postponed.forEach((name, wish) -> {
+            if (wish.to() == directory) {
+                arriving.put(name, new ArrivingReplica(name, 0, wish.replica().logEndOffset()));
+            }
+        });
+        Stream.concat(finishing.values().stream(), moves.values().stream())
                 .filter(move -> move.to() == directory)
-                .map(move -> new ArrivingReplica(
-                        move.name(),
-                        move.copy().copiedBytes(),
-                        Math.max(
-                                0, move.partition().logEndOffset() - move.copy().copiedTo())))
-                .toList();
+                .forEach(move -> arriving.put(move.name(), move.progress()));
+        return List.copyOf(arriving.values());
     }
 
     MovePauses pauses() {
@@ -124,37 +139,102 @@ final class ReplicaMoves {
         synchronized (this) {
             moves.values().forEach(this::discard);
             moves.clear();
+            postponed.clear();
         }
         copiers.close();
     }
 
-    private synchronized Errors start(Partition partition, DataDirectory from, DataDirectory to) throws IOException {
+    /** Returns false if this broker has no such replica that works or is being opened again. */
+    private synchronized boolean startIfHere(TopicPartition name, DataDirectory to) throws IOException {
+        PartitionMap.Slot slot = map.slot(name);
+        ReopeningReplica closed = slot == null ? null : slot.reopening();
+        Partition partition = slot == null ? null : slot.partition();
+        Partition known = closed == null ? partition : closed.stopped();
+        if (known == null) {
+            return false;
+        }
+        if (closed != null || finishing.containsKey(name)) {
+            moves.remove(name);
+            if (postponed.put(name, new Postponed(known, to)) == null && closed != null) {
+                closed.ended().onComplete(ended -> resume(name));
+            }
+            return true;
+        }
+        DataDirectory from = directories.of(known);
+        if (from == null || known.isGone()) {
+            return map.slot(name) != slot && startIfHere(name, to); // it may have stopped just now
+        }
+        postponed.remove(name);
+        start(known, from, to);
+        return true;
+    }
+
+    private synchronized void resume(TopicPartition name) {
+        Postponed wish = postponed.remove(name);
+        if (wish != null) {
+            startAgain(wish.replica(), wish.to());
+        }
+    }
+
+    /** Starts a move that was accepted earlier, unless its replica is deleted or offline by now. */
+    private void startAgain(Partition before, DataDirectory to) {
+        TopicPartition name = before.topicPartition();
+        try {
+            if (map.view(before) == null || !to.isOnline() || !startIfHere(name, to)) {
+                LOG.info("[{}] is no longer moved to {}", name, to);
+            }
+        } catch (IOException e) {
+            LOG.error("[{}] is not moved: its copy in {} cannot be created", name, to, e);
+        }
+    }
+
+    private synchronized void start(Partition partition, DataDirectory from, DataDirectory to) throws IOException {
         TopicPartition name = partition.topicPartition();
         Move former = moves.get(name);
         if (former != null && former.partition() == partition && former.to() == to) {
-            return Errors.NONE;
+            return;
         }
         if (former != null) {
             moves.remove(name);
             LOG.info("[{}] is no longer moved to {}", name, former.to());
         }
         if (from == to) {
-            return Errors.NONE;
+            return;
         }
         Path copyPath = to.files().createFutureDirectory(name);
         Move move = new Move(partition, from, to, copyPath, new LogCopy(partition.log(), copyPath));
         moves.put(name, move);
         LOG.info("[{}] is being moved from {} to {}", name, from, to);
         var unused = copiers.run(() -> copyFull(move)).onFailure(cause -> giveUp(move, cause));
-        return Errors.NONE;
     }
 
     private synchronized boolean isOver(Move move) {
         return !move.equals(moves.get(move.name()));
     }
 
+    /** Ends a move. Returns false if it was over, or if its replica has stopped: then it begins anew once that is open. */
     private synchronized boolean end(Move move) {
-        return moves.remove(move.name(), move);
+        if (!moves.remove(move.name(), move)) {
+            return false;
+        }
+        if (map.find(move.name()) != move.partition() || move.partition().isGone()) {
+            startAgain(move.partition(), move.to());
+            return false;
+        }
+        return true;
+    }
+
+    private synchronized boolean beginFinish(Move move) {
+        boolean isDue = end(move);
+        if (isDue) {
+            finishing.put(move.name(), move);
+        }
+        return isDue;
+    }
+
+    private synchronized void onFinished(Move move) {
+        finishing.remove(move.name(), move);
+        resume(move.name());
     }
 
     private void copyFull(Move move) throws IOException {
@@ -207,19 +287,23 @@ final class ReplicaMoves {
     private void giveUp(Move move, Throwable cause) {
         boolean wasRunning = end(move);
         discard(move);
-        if (wasRunning && !move.partition().isGone()) { // otherwise its files were deleted with it
+        if (wasRunning) {
             LOG.error("[{}] stays in {}: the copy in {} failed", move.name(), move.from(), move.to(), cause);
         }
     }
 
     /** The applier's. */
     private void finish(Move move) {
-        Partition partition = move.partition();
-        if (!end(move) || map.find(move.name()) != partition || partition.isGone()) {
+        if (!beginFinish(move)) {
             discard(move);
             return;
         }
-        reopening.reopen("move", partition, move.from(), known -> place(move, known) ? move.to() : move.from());
+        try {
+            reopening.reopen(
+                    "move", move.partition(), move.from(), known -> place(move, known) ? move.to() : move.from());
+        } finally {
+            work.ended(move.name()).onComplete(ended -> onFinished(move));
+        }
     }
 
     /**

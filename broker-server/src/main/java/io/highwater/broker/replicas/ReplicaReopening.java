@@ -1,5 +1,7 @@
 package io.highwater.broker.replicas;
 
+import org.apache.kafka.common.TopicPartition;
+import java.util.concurrent.Callable;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionServices;
 import io.highwater.broker.replicas.recovery.Recoveries;
@@ -47,18 +49,38 @@ final class ReplicaReopening {
      * @param place called in between; returns the directory in which the log is opened
      */
     void reopen(String what, Partition partition, DataDirectory directory, Function<ClosedLog, DataDirectory> place) {
-        withdraw(partition);
-        work.begin(what, partition.topicPartition(), () -> {
+        ReopeningReplica replica = new ReopeningReplica(partition, directory);
+        withdraw(what, replica, () -> {
             ClosedLog known = close(partition, directory);
-            return open(idOf(partition), place.apply(known), known);
+            replica.onPlacedIn(place.apply(known));
+            return open(idOf(partition), replica.directory(), known);
         });
     }
 
-    /** Stops a replica, so that a disk worker can {@link #close} it. */
-    void withdraw(Partition partition) {
+    /**
+     * Stops a replica, which stays known to requests until the task has ended, and those that follow from it.
+     *
+     * @param task has to {@link #close} it; see {@link ReplicaWork#begin}
+     */
+    void withdraw(String what, ReopeningReplica replica, Callable<Runnable> task) {
+        Partition partition = replica.stopped();
+        map.beginReopening(replica);
         partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
-        map.remove(partition);
         services.events().onRemoved(partition.topicPartition());
+        work.begin(what, partition.topicPartition(), task);
+        endAfterWork(replica);
+    }
+
+    private void endAfterWork(ReopeningReplica replica) {
+        TopicPartition name = replica.stopped().topicPartition();
+        work.ended(name).onComplete(done -> {
+            if (work.isUnderWay(name)) {
+                endAfterWork(replica);
+            } else {
+                map.endReopening(replica);
+                replica.onEnded();
+            }
+        });
     }
 
     /** Opens a replica whose log could not be opened or removed before. */

@@ -45,7 +45,7 @@ final class ReplicaWork {
     }
 
     /**
-     * Starts a task for a replica that is stopped and removed from the {@link PartitionMap}. For the thread that
+     * Starts a task for a replica that is stopped, and that the {@link PartitionMap} no longer gives out. For the thread that
      * applies images.
      *
      * @param task done by a disk worker; returns what the thread that applies images does afterwards, unless the broker

@@ -1,5 +1,8 @@
 package io.highwater.broker.replicas;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.concurrent.CountDownLatch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -226,6 +229,107 @@ class ReplicaMovesTest {
             assertThat(values(node)).isEqualTo(values);
             assertThat(node.partitions.directories().get(0).partitions()).containsExactly(hosted(node));
         }
+    }
+
+    /** Each letter is the destination of one more move, which comes while the replica has stopped for its move to b. */
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b", "c", "ab", "ba", "ac", "ca", "cb"})
+    void aReplicaThatHasStoppedForAMoveIsListedAndTheLatestMoveWins(String destinations) throws Exception {
+        try (TestNode node = new TestNode(dir("a"), dir("b"), dir("c"))) {
+            node.create("orders", 1, node.partitions.directories().get(0).id());
+            List<String> values = fill(node, 3);
+            long sizeBytes = hosted(node).log().sizeBytes();
+            DataDirectory first = node.directories().get(0);
+            synchronized (node.directories().get(1).checkpoints()) { // which the move waits for
+                beginMove(node);
+                await().until(() -> first.partitions().isEmpty());
+
+                assertThat(node.partitions.directories().get(0).partitions())
+                        .extracting(partition -> partition.log().sizeBytes())
+                        .containsExactly(sizeBytes);
+                assertThat(node.partitions.directories().get(1).arriving()).hasSize(1);
+                for (char destination : destinations.toCharArray()) {
+                    assertThat(node.partitions.move(ORDERS, dir("" + destination))).isEqualTo(Errors.NONE);
+                }
+            }
+
+            awaitRestIn(node, destinations.charAt(destinations.length() - 1) - 'a');
+            assertThat(values(node)).isEqualTo(values);
+        }
+    }
+
+    @Test
+    void aReplicaThatIsBeingRecoveredIsListedAndCanBeMoved() throws Exception {
+        try (TestNode node = new TestNode(dir("a"), dir("b"))) {
+            node.create("orders", 1, node.partitions.directories().get(0).id());
+            List<String> values = fill(node, 3);
+            node.fail(hosted(node), new IllegalStateException("a bug"));
+            CountDownLatch disk = node.keepDiskBusy();
+            node.partitions.retryFailed();
+            node.partitions.applied().await();
+
+            List<Partition> listed = node.partitions.directories().get(0).partitions();
+            Errors moved = node.partitions.move(ORDERS, dir("b"));
+            disk.countDown();
+
+            assertThat(listed).hasSize(1);
+            assertThat(moved).isEqualTo(Errors.NONE);
+            awaitRestIn(node, 1);
+            assertThat(values(node)).isEqualTo(values);
+        }
+    }
+
+    @Test
+    void aMoveGoesOnAfterItsReplicaWasOpenedAgain() throws Exception {
+        try (TestNode node = new TestNode(dir("a"), dir("b"))) {
+            List<String> values = beginThrottledMove(node);
+            hosted(node).log().fail(new IllegalStateException("a bug"));
+
+            node.retryWithRoom();
+            node.config.applyDynamic(Map.of(), Map.of());
+
+            awaitRestIn(node, 1);
+            assertThat(values(node)).isEqualTo(values);
+        }
+    }
+
+    @Test
+    void aMoveIsAStorageErrorIfTheDirectoryOfTheStoppedReplicaHasFailed() throws Exception {
+        try (TestNode node = new TestNode(dir("a"), dir("b"))) {
+            node.create("orders", 1, node.partitions.directories().get(0).id());
+            synchronized (node.directories().get(1).checkpoints()) { // which the move waits for
+                beginMove(node);
+                node.directories().get(0).failed(new IOException("input/output error"));
+
+                assertThat(node.partitions.move(ORDERS, dir("b"))).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+            }
+        }
+    }
+
+    @Test
+    void aReplicaThatIsTakenAwayDuringItsMoveIsListedNoMore() throws Exception {
+        try (TestNode node = new TestNode(dir("a"), dir("b"))) {
+            Uuid id = node.create("orders", 1, node.partitions.directories().get(0).id()).id();
+            synchronized (node.directories().get(1).checkpoints()) { // which the move waits for
+                beginMove(node);
+                node.partitions.move(ORDERS, dir("a"));
+                node.change(TestNode.view("orders", id, 0, 1, 1, 2, List.of(2), Uuid.ZERO_UUID));
+            }
+
+            node.awaitWork();
+            assertThat(node.partitions.directories())
+                    .allMatch(directory -> directory.partitions().isEmpty() && directory.arriving().isEmpty());
+        }
+    }
+
+    /** Until no move is left. The replica must be in exactly one directory at each look. */
+    private static void awaitRestIn(TestNode node, int directory) {
+        await().until(() -> {
+            List<DirectoryView> all = node.partitions.directories();
+            assertThat(all).flatExtracting(DirectoryView::partitions).hasSize(1);
+            return all.stream().allMatch(one -> one.arriving().isEmpty())
+                    && all.get(directory).partitions().stream().anyMatch(one -> one.role().leading());
+        });
     }
 
     @Test
