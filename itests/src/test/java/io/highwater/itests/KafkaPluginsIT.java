@@ -64,6 +64,7 @@ class KafkaPluginsIT {
 
         @Override
         public void init(List<KafkaMetric> metrics) {
+            metrics.forEach(metric -> CALLS.add("init " + metric.metricName().group() + " " + metric.metricName().name()));
             metrics.forEach(this::metricChange);
         }
 
@@ -155,7 +156,7 @@ class KafkaPluginsIT {
                     "namespace kafka.server",
                     "cluster " + admin.describeCluster().clusterId().get(),
                     "raft-metrics",
-                    "socket-server-metrics");
+                    "init socket-server-metrics request-total");
             eventually()
                     .until(() -> JMX.isRegistered(leaders)
                             && JMX.getAttribute(leaders, "Value").equals(2));

@@ -17,17 +17,19 @@ final class MBeanRefresher implements AutoCloseable {
     private final Thread thread = new Thread(this::run, "highwater-mbeans");
     private boolean failing;
 
+    /** The caller makes the first round, so that a reporter that starts next finds the metrics. */
     MBeanRefresher(MBeanView view) {
         this.view = view;
+        refresh();
         thread.setDaemon(true);
         thread.start();
     }
 
     private void run() {
         try {
-            do {
+            while (!closed.await(Math.min(MAX_PAUSE_SECONDS, 1 + view.size() / BEANS_PER_SECOND), TimeUnit.SECONDS)) {
                 refresh();
-            } while (!closed.await(Math.min(MAX_PAUSE_SECONDS, 1 + view.size() / BEANS_PER_SECOND), TimeUnit.SECONDS));
+            }
         } catch (InterruptedException e) {
             LOG.error("the thread that updates the MBeans was interrupted; they are removed", e);
         } finally {

@@ -56,6 +56,17 @@ class MBeanViewTest {
     }
 
     @Test
+    void theBeansAreThereAsSoonAsTheirRefresherIs() throws JMException {
+        ObjectName count = new ObjectName(MANAGER + "PartitionCount");
+
+        MBeanRefresher refresher = new MBeanRefresher(view);
+        boolean wasShown = JMX.isRegistered(count);
+        refresher.close();
+
+        assertThat(wasShown).isTrue();
+    }
+
+    @Test
     void beansComeAndGoWithTheirPartition() throws JMException {
         String end = "kafka.log:type=Log,name=LogEndOffset,topic=my.orders,partition=1";
         host(2);
