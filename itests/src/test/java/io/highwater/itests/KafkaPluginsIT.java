@@ -64,7 +64,8 @@ class KafkaPluginsIT {
 
         @Override
         public void init(List<KafkaMetric> metrics) {
-            metrics.forEach(metric -> CALLS.add("init " + metric.metricName().group() + " " + metric.metricName().name()));
+            metrics.forEach(metric -> CALLS.add("init " + metric.metricName().group() + " "
+                    + metric.metricName().name()));
             metrics.forEach(this::metricChange);
         }
 

@@ -1,8 +1,8 @@
 package io.highwater.broker.disk;
 
-import java.io.SyncFailedException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.SyncFailedException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.FileSystemException;
 import java.util.List;

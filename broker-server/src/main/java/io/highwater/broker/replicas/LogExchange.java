@@ -1,6 +1,5 @@
 package io.highwater.broker.replicas;
 
-import java.util.concurrent.Callable;
 import io.highwater.broker.partition.Partition;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.storage.damage.KnownDamage;
@@ -17,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
@@ -162,7 +162,8 @@ final class LogExchange {
     private void changeFiles(PartitionView view, @Nullable Partition open, DataDirectory directory, FileChange change) {
         ReopeningReplica replica = open == null
                 ? null
-                : new ReopeningReplica(open, Objects.requireNonNull(shared.directories().of(open)));
+                : new ReopeningReplica(
+                        open, Objects.requireNonNull(shared.directories().of(open)));
         Callable<Runnable> task = () -> {
             try {
                 if (replica != null) {

@@ -1,12 +1,12 @@
 package io.highwater.broker.replicas;
 
-import java.util.HashMap;
-import java.nio.file.Path;
 import io.highwater.broker.partition.Partition;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

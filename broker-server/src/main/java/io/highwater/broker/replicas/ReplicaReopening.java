@@ -1,7 +1,5 @@
 package io.highwater.broker.replicas;
 
-import org.apache.kafka.common.TopicPartition;
-import java.util.concurrent.Callable;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionServices;
 import io.highwater.broker.replicas.recovery.Recoveries;
@@ -9,8 +7,10 @@ import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.ReplicaRecovery;
 import io.highwater.storage.log.LogOpenOptions.RecoveryProgress;
 import java.io.IOException;
+import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,8 +1,5 @@
 package io.highwater.broker.replicas;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.concurrent.CountDownLatch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -26,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -34,6 +32,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReplicaMovesTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
@@ -249,7 +249,8 @@ class ReplicaMovesTest {
                         .containsExactly(sizeBytes);
                 assertThat(node.partitions.directories().get(1).arriving()).hasSize(1);
                 for (char destination : destinations.toCharArray()) {
-                    assertThat(node.partitions.move(ORDERS, dir("" + destination))).isEqualTo(Errors.NONE);
+                    assertThat(node.partitions.move(ORDERS, dir("" + destination)))
+                            .isEqualTo(Errors.NONE);
                 }
             }
 
@@ -309,7 +310,9 @@ class ReplicaMovesTest {
     @Test
     void aReplicaThatIsTakenAwayDuringItsMoveIsListedNoMore() throws Exception {
         try (TestNode node = new TestNode(dir("a"), dir("b"))) {
-            Uuid id = node.create("orders", 1, node.partitions.directories().get(0).id()).id();
+            Uuid id = node.create(
+                            "orders", 1, node.partitions.directories().get(0).id())
+                    .id();
             synchronized (node.directories().get(1).checkpoints()) { // which the move waits for
                 beginMove(node);
                 node.partitions.move(ORDERS, dir("a"));
@@ -318,7 +321,8 @@ class ReplicaMovesTest {
 
             node.awaitWork();
             assertThat(node.partitions.directories())
-                    .allMatch(directory -> directory.partitions().isEmpty() && directory.arriving().isEmpty());
+                    .allMatch(directory -> directory.partitions().isEmpty()
+                            && directory.arriving().isEmpty());
         }
     }
 
@@ -328,7 +332,8 @@ class ReplicaMovesTest {
             List<DirectoryView> all = node.partitions.directories();
             assertThat(all).flatExtracting(DirectoryView::partitions).hasSize(1);
             return all.stream().allMatch(one -> one.arriving().isEmpty())
-                    && all.get(directory).partitions().stream().anyMatch(one -> one.role().leading());
+                    && all.get(directory).partitions().stream()
+                            .anyMatch(one -> one.role().leading());
         });
     }
 

@@ -1,10 +1,10 @@
 package io.highwater.storage.log;
 
-import java.io.SyncFailedException;
 import io.highwater.storage.dir.DurableFiles;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
+import java.io.SyncFailedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -13,7 +13,8 @@ final class LogLifecycle {
     private LogLifecycle() {}
 
     /** See {@link PartitionLog#open} and {@link PartitionLog#openFailed}. */
-    static LogState open(LogOpenOptions stored, boolean hasFailed, BackgroundTasks tasks, long nowMs) throws IOException {
+    static LogState open(LogOpenOptions stored, boolean hasFailed, BackgroundTasks tasks, long nowMs)
+            throws IOException {
         Path directory = stored.directory();
         if (!Files.isDirectory(directory)) {
             Files.createDirectories(directory);

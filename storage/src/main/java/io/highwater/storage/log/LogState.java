@@ -1,11 +1,11 @@
 package io.highwater.storage.log;
 
-import java.io.SyncFailedException;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.KnownDamage;
 import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.producer.ProducerStates;
 import java.io.IOException;
+import java.io.SyncFailedException;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

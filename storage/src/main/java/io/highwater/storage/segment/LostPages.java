@@ -82,7 +82,10 @@ final class LostPages {
             }
         }
         if (uncached != null) {
-            log.warn("The disk lacked parts of {}, from byte {} on; they are written again", file.path(), rewritten.get(0));
+            log.warn(
+                    "The disk lacked parts of {}, from byte {} on; they are written again",
+                    file.path(),
+                    rewritten.get(0));
         }
     }
 
@@ -103,15 +106,12 @@ final class LostPages {
         if (uncached == null) {
             return Chunk.UNREADABLE;
         }
-        ByteBuffer stored = ByteBuffer.allocate(CHUNK_BYTES);
         ByteBuffer cached = ByteBuffer.allocate(size);
         try {
-            uncached.read(stored, position);
             file.readInto(cached, position, position + size);
+            return UncachedFile.has(uncached, position, cached.flip()) ? Chunk.SAME : Chunk.DIFFERENT;
         } catch (IOException e) {
             return Chunk.UNREADABLE; // as a block of a thin volume may be that was never written
         }
-        stored.limit(Math.min(stored.position(), size)).rewind();
-        return stored.equals(cached.flip()) ? Chunk.SAME : Chunk.DIFFERENT;
     }
 }

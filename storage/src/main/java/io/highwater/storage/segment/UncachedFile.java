@@ -1,17 +1,41 @@
 package io.highwater.storage.segment;
 
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.Queue;
+import java.nio.ByteBuffer;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Opens a file for reads that go to the disk, past the page cache. */
+/** Reads that go to the disk, past the page cache. Any thread. */
 final class UncachedFile {
     /** Positions and sizes of reads must be multiples of the file system's block size. This is one of all usual sizes. */
     static final int READ_BYTES = 1 << 20;
 
+    /** Buffers must begin at such a multiple too. With larger blocks, reads fail. */
+    private static final int ALIGNMENT_BYTES = 128 << 10;
+
+    /** Only a garbage collection frees such a buffer, and a start may read thousands of files. */
+    private static final Queue<ByteBuffer> SPARE_BUFFERS = new ArrayBlockingQueue<>(8);
+
     private UncachedFile() {}
+
+    /** Whether the file has the {@code expected} bytes at that position; at most {@link #READ_BYTES}. */
+    static boolean has(FileChannel uncached, int position, ByteBuffer expected) throws IOException {
+        // No heap buffer: Java 17 would keep an aligned one for this thread, and throw in a later write that frees it.
+        ByteBuffer spare = SPARE_BUFFERS.poll();
+        ByteBuffer stored = spare != null
+                ? spare
+                : ByteBuffer.allocateDirect(READ_BYTES + ALIGNMENT_BYTES).alignedSlice(ALIGNMENT_BYTES);
+        try {
+            uncached.read(stored.clear().limit(READ_BYTES), position);
+            return stored.slice(0, Math.min(stored.position(), expected.remaining())).equals(expected);
+        } finally {
+            SPARE_BUFFERS.offer(stored);
+        }
+    }
 
     /** @throws IOException also if the system or the file system has no such reads */
     static FileChannel open(Path file) throws IOException {

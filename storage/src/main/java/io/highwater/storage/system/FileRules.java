@@ -1,8 +1,8 @@
 package io.highwater.storage.system;
 
-import java.nio.channels.ClosedChannelException;
-import java.io.SyncFailedException;
 import java.io.IOException;
+import java.io.SyncFailedException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;

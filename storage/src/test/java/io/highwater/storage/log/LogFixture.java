@@ -84,19 +84,19 @@ final class LogFixture implements BackgroundTasks {
 
     LogOpenOptions options(long logStartOffset, long recoveryPoint, boolean clean) {
         return new LogOpenOptions(
-                        directory,
-                        PARTITION,
-                        TestLogSettings.of(config),
-                        logStartOffset,
-                        recoveryPoint,
-                        firstDirtyOffset,
-                        highWatermark,
-                        leaderEpoch,
-                        clean,
-                        86_400_000,
-                        openSegments,
-                        LogOpenOptions.RecoveryProgress.NONE,
-                        aside);
+                directory,
+                PARTITION,
+                TestLogSettings.of(config),
+                logStartOffset,
+                recoveryPoint,
+                firstDirtyOffset,
+                highWatermark,
+                leaderEpoch,
+                clean,
+                86_400_000,
+                openSegments,
+                LogOpenOptions.RecoveryProgress.NONE,
+                aside);
     }
 
     AppendResult append(PartitionLog log, int leaderEpoch, String... values) {

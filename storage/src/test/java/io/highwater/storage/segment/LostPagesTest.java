@@ -112,13 +112,17 @@ class LostPagesTest {
             throw new IOException(text);
         };
 
-        assertThatThrownBy(pages::rewrite).isInstanceOf(SyncFailedException.class).hasMessageContaining(text);
+        assertThatThrownBy(pages::rewrite)
+                .isInstanceOf(SyncFailedException.class)
+                .hasMessageContaining(text);
         assertThatThrownBy(pages::rewrite).isInstanceOf(SyncFailedException.class);
     }
 
     @Test
-    void theRealDiskGivesTheSameBytes() throws IOException {
+    void aReadOfTheRealDiskChangesNothingAndLeavesItsThreadAbleToWrite() throws IOException {
         new LostPages(file, UncachedFile::open).rewrite();
+        file.append(ByteBuffer.allocate(2 * SIZE)); // makes Java free the buffers that it has kept for this thread
+        file.truncate(SIZE, false);
 
         assertThat(cache).hasBinaryContent(data);
     }

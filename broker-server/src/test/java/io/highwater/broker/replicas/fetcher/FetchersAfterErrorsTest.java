@@ -1,12 +1,12 @@
 package io.highwater.broker.replicas.fetcher;
 
-import java.util.Objects;
-import io.highwater.replication.FetchPosition;
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.highwater.replication.FetchPosition;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
