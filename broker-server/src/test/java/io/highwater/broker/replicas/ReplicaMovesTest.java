@@ -248,8 +248,8 @@ class ReplicaMovesTest {
                         .extracting(partition -> partition.log().sizeBytes())
                         .containsExactly(sizeBytes);
                 assertThat(node.partitions.directories().get(1).arriving()).hasSize(1);
-                for (char destination : destinations.toCharArray()) {
-                    assertThat(node.partitions.move(ORDERS, dir("" + destination)))
+                for (int i = 0; i < destinations.length(); i++) {
+                    assertThat(node.partitions.move(ORDERS, dir(destinations.substring(i, i + 1))))
                             .isEqualTo(Errors.NONE);
                 }
             }

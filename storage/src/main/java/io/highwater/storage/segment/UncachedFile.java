@@ -1,13 +1,13 @@
 package io.highwater.storage.segment;
 
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.Queue;
-import java.nio.ByteBuffer;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 
 /** Reads that go to the disk, past the page cache. Any thread. */
 final class UncachedFile {
@@ -31,7 +31,8 @@ final class UncachedFile {
                 : ByteBuffer.allocateDirect(READ_BYTES + ALIGNMENT_BYTES).alignedSlice(ALIGNMENT_BYTES);
         try {
             uncached.read(stored.clear().limit(READ_BYTES), position);
-            return stored.slice(0, Math.min(stored.position(), expected.remaining())).equals(expected);
+            return stored.slice(0, Math.min(stored.position(), expected.remaining()))
+                    .equals(expected);
         } finally {
             SPARE_BUFFERS.offer(stored);
         }
