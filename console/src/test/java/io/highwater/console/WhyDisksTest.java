@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Asked at a controller. Broker 3 has the only replica of a topic. */
 class WhyDisksTest {
+    private List<NodeFacts.Directory> directories = List.of();
     private ClusterImage image = ClusterImage.builder()
             .broker(TestImages.brokerWithHttp(3))
             .topic(TestImages.topic("orders", 1, 3))
@@ -51,6 +52,19 @@ class WhyDisksTest {
                     assertThat(finding.cause()).isEqualTo("PARTITION_OFFLINE");
                     assertThat(finding.text()).contains("orders-0 cannot be read or written", "broker 3");
                 });
+    }
+
+    @Test
+    void whatFillsADiskIsNamedAlsoIfItsBrokerLeadsNothing() throws Exception {
+        directories = List.of(
+                new NodeFacts.Directory("/full", true, 0, 9, List.of("6 GiB of topic orders", "3 GiB of strays")),
+                new NodeFacts.Directory("/other", true, 5, 9, List.of()));
+
+        assertThat(whyWith(new ReplicaAnswer(null, "NOT_LEADER_OR_FOLLOWER")).findings())
+                .filteredOn(finding -> finding.cause().equals("DISK_FULL"))
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.text())
+                        .contains("broker 3", "/full", "6 GiB of topic orders; 3 GiB of strays"));
     }
 
     @Test
@@ -112,7 +126,7 @@ class WhyDisksTest {
                 new InspectionResponse(List.of(replica), List.of(), null, List.of(), List.of(), List.of(), List.of())
                         .with(new GroupFacts(true, false, List.of(), List.of(), List.of(), List.of()))
                         .withNode(new NodeFacts(
-                                List.of(),
+                                directories,
                                 replica.state() == null ? 1 : 0,
                                 List.of(),
                                 NodeFacts.Refusals.NONE,

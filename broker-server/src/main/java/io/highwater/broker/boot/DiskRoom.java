@@ -19,7 +19,7 @@ final class DiskRoom {
 
     /**
      * Checks the disks of all directories, also of those that do not exist yet. On a full disk, it deletes the reserved
-     * space that a killed process has left.
+     * space that a killed process has left, and the files that are kept aside.
      *
      * @throws StartRefusedException if a disk is still full
      */

@@ -30,8 +30,12 @@ public record NodeFacts(
         public static final Refusals NONE = new Refusals(List.of(), List.of());
     }
 
-    /** A log directory. The sizes are those of its disk, from the question before, and -1 if they are not known. */
-    public record Directory(String path, boolean online, long freeBytes, long totalBytes) {}
+    /**
+     * A log directory. The sizes are those of its disk, from the question before, and -1 if they are not known.
+     *
+     * @param fullOf what fills the disk, in words; empty unless it is full
+     */
+    public record Directory(String path, boolean online, long freeBytes, long totalBytes, List<String> fullOf) {}
 
     /**
      * What one topic uses on this broker. The counters begin at 0 when the broker starts.

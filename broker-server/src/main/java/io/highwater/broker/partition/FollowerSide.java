@@ -51,6 +51,9 @@ public final class FollowerSide {
     /** The leader epoch in which the listener was told that the log has caught up. */
     private volatile int caughtUpInEpoch = -1;
 
+    /** The leader epoch in which this log has last taken over its leader's log start. */
+    private volatile int followedInEpoch = -1;
+
     /** Only fed while the topic is compacted. */
     private final Absence absence = new Absence();
 
@@ -250,7 +253,7 @@ public final class FollowerSide {
             if (!isToAppend(role)) {
                 // What it has is the start of the leader's log, and may be needed to repair that.
                 return wasAwayTooLong
-                        ? role.onFetched(answer.highWatermark(), log.logStartOffset())
+                        ? role.onFetched(answer.highWatermark(), log.logStartOffset(), false)
                         : Completions.NOTHING;
             }
             AppendResult doubted = log.checks().doubt(fetched, answer.highWatermark(), nowMs);
@@ -326,7 +329,9 @@ public final class FollowerSide {
                         services.clock().wallMs());
             }
             hasCaughtUp = fetcherLag == 0;
-            return role.onFetched(answer.highWatermark(), answer.logStartOffset());
+            boolean isOnPurpose = hasDeletedOnPurpose(asked);
+            followedInEpoch = asked.leaderEpoch();
+            return role.onFetched(answer.highWatermark(), answer.logStartOffset(), isOnPurpose);
         }
 
         @Override
@@ -410,14 +415,14 @@ public final class FollowerSide {
             if (step.kind() == FollowerAction.Kind.TRUNCATE) {
                 log.truncateTo(step.offset(), wallMs);
             } else if (remoteEnd != null) {
-                log.keepAsideBelow(remoteEnd.logStartOffset(), wallMs);
+                keepAsideBelow(remoteEnd.logStartOffset(), asked, wallMs);
                 log.tiering().restartAt(remoteEnd, wallMs);
             } else {
                 if (step.offset() < from) {
                     caughtUpInEpoch = -1;
                     listener.onLogRestarted();
                 }
-                log.keepAsideBelow(step.offset(), wallMs);
+                keepAsideBelow(step.offset(), asked, wallMs);
                 log.truncateFullyAndStartAt(step.offset(), wallMs);
             }
         } finally {
@@ -425,6 +430,20 @@ public final class FollowerSide {
         }
         services.events().onCut(log.topicPartition(), asked.leaderId(), step, from, cause);
         return FetcherAction.GO_ON;
+    }
+
+    /**
+     * Whether a higher log start of the leader comes from DeleteRecords or retention. No response says so. But lost files
+     * move the start only when a log is opened, so a start that rises within one leader epoch was raised on purpose.
+     */
+    private boolean hasDeletedOnPurpose(FetchPosition asked) {
+        return followedInEpoch == asked.leaderEpoch() || asked.lastFetchedEpoch() == asked.leaderEpoch();
+    }
+
+    private void keepAsideBelow(long leaderLogStart, FetchPosition asked, long wallMs) throws IOException {
+        if (!hasDeletedOnPurpose(asked)) {
+            log.keepAsideBelow(leaderLogStart, wallMs);
+        }
     }
 
     /** Before the truncation lowers the high watermark: after a failure or a crash, the next attempt must do the same. */

@@ -183,12 +183,18 @@ final class ReplicaRole {
     /**
      * The leader's records are in the log. If its log start offset is higher, records below it are deleted here too, as
      * far as they are committed.
+     *
+     * @param isOnPurpose whether the leader is known to have deleted them, and not lost them
      */
-    Completions onFetched(long leaderHighWatermark, long leaderLogStart) {
+    Completions onFetched(long leaderHighWatermark, long leaderLogStart, boolean isOnPurpose) {
         FollowerReplica follows = following();
         follows.onFetched(leaderHighWatermark, log.localStartOffset(), log.logEndOffset());
         if (leaderLogStart > log.logStartOffset() && leaderLogStart <= follows.highWatermark()) {
-            log.followLogStartOffset(leaderLogStart);
+            if (isOnPurpose) {
+                log.raiseLogStartOffset(leaderLogStart);
+            } else {
+                log.followLogStartOffset(leaderLogStart);
+            }
             follows.onLogStartRaised(log.logStartOffset());
         }
         return published.advance(log, follows.highWatermark()) ? Completions.PROGRESS : Completions.NOTHING;

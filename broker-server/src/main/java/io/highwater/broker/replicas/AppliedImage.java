@@ -4,6 +4,7 @@ import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,12 @@ final class AppliedImage {
     boolean isWanted(TopicIdPartition replica) {
         PartitionView view = wanted(replica.topicPartition());
         return view != null && view.topicId().equals(replica.topicId());
+    }
+
+    /** Whether a topic is not in the cluster. If there are no topics at all, the metadata may be lost, and prove nothing. */
+    boolean lacksTopic(Uuid topicId) {
+        ClusterImage now = image;
+        return now.topic(topicId) == null && now.partitionCount() > 0;
     }
 
     /** The partition's current leader epoch; {@link Integer#MAX_VALUE} if this broker should not have the replica. */

@@ -25,6 +25,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -235,7 +236,7 @@ final class DataDirectory implements ReplicaDirectory {
     }
 
     void beginReserve(DiskReserve.Disk disk) throws IOException {
-        reserve = new DiskReserve(files.path(), disk);
+        reserve = new DiskReserve(files.path(), disk, aside);
     }
 
     /** Checks whether the disk is full, or has enough space again. */
@@ -243,6 +244,23 @@ final class DataDirectory implements ReplicaDirectory {
         DiskReserve held = reserve;
         if (held != null) {
             held.look();
+        }
+    }
+
+    /** See {@link DiskReserve#contents}. */
+    List<String> fullOf() {
+        DiskReserve held = reserve;
+        return held == null ? List.of() : held.contents();
+    }
+
+    /** Deletes what is kept aside of these topics. Waits for the disk. */
+    void removeAside(Predicate<Uuid> isTopicGone) {
+        try {
+            if (isOnline()) {
+                aside.removeTopics(isTopicGone);
+            }
+        } catch (IOException e) {
+            failed(e);
         }
     }
 

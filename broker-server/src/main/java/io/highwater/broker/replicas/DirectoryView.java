@@ -14,6 +14,7 @@ import org.apache.kafka.common.Uuid;
  * @param cordoned whether it takes no new replicas
  * @param partitions its replicas; one that is being opened again is stopped, and shows its last state
  * @param arriving replicas that are being moved to it
+ * @param fullOf what fills its disk, in words; empty unless it is full
  */
 public record DirectoryView(
         Path path,
@@ -21,4 +22,5 @@ public record DirectoryView(
         boolean online,
         boolean cordoned,
         List<Partition> partitions,
-        List<ArrivingReplica> arriving) {}
+        List<ArrivingReplica> arriving,
+        List<String> fullOf) {}

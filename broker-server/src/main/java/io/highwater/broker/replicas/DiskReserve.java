@@ -1,18 +1,23 @@
 package io.highwater.broker.replicas;
 
+import io.highwater.storage.dir.AsideFiles;
+import io.highwater.storage.dir.DiskContents;
+import io.highwater.storage.dir.DiskSpace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reserves space in a log directory with a file of zeros. When the disk is full, this file is deleted, so that there is
- * space for the metadata log, checkpoints, renamed directories and the next start. Records are then refused until there
- * is enough free space again. Any thread.
+ * Decides whether a log directory has room for records. As its disk fills, the {@link AsideFiles} go first. When it is
+ * full, a reserve file of zeros is deleted, so that there is space for the metadata log, checkpoints, renamed directories
+ * and the next start. Records are then refused until there is enough free space again. Any thread.
  */
 public final class DiskReserve {
     static final String FILE_NAME = ".highwater-headroom";
@@ -30,13 +35,19 @@ public final class DiskReserve {
 
     static final long LOOK_MS = 500;
 
+    /** While the disk is full, its files are counted again after so many looks. */
+    private static final int LOOKS_PER_COUNT = 60;
+
     private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
 
     private final Path directory;
     private final Path file;
     private final Disk disk;
     private final int sizeBytes;
+    private final AsideFiles aside;
+    private final AtomicInteger looksWhileFull = new AtomicInteger();
     private volatile boolean givenUp;
+    private volatile List<String> contents = List.of();
 
     /** Guarded by this. */
     private boolean held;
@@ -57,29 +68,54 @@ public final class DiskReserve {
      *
      * @throws IOException if the disk cannot be asked
      */
-    DiskReserve(Path directory, Disk disk) throws IOException {
+    DiskReserve(Path directory, Disk disk, AsideFiles aside) throws IOException {
+        this.aside = aside;
         this.directory = directory;
         this.file = directory.resolve(FILE_NAME);
         this.disk = disk;
         this.sizeBytes = (int) Math.min(SIZE_BYTES, disk.totalBytes() / SMALL_DISK_PARTS);
+        try {
+            aside.expire();
+        } catch (IOException e) {
+            warnOfAside(directory, e);
+        }
         long ofKilledProcess = Files.exists(file) ? Files.size(file) : 0;
         if (disk.freeBytes() + ofKilledProcess < sizeBytes + LEAST_FREE_BYTES) {
             giveUp();
         }
     }
 
-    /** Deletes the file of a killed process, so that there is space for this start. */
+    /** Deletes the file of a killed process and what is kept aside, so that there is space for this start on a full disk. */
     public static void releaseLeftover(Path directory) {
         try {
             Files.deleteIfExists(directory.resolve(FILE_NAME));
         } catch (IOException e) {
             LOG.warn("cannot free the reserved space in {}: {}", directory, e.toString());
         }
+        try {
+            AsideFiles.leftIn(directory).giveWay();
+        } catch (IOException e) {
+            warnOfAside(directory, e);
+        }
+    }
+
+    private static void warnOfAside(Path directory, IOException cause) {
+        LOG.warn("cannot delete files that are kept aside in {}: {}", directory, cause.toString());
     }
 
     /** What {@link #releaseLeftover} would free. */
     public static long leftoverBytes(Path directory) {
-        return directory.resolve(FILE_NAME).toFile().length();
+        long reservedBytes = directory.resolve(FILE_NAME).toFile().length();
+        try {
+            return reservedBytes + AsideFiles.leftIn(directory).sizeBytes();
+        } catch (IOException e) {
+            return reservedBytes; // what cannot be listed cannot be deleted
+        }
+    }
+
+    /** What fills the disk, as {@link DiskContents} says it; empty unless records are refused. */
+    List<String> contents() {
+        return givenUp ? contents : List.of();
     }
 
     /** Whether records are refused. Hot. */
@@ -109,7 +145,22 @@ public final class DiskReserve {
      *
      * @throws IOException if it cannot be checked, or the file cannot be written
      */
-    synchronized void look() throws IOException {
+    void look() throws IOException {
+        // Deleting and counting take long, and a writer that calls giveUp must not wait for them.
+        try {
+            aside.giveWay();
+        } catch (IOException e) {
+            warnOfAside(directory, e);
+        }
+        decide();
+        if (!givenUp) {
+            looksWhileFull.set(0);
+        } else if (looksWhileFull.getAndIncrement() % LOOKS_PER_COUNT == 0) {
+            contents = DiskContents.of(directory, new DiskSpace(disk.freeBytes(), disk.totalBytes()));
+        }
+    }
+
+    private synchronized void decide() throws IOException {
         long free = disk.freeBytes();
         if (givenUp) {
             if (free >= sizeBytes + ROOM_AGAIN_BYTES) {

@@ -125,6 +125,11 @@ final class ImageApplier {
         store.removeClosed(topic.id());
         topic.partitions().forEach(view -> recoveries.forget(new TopicIdPartition(topic.id(), view.topicPartition())));
         map.removeTopic(topic.id());
+        for (DataDirectory directory : directories.all()) {
+            if (directory.aside().sizeBytes() > 0) {
+                var unused = services.disk().run(() -> directory.removeAside(topic.id()::equals));
+            }
+        }
     }
 
     private void apply(PartitionView view) {

@@ -90,7 +90,8 @@ final class LogExchange {
                         .sum();
         try {
             DiskSpace disk = DiskSpace.of(directory.files().path());
-            return neededBytes + Math.min(neededBytes, disk.totalBytes() / SPARE_PARTS) <= disk.usableBytes();
+            return neededBytes + Math.min(neededBytes, disk.totalBytes() / SPARE_PARTS)
+                    <= disk.usableBytes() + directory.aside().sizeBytes();
         } catch (IOException e) {
             directory.failed(e);
             return false;

@@ -358,7 +358,8 @@ public final class Partitions implements ImageListener, AutoCloseable {
                 directory.isOnline(),
                 directory.isCordoned(),
                 replicas,
-                moved.stream().filter(one -> !present.contains(one.partition())).toList());
+                moved.stream().filter(one -> !present.contains(one.partition())).toList(),
+                directory.fullOf());
     }
 
     /** See {@link OpenSegments#limitSmallSegments}. */

@@ -25,6 +25,7 @@ final class PeriodicTasks {
     private static final long ASIDE_EXPIRY_MS = 60_000;
 
     private final OpenSegments openSegments;
+    private final AppliedImage image;
     private final PartitionMap map;
     private final DataDirectories directories;
     private final PartitionServices services;
@@ -35,6 +36,7 @@ final class PeriodicTasks {
 
     PeriodicTasks(ReplicaServices shared) {
         this.openSegments = shared.openSegments();
+        this.image = shared.image();
         this.map = shared.map();
         this.directories = shared.directories();
         this.services = shared.partitions();
@@ -95,7 +97,10 @@ final class PeriodicTasks {
         every(
                 ASIDE_EXPIRY_MS,
                 "expiry of files kept aside",
-                () -> directories(directory -> directory.aside().expire()));
+                () -> directories(directory -> {
+                    directory.aside().expire();
+                    directory.removeAside(image::lacksTopic); // those that were deleted while this broker was down
+                }));
         watchRoom();
     }
 

@@ -133,7 +133,7 @@ final class ReplicaStore {
                 settings.producerExpirationMs(),
                 openSegments,
                 progress,
-                (cause, content) -> directory.aside().keep(replica, cause, content));
+                LogOpenOptions.Aside.in(directory.aside(), replica));
         if (known.lost() != null && !known.lost().endsWith(PartitionMetadata.FILE_NAME)) { // that one is checked below
             throw new NoSuchFileException(
                     known.lost().toString(),

@@ -131,13 +131,39 @@ class GoodCopyTest {
     }
 
     @Test
-    void whatOnlyTheLeaderHasDeletedIsKeptToo() throws IOException {
+    void whatIsKeptGoesWithItsTopic() throws IOException {
+        answer(new LeaderAnswer(null, 0, 0, new EpochEnd(1, 0)), MemoryRecords.EMPTY);
+        assertThat(valuesAside()).hasSize(3);
+
+        node.delete("orders");
+
+        await().until(() ->
+                AsideFiles.list(data.resolve(AsideFiles.DIRECTORY_NAME)).isEmpty());
+    }
+
+    /** The first segment has the offsets 0 and 1. */
+    @ParameterizedTest(name = "{0} leader, which starts at {1}")
+    @CsvSource({"old,2,0", "old,10,0", "new,2,2", "new,10,3", "new but heard,2,0", "new but heard,10,0"})
+    void onlyWhatANewLeaderLacksFromTheBeginningIsKept(String leader, long start, int kept) throws IOException {
+        if (!leader.equals("old")) {
+            decide(2, List.of(1, 2), here);
+        }
+        if (leader.equals("new but heard")) {
+            answer(new LeaderAnswer(null, 3, 0, null), MemoryRecords.EMPTY);
+        }
         FollowerSide follower = hosted().followerSide();
 
-        follower.onLeaderBounds(Objects.requireNonNull(follower.next()), 10, 20).await();
+        if (start > hosted().logEndOffset()) {
+            follower.onLeaderBounds(Objects.requireNonNull(follower.next()), start, 20)
+                    .await();
+        } else {
+            answer(new LeaderAnswer(null, 3, start, null), MemoryRecords.EMPTY);
+            hosted().maintenance().retain();
+        }
 
-        assertThat(hosted().logStartOffset()).isEqualTo(10);
-        assertThat(valuesAside()).hasSize(3);
+        await().until(() -> Files.notExists(data.resolve("orders-0/" + "0".repeat(20) + ".log")));
+        assertThat(hosted().logStartOffset()).isEqualTo(start);
+        assertThat(valuesAside()).hasSize(kept);
     }
 
     @Test

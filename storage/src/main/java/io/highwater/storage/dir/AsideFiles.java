@@ -13,20 +13,24 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Keeps bytes that were removed from the logs of one log directory, for an administrator and for repairs. Each removal has a folder, named after its time and partition, with a {@code cause.txt} and the topic id. Waits for the disk. Any thread.
  *
- * <p>{@link Content#isRoutine Routine} folders use only the room that the others leave.
+ * <p>The folders use only room that nothing else needs, so they count as free space: see {@link #giveWay}.
+ * {@link Content#isRoutine Routine} folders use only the room that the others leave.
  */
 public final class AsideFiles {
     /** Kafka refuses unknown directories. It takes this one for a stray replica, and ignores the folders in it. */
@@ -38,6 +42,12 @@ public final class AsideFiles {
     /** Limits the cost of listing the folders. */
     static final int MAX_ROUTINE_FOLDERS = 2_000;
 
+    /** All folders together take at most the disk's size divided by this. */
+    static final int DISK_PARTS = 20;
+
+    /** They leave so much free, or half of a smaller disk. Writes must not use that up between two calls of {@link #giveWay}. */
+    static final long LEFT_FREE_BYTES = 1L << 30;
+
     private static final Logger LOG = LoggerFactory.getLogger(AsideFiles.class);
     private static final Pattern FOLDER = Pattern.compile("(\\d{1,18})-(.+)");
     private static final String ROUTINE_SUFFIX = ".below-start";
@@ -48,6 +58,7 @@ public final class AsideFiles {
     private final Path root;
     private final Supplier<Limits> limits;
     private final LongSupplier wallMs;
+    private final Disk disk;
 
     // Guarded by this.
     private final Rank rare = new Rank();
@@ -65,6 +76,13 @@ public final class AsideFiles {
      */
     public record Limits(long maxBytes, long maxAgeMs) {}
 
+    /** The disk of the log directory. */
+    @FunctionalInterface
+    public interface Disk {
+        /** Its size and its free space now. */
+        DiskSpace space() throws IOException;
+    }
+
     /** What a new folder gets. */
     @FunctionalInterface
     public interface Content {
@@ -77,7 +95,12 @@ public final class AsideFiles {
         }
     }
 
-    private record Folder(Path path, long createdMs, long sizeBytes) {}
+    /** @param topicId null if it cannot be read */
+    private record Folder(
+            Path path,
+            long createdMs,
+            long sizeBytes,
+            @Nullable Uuid topicId) {}
 
     private static final class Rank {
         /** The oldest first. */
@@ -98,10 +121,23 @@ public final class AsideFiles {
 
     /** Touches no file yet. */
     public AsideFiles(Path logDirectory, Supplier<Limits> limits, LongSupplier wallMs) {
+        this(logDirectory, limits, wallMs, () -> DiskSpace.of(logDirectory));
+    }
+
+    /** The same, with another source of the disk's sizes. */
+    public AsideFiles(Path logDirectory, Supplier<Limits> limits, LongSupplier wallMs, Disk disk) {
+        this.disk = disk;
         this.logDirectory = logDirectory;
         this.root = logDirectory.resolve(DIRECTORY_NAME);
         this.limits = limits;
         this.wallMs = wallMs;
+    }
+
+    /** The folders that an earlier process has left, before the settings are known. Only the disk limits them. */
+    public static AsideFiles leftIn(Path logDirectory) throws IOException {
+        AsideFiles left = new AsideFiles(logDirectory, () -> new Limits(Long.MAX_VALUE, Long.MAX_VALUE), () -> 0);
+        left.read();
+        return left;
     }
 
     /**
@@ -133,8 +169,9 @@ public final class AsideFiles {
             read();
         }
         long nowMs = wallMs.getAsLong();
-        long room = limits.get().maxBytes() - (content.isRoutine() ? rare.sizeBytes : youngBytes(nowMs));
-        long maxBytes = Math.max(0, Math.min(room, DiskSpace.of(logDirectory).usableBytes() / 2));
+        DiskSpace space = disk.space();
+        long room = allowedBytes(space) - (content.isRoutine() ? rare.sizeBytes : youngBytes(nowMs));
+        long maxBytes = Math.max(0, Math.min(room, space.usableBytes() / 2));
         Path folder = createFolder(nameOf(partition) + (content.isRoutine() ? ROUTINE_SUFFIX : ""), nowMs);
         try {
             if (!content.writeTo(folder, maxBytes) && !content.isRoutine()) {
@@ -149,7 +186,8 @@ public final class AsideFiles {
                 return null;
             }
             label(folder, partition, cause, content.isRoutine());
-            (content.isRoutine() ? routine : rare).add(new Folder(folder, nowMs, written));
+            (content.isRoutine() ? routine : rare).add(new Folder(folder, nowMs, written, partition.topicId()));
+            sizeBytes = rare.sizeBytes + routine.sizeBytes;
         } catch (IOException | RuntimeException e) {
             FileTree.delete(folder);
             throw e;
@@ -162,6 +200,28 @@ public final class AsideFiles {
     public synchronized void expire() throws IOException {
         read();
         trim();
+    }
+
+    /** Deletes folders if the disk is getting full. To be called often; waits for other callers only in that case. */
+    public void giveWay() throws IOException {
+        if (sizeBytes > 0 && sizeBytes > allowedBytes(disk.space())) {
+            trim();
+        }
+    }
+
+    /** Deletes the folders of topics that are gone. */
+    public synchronized void removeTopics(Predicate<Uuid> isGone) throws IOException {
+        if (!isRead) {
+            read();
+        }
+        for (Rank rank : List.of(routine, rare)) {
+            for (Folder folder : List.copyOf(rank.folders)) {
+                if (folder.topicId != null && isGone.test(folder.topicId)) {
+                    LOG.atLevel(rank == rare ? Level.INFO : Level.DEBUG)
+                            .log("Deleted {} with its topic", delete(rank, folder));
+                }
+            }
+        }
     }
 
     /** The size of all that is kept. Does not wait. */
@@ -179,7 +239,7 @@ public final class AsideFiles {
                     && (name.group(2).equals(wanted) || name.group(2).equals(wanted + ROUTINE_SUFFIX))
                     && Files.isDirectory(path)
                     && PartitionMetadata.match(path, partition.topicId()) == PartitionMetadata.Match.SAME) {
-                found.add(new Folder(path, Long.parseLong(name.group(1)), 0));
+                found.add(new Folder(path, Long.parseLong(name.group(1)), 0, partition.topicId()));
             }
         }
         return found.stream()
@@ -225,32 +285,40 @@ public final class AsideFiles {
         }
     }
 
-    private void trim() throws IOException {
-        Limits now = limits.get();
-        long oldestMs = wallMs.getAsLong() - now.maxAgeMs();
-        while (!rare.folders.isEmpty()
-                && (rare.sizeBytes > now.maxBytes() || rare.folders.element().createdMs < oldestMs)) {
-            String setting = rare.sizeBytes > now.maxBytes() ? "max.bytes" : "retention.ms";
-            LOG.info("Deleted {} because of highwater.aside.{}", deleteOldest(rare), setting);
-        }
-        while (!routine.folders.isEmpty()
-                && (routine.sizeBytes > now.maxBytes() - rare.sizeBytes
-                        || routine.folders.element().createdMs < oldestMs
-                        || routine.folders.size() > MAX_ROUTINE_FOLDERS)) {
-            LOG.debug("Deleted {}", deleteOldest(routine));
-        }
-        sizeBytes = rare.sizeBytes + routine.sizeBytes;
+    /** How large all folders together may be now. */
+    private long allowedBytes(DiskSpace space) {
+        long share = Math.min(limits.get().maxBytes(), space.totalBytes() / DISK_PARTS);
+        long spare = space.usableBytes() + sizeBytes - Math.min(LEFT_FREE_BYTES, space.totalBytes() / 2);
+        return Math.max(0, Math.min(share, spare));
     }
 
-    private static Path deleteOldest(Rank rank) throws IOException {
-        Folder oldest = rank.folders.remove();
-        rank.sizeBytes -= oldest.sizeBytes;
-        FileTree.delete(oldest.path);
-        return oldest.path;
+    private synchronized void trim() throws IOException {
+        long maxBytes = allowedBytes(disk.space());
+        long oldestMs = wallMs.getAsLong() - limits.get().maxAgeMs();
+        while (!rare.folders.isEmpty() && (rare.sizeBytes > maxBytes || rare.folders.element().createdMs < oldestMs)) {
+            String cause = rare.sizeBytes > maxBytes
+                    ? "highwater.aside.max.bytes and the disk have room for " + maxBytes + " bytes"
+                    : "it is older than highwater.aside.retention.ms";
+            LOG.info("Deleted {}: {}", delete(rare, rare.folders.element()), cause);
+        }
+        while (!routine.folders.isEmpty()
+                && (routine.sizeBytes > maxBytes - rare.sizeBytes
+                        || routine.folders.element().createdMs < oldestMs
+                        || routine.folders.size() > MAX_ROUTINE_FOLDERS)) {
+            LOG.debug("Deleted {}", delete(routine, routine.folders.element()));
+        }
+    }
+
+    private Path delete(Rank rank, Folder folder) throws IOException {
+        rank.folders.remove(folder);
+        rank.sizeBytes -= folder.sizeBytes;
+        sizeBytes = rare.sizeBytes + routine.sizeBytes;
+        FileTree.delete(folder.path);
+        return folder.path;
     }
 
     /** Does not look into the routine folders that are known. */
-    private void read() throws IOException {
+    private synchronized void read() throws IOException {
         Map<Path, Folder> known = routine.folders.stream().collect(Collectors.toMap(Folder::path, folder -> folder));
         List<Folder> found = new ArrayList<>();
         for (Path path : list(root)) {
@@ -258,14 +326,23 @@ public final class AsideFiles {
             if (known.containsKey(path)) {
                 found.add(known.get(path));
             } else if (name.matches() && Files.isDirectory(path)) {
-                found.add(new Folder(path, Long.parseLong(name.group(1)), sizeOf(path)));
+                found.add(new Folder(path, Long.parseLong(name.group(1)), sizeOf(path), topicIdOf(path)));
             }
         }
         found.sort(Comparator.comparingLong(Folder::createdMs).thenComparing(Folder::path));
         rare.clear();
         routine.clear();
         found.forEach(folder -> (folder.path.toString().endsWith(ROUTINE_SUFFIX) ? routine : rare).add(folder));
+        sizeBytes = rare.sizeBytes + routine.sizeBytes;
         isRead = true;
+    }
+
+    private static @Nullable Uuid topicIdOf(Path folder) {
+        try {
+            return PartitionMetadata.readTopicId(folder);
+        } catch (IOException e) {
+            return null; // the other limits still end this folder
+        }
     }
 
     private static long sizeOf(Path folder) throws IOException {

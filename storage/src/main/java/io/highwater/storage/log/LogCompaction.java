@@ -71,7 +71,8 @@ public final class LogCompaction implements AutoCloseable {
 
     /** Whether the disk has room for so many bytes more. */
     public boolean hasRoomFor(long sizeBytes) throws IOException {
-        return DiskSpace.of(state.files.directory()).usableBytes() >= sizeBytes + ROOM_FOR_APPENDS_BYTES;
+        return DiskSpace.of(state.files.directory()).usableBytes() + state.aside.sizeBytes()
+                >= sizeBytes + ROOM_FOR_APPENDS_BYTES;
     }
 
     /** Whether the log was truncated since the snapshot: the batches in its segments may have been overwritten. */

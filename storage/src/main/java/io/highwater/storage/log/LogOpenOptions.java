@@ -5,6 +5,7 @@ import io.highwater.storage.dir.AsideFiles;
 import io.highwater.storage.segment.OpenSegments;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +80,26 @@ public record LogOpenOptions(
         /** Returns the new folder; null if nothing was written. */
         @Nullable
         Path keep(String cause, AsideFiles.Content content) throws IOException;
+
+        /** The size of all that is kept on this disk. It counts as free space. */
+        default long sizeBytes() {
+            return 0;
+        }
+
+        /** Keeps the bytes of a partition in these files. */
+        static Aside in(AsideFiles files, TopicIdPartition partition) {
+            return new Aside() {
+                @Override
+                public @Nullable Path keep(String cause, AsideFiles.Content content) throws IOException {
+                    return files.keep(partition, cause, content);
+                }
+
+                @Override
+                public long sizeBytes() {
+                    return files.sizeBytes();
+                }
+            };
+        }
     }
 
     /** Is notified during a recovery, which may take minutes; called on the thread that opens the log. */

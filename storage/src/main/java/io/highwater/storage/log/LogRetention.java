@@ -63,7 +63,7 @@ final class LogRetention {
         worthKeeping(below, offset, nowMs).forEach(segmentsToDelete::keepAside);
     }
 
-    /** Those of the first segments whose records below an offset go only because another replica, or a checkpoint, says so. */
+    /** Those of the first segments whose records below an offset go only because a new leader lacks them. */
     private List<Segment> worthKeeping(List<Segment> head, long startOffset, long nowMs) throws IOException {
         LogSettings.Retention limits = state.settings.retention();
         int aboveSize = limits.delete() && !head.isEmpty()

@@ -43,7 +43,7 @@ final class LogState {
     /** First offset that is read from this disk. Above the log start only with tiered storage. */
     volatile long localStartOffset;
 
-    /** The highest log start offset that this replica has set itself since it was opened. */
+    /** The records below it were deleted on purpose, or before the log was opened. They are not kept aside. */
     volatile long ownStartOffset;
 
     /** See {@link LogTiering#copiedEndOffset}. */
@@ -98,6 +98,7 @@ final class LogState {
         this.endsEarly = loaded.endsEarly();
         this.segments = loaded.segments();
         this.logStartOffset = loaded.logStartOffset();
+        this.ownStartOffset = logStartOffset;
         this.localStartOffset = Math.max(logStartOffset, segments.first().baseOffset());
         this.logEndOffset = loaded.logEndOffset();
         this.recoveryPoint = loaded.recoveryPoint();

@@ -447,7 +447,7 @@ public final class PartitionLog implements AutoCloseable {
     }
 
     /**
-     * Owner. As {@link #raiseLogStartOffset}, because the leader's log begins there. The leader may be wrong, so segments
+     * Owner. As {@link #raiseLogStartOffset}, because a new leader's log begins there. It may have lost files, so segments
      * that this log's own retention would not delete yet are kept aside.
      */
     public boolean followLogStartOffset(long offset) {

@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AsideFilesTest {
     private static final long MAX_AGE_MS = 10 * AsideFiles.MIN_AGE_MS;
@@ -19,6 +23,9 @@ class AsideFilesTest {
     Path directory;
 
     private long nowMs = 1_000;
+
+    /** What other files take of the disk. */
+    private long usedBytes;
 
     @Test
     void aFileIsKeptWithItsCauseUntilItIsTooOld() throws Exception {
@@ -89,6 +96,75 @@ class AsideFilesTest {
 
         assertThat(first).doesNotExist();
         assertThat(aside.sizeBytes()).isEqualTo(AsideFiles.MAX_ROUTINE_FOLDERS);
+    }
+
+    @ParameterizedTest(name = "routine: {0}")
+    @ValueSource(booleans = {false, true})
+    void allFoldersTogetherTakeASmallShareOfTheDisk(boolean isRoutine) throws IOException {
+        AsideFiles aside = onDiskOf(2_000);
+
+        for (int i = 0; i < 50; i++) {
+            var unused = isRoutine ? keepRoutine(aside, 30) : keep(aside, 30);
+        }
+
+        assertThat(aside.sizeBytes()).isEqualTo(90);
+    }
+
+    @Test
+    void foldersOfAnEarlierProcessShrinkToThatShare() throws IOException {
+        AsideFiles earlier = onDiskOf(1 << 20);
+        Path rare = keep(earlier, 60);
+        Path oldest = keepRoutine(earlier, 40);
+        Path newest = keepRoutine(earlier, 40);
+        assertThat(AsideFiles.leftIn(directory).sizeBytes()).isEqualTo(140);
+
+        onDiskOf(2_000).expire();
+
+        assertThat(oldest).doesNotExist();
+        assertThat(Arrays.asList(rare, newest)).allMatch(Files::exists);
+    }
+
+    @Test
+    void theyGiveWayLongBeforeTheDiskIsFullAndRoutineOnesFirst() throws IOException {
+        AsideFiles aside = onDiskOf(2_000);
+        Path rare = keep(aside, 60);
+        Path routine = keepRoutine(aside, 40);
+
+        for (usedBytes = 0; usedBytes <= 2_000; usedBytes += 20) {
+            aside.giveWay();
+
+            assertThat(Files.exists(routine)).as("at %d", usedBytes).isEqualTo(usedBytes <= 900);
+            assertThat(Files.exists(rare)).as("at %d", usedBytes).isEqualTo(usedBytes <= 940);
+        }
+        usedBytes = 1_000;
+        assertThat(keep(aside, 1)).isNull();
+    }
+
+    @Test
+    void aFolderGoesWithItsTopicUnlessItsIdIsUnreadable() throws IOException {
+        Path rare = Objects.requireNonNull(keep(open(), 10));
+        Path routine = Objects.requireNonNull(keepRoutine(open(), 10));
+        Path other = Objects.requireNonNull(keep(open(), 10));
+        Path unreadable = Objects.requireNonNull(keep(open(), 10));
+        Files.writeString(unreadable.resolve(PartitionMetadata.FILE_NAME), "?");
+        Uuid stays = PartitionMetadata.readTopicId(other);
+        AsideFiles restarted = open();
+
+        restarted.removeTopics(id -> !id.equals(stays));
+
+        assertThat(List.of(rare, routine, other, unreadable))
+                .filteredOn(Files::exists)
+                .containsExactly(other, unreadable);
+        assertThat(restarted.sizeBytes()).isEqualTo(20);
+    }
+
+    private AsideFiles onDiskOf(long totalBytes) {
+        return new AsideFiles(
+                directory,
+                () -> new AsideFiles.Limits(Long.MAX_VALUE, MAX_AGE_MS),
+                () -> nowMs,
+                () -> new DiskSpace(
+                        totalBytes - usedBytes - AsideFiles.leftIn(directory).sizeBytes(), totalBytes));
     }
 
     private static @Nullable Path keepRoutine(AsideFiles aside, int bytes) throws IOException {

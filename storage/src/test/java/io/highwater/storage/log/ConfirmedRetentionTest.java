@@ -91,7 +91,8 @@ class ConfirmedRetentionTest {
         "restarts,retention.bytes=1000,40",
         "follows,remote.storage.enable=true,40",
         "restarts,remote.storage.enable=true,40",
-        "leads,retention.ms=-1,''"
+        "leads,retention.ms=-1,''",
+        "leads and is opened again,retention.ms=-1,''"
     })
     void whatOnlyALeaderHasDeletedIsKeptAside(String how, String setting, String expected) throws IOException {
         AsideFiles aside = new AsideFiles(directory, () -> new AsideFiles.Limits(1 << 20, 1_000), () -> NOW);
@@ -104,6 +105,13 @@ class ConfirmedRetentionTest {
 
             switch (how) {
                 case "leads" -> log.raiseLogStartOffset(60);
+                case "leads and is opened again" -> {
+                    log.raiseLogStartOffset(60);
+                    damaged.fixture.runTasks();
+                    log.close();
+                    log = damaged.fixture.open(60, DamagedLog.END, true);
+                    damaged.log = log;
+                }
                 case "follows" -> log.followLogStartOffset(60);
                 default -> {
                     log.keepAsideBelow(60, NOW + 40);

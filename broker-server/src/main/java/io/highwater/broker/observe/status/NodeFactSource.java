@@ -122,7 +122,11 @@ public final class NodeFactSource {
     private NodeFacts.Directory directory(DirectoryView directory) {
         DiskSpace space = directory.online() ? spaces.get(directory.path()).getNow(UNKNOWN) : UNKNOWN;
         return new NodeFacts.Directory(
-                directory.path().toString(), directory.online(), space.usableBytes(), space.totalBytes());
+                directory.path().toString(),
+                directory.online(),
+                space.usableBytes(),
+                space.totalBytes(),
+                directory.fullOf());
     }
 
     private static DiskSpace spaceOf(Path directory) {

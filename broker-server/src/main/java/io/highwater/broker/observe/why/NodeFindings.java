@@ -143,6 +143,15 @@ final class NodeFindings {
                     "Broker " + broker + " has " + count(facts.offlineReplicas(), "offline replica")
                             + ". Its log has the cause.");
         }
+        for (NodeFacts.Directory directory : facts.directories()) {
+            if (directory.online() && !directory.fullOf().isEmpty()) {
+                add(
+                        "DISK_FULL",
+                        hasReplica(broker),
+                        "On broker " + broker + ", the disk of log directory " + Phrases.quoted(directory.path())
+                                + " is full. It holds " + String.join("; ", directory.fullOf()) + ".");
+            }
+        }
         if (!facts.refused().isEmpty()) {
             add(
                     "STATE_LIMIT",
