@@ -3,12 +3,14 @@ package io.highwater.itests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.storage.damage.KnownDamage;
+import io.highwater.storage.segment.BatchHeader;
 import io.highwater.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -61,7 +63,8 @@ class DataDirectoryIT {
             broker.createTopic(TOPIC, Map.of());
             Clients.writeNumbered(broker.address(), TOPIC, 0, 10, Map.of());
             broker.stop();
-            Files.delete(SegmentFiles.file(log, 0, SegmentFiles.LOG));
+            Path segment = SegmentFiles.file(log, 0, SegmentFiles.LOG);
+            Files.write(segment, Arrays.copyOf(Files.readAllBytes(segment), BatchHeader.SIZE + 1));
             broker.startHighwater();
             broker.stop();
             assertThat(log.resolve(KnownDamage.FILE_NAME)).exists();

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -123,6 +124,23 @@ class RepairIT {
         assertThat(Clients.readValues(cluster.bootstrapServers(), "amid"))
                 .hasSize(3_000)
                 .containsOnly("0", "25", "39");
+    }
+
+    @Test
+    void anOnlyReplicaStartsBehindItsDeletedOldestSegment() throws Exception {
+        cluster.createTopic("oldest", List.of(List.of(3)), Map.of("segment.bytes", "1048576"));
+        Clients.write(
+                cluster.bootstrapServers(),
+                Collections.nCopies(3, new ProducerRecord<>("oldest", "x".repeat(600_000))),
+                Map.of());
+        cluster.broker(3).stop();
+        Files.delete(cluster.broker(3).directory().resolve("oldest-0/" + "0".repeat(20) + ".log"));
+
+        cluster.broker(3).start();
+
+        var unused = awaitEvent("oldest", "The log now starts at offset 1");
+        assertThat(Clients.readValues(cluster.bootstrapServers(), "oldest").size())
+                .isEqualTo(2);
     }
 
     @Test

@@ -66,6 +66,18 @@ public final class LogRepairing implements RepairableLog {
         }
     }
 
+    /** Gives up the committed records below an offset. Returns whether the log starts later now. */
+    public boolean startAt(long offset) {
+        long before = log.logStartOffset();
+        lock.change((role, nowMs) -> !role.isLogLent()
+                        && !cleaning.isEnding()
+                        && log.raiseLogStartOffset(
+                                Math.min(offset, role.published().highWatermark()))
+                ? role.onLogStartRaised()
+                : null);
+        return log.logStartOffset() > before;
+    }
+
     private boolean rollBehind(long baseOffset) {
         try {
             return log.tryRollBehind(baseOffset, clock.wallMs());

@@ -76,6 +76,25 @@ final class PeerCopies implements BatchSource {
         return parts.missing;
     }
 
+    /** Up to where it is sure that no source has a batch of these adjacent holes; -1 if one may have the first. */
+    long lackedUpTo(List<Hole> holes) throws IOException {
+        long end = -1;
+        for (Hole hole : holes) {
+            if (copyStart(hole, new Discarding()) >= 0) {
+                break;
+            }
+            Lack lack = search(hole);
+            if (!lack.doubts.isEmpty() || RepairRules.outcome(shortfalls) != RepairRules.Outcome.LOST) {
+                break;
+            }
+            end = lack.part.endOffset();
+            if (end < hole.endOffset()) {
+                break;
+            }
+        }
+        return end;
+    }
+
     @Override
     public void fill(Hole hole, Target target) throws IOException {
         filled.add(hole);

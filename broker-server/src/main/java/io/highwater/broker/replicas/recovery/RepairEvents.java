@@ -43,6 +43,14 @@ public final class RepairEvents {
         events.onRepaired(partition.topicPartition(), text);
     }
 
+    void onStartedLater(Partition partition, Hole lost) {
+        events.onUnrepaired(
+                partition.topicPartition(),
+                "The files of the oldest segments are missing, and no replica has offsets " + lost
+                        + ". The log now starts at offset " + lost.endOffset(),
+                true);
+    }
+
     void onUnrepaired(Partition partition, String text, List<Hole> lost) {
         lostOffsets.put(partition, offsetsIn(lost));
         events.onUnrepaired(partition.topicPartition(), text, !lost.isEmpty());

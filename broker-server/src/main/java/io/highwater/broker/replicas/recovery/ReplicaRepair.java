@@ -70,17 +70,12 @@ final class ReplicaRepair {
      * Repairs what can be repaired now.
      *
      * @param aside what was cut off this log earlier
-     * @param skipsUnwritten whether offsets that a crash has left unwritten are given up, if no source has them
+     * @param skipsUnwritten whether offsets that a crash has left unwritten, and deleted {@link OldestSegments}, are
+     *     given up if no source has them
      */
     Outcome attempt(List<PeerLog> peers, @Nullable AsideFiles aside, boolean skipsUnwritten) {
         shortfalls.clear();
         reasons.clear();
-        List<Long> segments = log.damage().list().stream()
-                .map(Damage::segmentBaseOffset)
-                .distinct()
-                .sorted()
-                .toList();
-        missing.keySet().retainAll(segments);
         AsideBatches kept = aside == null
                 ? null
                 : AsideBatches.of(aside, new TopicIdPartition(partition.topicId(), partition.topicPartition()));
@@ -90,7 +85,15 @@ final class ReplicaRepair {
         if (log.settings().tiering().enabled()) {
             all.add(new StoreLog(partition));
         }
-        segments.forEach(segment -> repair(segment, () -> new PeerCopies(log, all, kept, isAccepted, mayBeSkipped)));
+        Supplier<PeerCopies> newCopies = () -> new PeerCopies(log, all, kept, isAccepted, mayBeSkipped);
+        passDeletedSegments(newCopies.get(), skipsUnwritten);
+        List<Long> segments = log.damage().list().stream()
+                .map(Damage::segmentBaseOffset)
+                .distinct()
+                .sorted()
+                .toList();
+        missing.keySet().retainAll(segments);
+        segments.forEach(segment -> repair(segment, newCopies));
         if (peers.isEmpty() && !missing.isEmpty()) {
             reasons.add("there is no other replica");
         }
@@ -141,6 +144,27 @@ final class ReplicaRepair {
                 .anyMatch(damage -> damage.isLeftByCrash()
                         && damage.firstOffset() <= hole.firstOffset()
                         && hole.endOffset() <= damage.endOffset());
+    }
+
+    /** Writes no segment, so it needs no room on the disk. */
+    private void passDeletedSegments(PeerCopies copies, boolean mayGiveUp) {
+        try {
+            long start = log.logStartOffset();
+            long end = copies.lackedUpTo(OldestSegments.deletedIn(log));
+            if (end <= start) {
+                return;
+            }
+            if (mayGiveUp && partition.cleaning().repairing().startAt(end)) {
+                missing.clear();
+                events.onStartedLater(partition, new Hole(start, log.logStartOffset()));
+                partition.maintenance().retain(); // a deleted file takes room for as long as it is open
+            } else {
+                shortfalls.add(Shortfall.LACKS);
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("[{}] The oldest segments cannot be checked", partition.topicPartition(), e);
+            reasons.add("the oldest segments cannot be checked: " + e);
+        }
     }
 
     private void repair(long baseOffset, Supplier<PeerCopies> newCopies) {

@@ -74,6 +74,11 @@ final class Workload {
         return deletedBelow;
     }
 
+    /** The files of the records below this offset were deleted on all brokers. */
+    void onFilesDeleted(long beforeOffset) {
+        deletedBelow = beforeOffset;
+    }
+
     /** Writes batches and markers. Transactions may stay open. */
     void write(SimulatedCluster cluster, Random random, int count, long ageMs) {
         for (int i = 0; i < count; i++) {
