@@ -20,4 +20,12 @@ public interface Membership {
 
     /** The epoch of a broker's current registration, -1 if there is none. */
     long brokerEpoch(int brokerId);
+
+    /**
+     * Whether these metadata have the registration of one process. Older ones name the leader epochs of its predecessor,
+     * whose last records it may have lost. If it appended there, epoch and offset would name two records.
+     */
+    default boolean isRegistered(int brokerId, long epochOfProcess) {
+        return brokerEpoch(brokerId) == epochOfProcess;
+    }
 }

@@ -62,6 +62,9 @@ public final class ReplicaRecovery {
     private boolean wasAwayTooLong;
     private boolean isLeading;
 
+    /** The metadata name this broker as leader, but mean an earlier process. */
+    private boolean isPredecessorElected;
+
     // The directory.
     private boolean isDirectoryNew;
     private boolean wasHandedOver;
@@ -214,6 +217,7 @@ public final class ReplicaRecovery {
      */
     public List<RecoveryAction> next(ReplicaMetadata metadata, @Nullable LocalLog log, long nowMs) {
         List<RecoveryAction> actions = new ArrayList<>();
+        isPredecessorElected = metadata.isElected() && !metadata.isCurrent();
         if (state == State.LEAVING) {
             leave(metadata, nowMs, actions);
         } else if (hasOldLog && (metadata.isLastResort() || mayBeCompared(metadata))) {
@@ -249,7 +253,8 @@ public final class ReplicaRecovery {
 
     /** Holds back a replica that is elected while in doubt, until it knows which log is the most complete. */
     private void elect(ReplicaMetadata metadata, LocalLog log, long nowMs, List<RecoveryAction> actions) {
-        if (!metadata.isElected()) {
+        boolean isElected = metadata.isElected() && !isPredecessorElected;
+        if (!isElected) {
             election = null;
         } else if (election == null ? mustCompare(metadata) : electionEpoch != metadata.leaderEpoch()) {
             // An unclean election that a setting or an administrator wants does not wait for brokers that are down.
@@ -261,8 +266,8 @@ public final class ReplicaRecovery {
         } else if (election != null && state == State.COMPARING && log.extent() != null && !awaitsProposal) {
             compare(election, metadata, log.extent(), log.damageEndOffset() >= 0, nowMs, actions);
         }
-        isLeading = metadata.isElected() && election == null;
-        if (isLeading && metadata.isCurrent()) {
+        isLeading = isElected && election == null;
+        if (isLeading) {
             onCaughtUp();
         }
     }
@@ -536,12 +541,13 @@ public final class ReplicaRecovery {
 
     /** Whether the replica must not lead, although it is elected. */
     public boolean holdsBack() {
-        return state == State.COMPARING || state == State.HANDING_OVER;
+        return isPredecessorElected || state == State.COMPARING || state == State.HANDING_OVER;
     }
 
-    /** Whether time alone can cause a transition. */
+    /** Whether a transition can come without an event, and without a change of the partition's metadata. */
     public boolean isBusy() {
-        return state == State.COMPARING
+        return isPredecessorElected
+                || state == State.COMPARING
                 || state == State.LEAVING
                 || attempts != null
                 || (lost != null && lost.isSearching());

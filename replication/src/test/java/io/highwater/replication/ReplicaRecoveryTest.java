@@ -61,6 +61,24 @@ class ReplicaRecoveryTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"false, 1", "false, 2", "false, 3", "true, 1", "true, 2", "true, 3"})
+    void itDoesNotLeadInTheEpochOfThePreviousProcess(boolean hasCrashed, int inSyncCount) {
+        isCurrent = false;
+        leaderId = 2;
+        inSync = List.of(2, 1, 3).subList(0, inSyncCount);
+        open(hasCrashed);
+
+        assertThat(machine.holdsBack()).isTrue();
+        assertThat(machine.mayLackRecords()).isEqualTo(hasCrashed);
+        assertThat(next()).isEmpty();
+
+        isCurrent = true;
+        decide(2, ALL);
+        assertThat(machine.holdsBack()).isFalse();
+        assertThat(machine.isBusy()).isFalse();
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void metadataOfThePreviousProcessEndNoDoubt(int oldLeader) {
         isCurrent = false;

@@ -22,7 +22,6 @@ record ReplicaDescriptions(
 
     ReplicaMetadata of(PartitionView view) {
         ClusterImage image = applied.get();
-        BrokerView own = image.broker(nodeId);
         LogSettings topic = settings.ifUsable(view.topic());
         return new ReplicaMetadata(
                 nodeId,
@@ -39,7 +38,7 @@ record ReplicaDescriptions(
                         .toList(),
                 placement.directoryOf(view),
                 view.recovering(),
-                (own == null ? -1 : own.brokerEpoch()) == brokerEpoch.getAsLong(),
+                new ImageMembership(() -> image).isRegistered(nodeId, brokerEpoch.getAsLong()),
                 topic == null ? 1 : topic.replication().minInSyncReplicas(),
                 topic != null && topic.replication().uncleanLeaderElection(),
                 settings.config().current().getInt("highwater.election.max.wait.ms"));

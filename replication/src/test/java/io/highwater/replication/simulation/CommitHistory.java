@@ -23,10 +23,11 @@ final class CommitHistory {
     /** All committed records from offset 0, except for permitted losses. */
     final List<Entry> committed = new ArrayList<>();
 
-    /** The record of each leader epoch and offset, and the leader of each epoch. */
+    /** The record of each leader epoch and offset. */
     final Map<Long, Entry> written = new HashMap<>();
 
-    final Map<Integer, Integer> writers = new HashMap<>();
+    /** The first process that has led in each epoch. */
+    final Map<Integer, String> leaders = new HashMap<>();
 
     /** High watermark of the leader of each epoch before this event. */
     final Map<Integer, Long> commitsBefore = new HashMap<>();
@@ -185,6 +186,7 @@ final class CommitHistory {
 
     /** A broker begins to lead: committed records that it does not have are lost. */
     void onLeading(SimulatedBroker broker, int epoch) {
+        leaders.putIfAbsent(epoch, broker.process());
         Election election = elections.getOrDefault(epoch, CLEAN);
         long same = sameAsCommitted(broker);
         boolean overtaken = epoch < latestLeaderEpoch;
@@ -282,9 +284,6 @@ final class CommitHistory {
     void endEvent() {
         for (Append append : appends) {
             written.put(key(append.entry, append.offset), append.entry);
-            if (append.asLeader) {
-                writers.put(append.entry.leaderEpoch(), append.broker.id);
-            }
         }
         for (int offset = committedBefore; offset < committed.size(); offset++) {
             count(committed.get(offset));

@@ -32,7 +32,7 @@ final class Invariants {
             cluster -> cluster.history.loss);
 
     static final Invariant ONE_LEADER_WRITES_PER_EPOCH =
-            new Invariant("only one broker appends as leader in each leader epoch", Invariants::twoWriters);
+            new Invariant("no process appends in a leader epoch that another one has led", Invariants::twoWriters);
 
     static final Invariant EPOCH_AND_OFFSET_NAME_ONE_RECORD =
             new Invariant("leader epoch and offset identify a record", Invariants::twoRecords);
@@ -160,10 +160,10 @@ final class Invariants {
 
     private static @Nullable String twoWriters(SimulatedCluster cluster) {
         for (Append append : cluster.history.appends) {
-            Integer writer = cluster.history.writers.get(append.entry().leaderEpoch());
-            if (append.asLeader() && writer != null && writer != append.broker().id) {
-                return append.broker().id + " appended " + append.entry() + ", " + writer
-                        + " has written in that epoch";
+            String leader = cluster.history.leaders.get(append.entry().leaderEpoch());
+            String writer = append.broker().process();
+            if (append.asLeader() && !writer.equals(leader)) {
+                return writer + " appended " + append.entry() + ", " + leader + " has led in that epoch";
             }
         }
         return null;

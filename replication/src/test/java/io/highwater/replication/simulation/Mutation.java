@@ -34,6 +34,11 @@ enum Mutation {
     REPAIRS_WITH_RECORDS_OF_ANOTHER_EPOCH("RepairRules", "batch.leaderEpoch() != batch.ownEpoch()", "false"),
     COPIES_THE_HOLE_OF_ANOTHER_REPLICA("RepairRules", "COMPLETE -> batch.firstOffset() == next", "COMPLETE -> true"),
     GIVES_UP_WHAT_AN_ABSENT_REPLICA_HAS("RepairRules", "shortfalls.contains(Shortfall.SILENT)", "false"),
+    /** A new process takes the roles of its predecessor, until it has registered. */
+    LEADS_BEFORE_IT_HAS_REGISTERED(
+            "Membership",
+            "return brokerEpoch(brokerId) == epochOfProcess;",
+            "return epochOfProcess == -1 || brokerEpoch(brokerId) == epochOfProcess;"),
     /** As Kafka: a truncation destroys committed records. */
     KEEPS_NOTHING_ASIDE("FollowerReplica", "from < highWatermark ? from : -1", "-1"),
 

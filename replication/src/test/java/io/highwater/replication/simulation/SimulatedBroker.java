@@ -60,12 +60,16 @@ final class SimulatedBroker extends SimulatedNode {
         boot();
         brokerEpoch = -1;
         stopping = false;
+        Image stored = image;
         image = null;
         leave();
         highWatermark = bounds(disk.highWatermark).highWatermark();
         long lastCleanEpoch = disk.cleanBrokerEpoch;
         disk.cleanBrokerEpoch = -1;
         cluster.say("%d starts: log %d..%d, high watermark %d", id, start(log()), end(log()), highWatermark);
+        if (stored != null) {
+            onMetadata(stored); // a process first replays its copy of the metadata log
+        }
         register(lastCleanEpoch);
         if (cluster.hasDamagedDisks) {
             Repairing.scrub(this, true);
@@ -183,7 +187,7 @@ final class SimulatedBroker extends SimulatedNode {
      */
     void onMetadata(Image news) {
         Image known = image;
-        if (brokerEpoch == -1 || news.version() < brokerEpoch) {
+        if (!news.isRegistered(id, brokerEpoch)) {
             return;
         }
         PartitionRegistration state = news.partition();
@@ -354,6 +358,10 @@ final class SimulatedBroker extends SimulatedNode {
 
     void setHighWatermark(long newHighWatermark) {
         highWatermark = newHighWatermark;
+    }
+
+    String process() {
+        return "process " + life() + " of broker " + id;
     }
 
     long brokerEpoch() {
