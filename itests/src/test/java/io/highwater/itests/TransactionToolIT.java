@@ -29,7 +29,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Kafka's tool {@code kafka-transactions}. Leaders do not ask coordinators here, so a transaction can be left hanging. */
-@HighwaterCluster(brokers = 3, config = "transaction.partition.verification.enable=false")
+@HighwaterCluster(
+        brokers = 3,
+        config = {
+            "transaction.partition.verification.enable=false",
+            "transaction.abort.timed.out.transaction.cleanup.interval.ms=3600000"
+        })
 @Tag("long")
 class TransactionToolIT {
     private static final String ID = "transfers-1";

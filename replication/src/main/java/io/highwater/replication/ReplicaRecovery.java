@@ -57,6 +57,7 @@ public final class ReplicaRecovery {
 
     private State state = State.OFFLINE;
     private boolean mayLackRecords;
+    private boolean wasInDoubt;
     private boolean isIncomplete;
     private boolean hasOldLog;
     private boolean wasAwayTooLong;
@@ -218,6 +219,7 @@ public final class ReplicaRecovery {
     public List<RecoveryAction> next(ReplicaMetadata metadata, @Nullable LocalLog log, long nowMs) {
         List<RecoveryAction> actions = new ArrayList<>();
         isPredecessorElected = metadata.isElected() && !metadata.isCurrent();
+        wasInDoubt |= mayLackRecords || (metadata.isElected() && metadata.isUncleanElection());
         if (state == State.LEAVING) {
             leave(metadata, nowMs, actions);
         } else if (hasOldLog && (metadata.isLastResort() || mayBeCompared(metadata))) {
@@ -556,6 +558,16 @@ public final class ReplicaRecovery {
     /** Whether the log may lack records that the controller counts on. To be stored at a clean stop. */
     public boolean mayLackRecords() {
         return mayLackRecords;
+    }
+
+    /**
+     * Whether the log may have lost committed records since the last call. Catching up does not change that: the leader
+     * may have lost them too.
+     */
+    public boolean takeDoubt() {
+        boolean was = wasInDoubt;
+        wasInDoubt = false;
+        return was;
     }
 
     /** Why the last attempt has begun no copy, or has given it up. */

@@ -34,10 +34,13 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.coordinator.Coordinators;
 import io.highwater.broker.coordinator.LocalStateTopic;
+import io.highwater.broker.coordinator.txn.ClearingVerifier;
 import io.highwater.broker.coordinator.txn.CoordinatorClient;
+import io.highwater.broker.coordinator.txn.CoordinatorSurvey;
 import io.highwater.broker.coordinator.txn.MarkerRouter;
 import io.highwater.broker.coordinator.txn.MarkerWriter;
 import io.highwater.broker.coordinator.txn.MeasuredVerifier;
+import io.highwater.broker.coordinator.txn.OrphanSweeper;
 import io.highwater.broker.coordinator.txn.TransactionVerifier;
 import io.highwater.broker.disk.DiskFaults;
 import io.highwater.broker.disk.DiskWorkers;
@@ -182,7 +185,7 @@ final class BrokerAssembly {
                                 controlPlane,
                                 fenceWishes.add(),
                                 () -> config.current().getLong("log.dir.failure.timeout.ms")),
-                        RoleListener.all(List.of(scrubber, fetchers, coordinators, this::onRoleChanged, remote)),
+                        RoleListener.all(List.of(scrubber, fetchers, this::onRoleChanged, coordinators, remote)),
                         events,
                         node.metrics(),
                         remote),
@@ -228,7 +231,7 @@ final class BrokerAssembly {
         steps.done("questions to transaction coordinators", questions::close);
         PeerRequests outcomes = peerRequests("txn-markers");
         steps.done("transaction markers", outcomes::close);
-        verifier = new MeasuredVerifier(
+        TransactionVerifier asking = new MeasuredVerifier(
                 new CoordinatorClient(
                         atStart.nodeId(),
                         controlPlane::image,
@@ -239,6 +242,7 @@ final class BrokerAssembly {
                                 atStart.getInt("add.partitions.to.txn.retry.backoff.ms"),
                                 atStart.getInt("add.partitions.to.txn.retry.backoff.max.ms"))),
                 node.metrics().transactions());
+        verifier = new ClearingVerifier(asking, this::markers);
         shares = new ShareAssembly(
                 node,
                 partitions,
@@ -267,6 +271,7 @@ final class BrokerAssembly {
                 () -> controlPlane.image().finalizedFeature("transaction.version"));
         coordinators.add(transactions);
         steps.done("transactions", transactions::close);
+        sweepOrphans(steps);
         node.metrics().transactions().watch(transactions::metrics, transactions::retried);
         config.onChange(now -> groups.onBrokerSettings(DynamicGroupSettings.live(now)));
         node.metrics().add(new GroupMetrics(status.groupWatch(groups, partitions)));
@@ -391,6 +396,18 @@ final class BrokerAssembly {
                 () -> controlPlane.lifecycle().brokerEpoch());
     }
 
+    private void sweepOrphans(StartSteps steps) {
+        PeerRequests surveys = peerRequests("txn-orphans");
+        steps.done("questions about old transactions", surveys::close);
+        OrphanSweeper sweeper = new OrphanSweeper(
+                partitions::hosted,
+                new CoordinatorSurvey(node.config().nodeId(), node.controlPlane()::image, transactions, surveys),
+                markers);
+        int everyMs = node.config().getInt("transaction.abort.timed.out.transaction.cleanup.interval.ms");
+        Runnable end = disk.every(everyMs, everyMs, "look for transactions that no coordinator knows", sweeper::look);
+        steps.done("the look for such transactions", end::run);
+    }
+
     private PeerRequests peerRequests(String purpose) {
         return new PeerRequests(purpose, node.vertx(), node.config(), peers);
     }
@@ -398,6 +415,12 @@ final class BrokerAssembly {
     /** For the partitions, which are created first. */
     private void onRoleChanged(Partition partition) {
         shares.partitions().onRoleChanged(partition);
+        TopicPartition name = partition.topicPartition();
+        if (name.topic().equals(Topic.TRANSACTION_STATE_TOPIC_NAME)
+                && partition.role().leading()
+                && partitions.recoveries().takeDoubt(partition)) {
+            transactions.onStateInDoubt(name.partition());
+        }
     }
 
     /** For tiered storage, which the partitions need. */
@@ -408,6 +431,11 @@ final class BrokerAssembly {
     /** For those that the coordinator itself needs. */
     private TransactionCoordination transactions() {
         return transactions;
+    }
+
+    /** For the verifier, which the coordinators need. */
+    private MarkerWriter markers() {
+        return markers;
     }
 
     private RequestRouter router(BatchWorkers batchWorkers) {

@@ -2,11 +2,13 @@ package io.highwater.broker.partition;
 
 import io.highwater.broker.metrics.TopicTraffic;
 import io.highwater.replication.FollowerView;
+import io.highwater.storage.damage.Damage;
 import io.highwater.storage.log.AppendOrigin;
 import io.highwater.storage.log.AppendResult;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.log.ValidatedRecords;
+import io.highwater.storage.producer.ActiveProducer;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.validation.ValidationBudget;
 import io.vertx.core.Future;
@@ -94,6 +96,27 @@ public final class LeaderSide {
             }
             return Completions.NOTHING;
         });
+    }
+
+    /** The producers that have a transaction open. None while damaged records may hide a marker. */
+    public List<ActiveProducer> openTransactions() {
+        return mayTellTransactions()
+                ? lock.ask(
+                        role -> role.isLogLent() ? List.of() : log.producers().inTransactions())
+                : List.of();
+    }
+
+    /** One of the {@link #openTransactions}, or null. */
+    public @Nullable ActiveProducer openTransaction(long producerId) {
+        return mayTellTransactions()
+                ? lock.ask(role -> role.isLogLent() ? null : log.producers().inTransaction(producerId))
+                : null;
+    }
+
+    private boolean mayTellTransactions() {
+        return log.producers().mayHaveTransactions()
+                && log.damage().list().stream()
+                        .noneMatch(damage -> damage.kind() == Damage.Kind.RECORDS && !damage.isEmpty());
     }
 
     /**

@@ -75,6 +75,12 @@ public abstract class ShardCoordinator<S extends CoordinatorShard<CoordinatorRec
         return ask(runtime -> runtime.scheduleWriteOperation(operation, owner(id), change));
     }
 
+    /** The same for the shard of a partition. Fails unless it is loaded here. */
+    protected final <T> CompletableFuture<T> write(
+            String operation, int partition, CoordinatorWriteOperation<S, T, CoordinatorRecord> change) {
+        return ask(runtime -> runtime.scheduleWriteOperation(operation, partition(partition), change));
+    }
+
     /**
      * Looks at the shard that owns {@code id}. The answer comes when all that it shows is committed. A read operation
      * of the library would answer at once from what is known to be committed, and a new leader does not know at first

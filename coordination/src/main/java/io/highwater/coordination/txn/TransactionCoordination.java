@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -72,6 +73,9 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
     /** The latest one of each partition; empty if another broker leads it now. */
     private final Map<Integer, MarkerSender> senders = new ConcurrentHashMap<>();
 
+    /** Partitions whose log may have lost records, until it says so itself. */
+    private final Set<Integer> inDoubt = ConcurrentHashMap.newKeySet();
+
     /**
      * Starts nothing yet.
      *
@@ -122,7 +126,12 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
                 this::complete,
                 CompletableFuture.delayedExecutor(MARKER_RETRY_MS, TimeUnit.MILLISECONDS));
         senders.put(partition, sender);
-        return new TransactionShard(context, settings, clusterVersion, producerIds, sender);
+        return new TransactionShard(context, settings, clusterVersion, producerIds, sender, inDoubt);
+    }
+
+    /** The log of a partition may have lost committed records; see {@link DoubtedIds}. Called before its election. */
+    public void onStateInDoubt(int partition) {
+        inDoubt.add(partition);
     }
 
     private CompletableFuture<Void> complete(String id, TransactionState decided) {
@@ -350,6 +359,23 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
                                 .toList())
                 .thenApply(shards ->
                         shards.stream().flatMap(List::stream).limit(most).toList());
+    }
+
+    /**
+     * The open transactions of some producer ids, each with all its partitions. Fails unless all these partitions of the
+     * state topic are loaded here.
+     *
+     * @param confirms whether to commit a record in each: a broker does not know at once that it has been replaced
+     */
+    public CompletableFuture<List<DescribeTransactionsResponseData.TransactionState>> openOf(
+            Set<Integer> partitions, Set<Long> ofProducers, boolean confirms) {
+        List<CompletableFuture<List<DescribeTransactionsResponseData.TransactionState>>> shards = partitions.stream()
+                .map(partition -> this.<List<DescribeTransactionsResponseData.TransactionState>>write(
+                        "OpenTransactionsOf", partition, shard -> shard.openOf(ofProducers, confirms)))
+                .toList();
+        return CompletableFuture.allOf(shards.toArray(new CompletableFuture<?>[0]))
+                .thenApply(all ->
+                        shards.stream().flatMap(shard -> shard.join().stream()).toList());
     }
 
     /** The transactions of this broker that have ended and could not be completed yet. */

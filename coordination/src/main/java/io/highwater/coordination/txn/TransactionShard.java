@@ -6,12 +6,14 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
+import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorMetadataImage;
@@ -44,24 +46,29 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     private final MarkerSender markers;
     private final TimelineHashMap<String, TransactionState> transactions;
     private final Renewals renewals;
+    private final DoubtedIds doubted = new DoubtedIds();
+    private final Set<Integer> partitionsInDoubt;
 
     /**
      * No ids yet.
      *
      * @param clusterVersion the cluster's level of the feature {@code transaction.version}
      * @param producerIds gives a new one; throws {@link CoordinatorLoadInProgressException} while it has none
+     * @param partitionsInDoubt those whose log may have lost records; the shard removes its own when that is stored
      */
     TransactionShard(
             ShardContext context,
             TransactionSettings settings,
             Supplier<TransactionVersion> clusterVersion,
             LongSupplier producerIds,
-            MarkerSender markers) {
+            MarkerSender markers,
+            Set<Integer> partitionsInDoubt) {
         this.context = context;
         this.settings = settings;
         this.clusterVersion = clusterVersion;
         this.producerIds = producerIds;
         this.markers = markers;
+        this.partitionsInDoubt = partitionsInDoubt;
         this.transactions = new TimelineHashMap<>(context.snapshots(), 0);
         this.renewals = new Renewals(context.snapshots());
     }
@@ -102,7 +109,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         if (!current && !again) {
             return answer(ProducerAnswer.of(Errors.PRODUCER_FENCED));
         }
-        Producer next = !current ? present : present.isExhausted() ? newProducer() : present.next();
+        Producer next = current ? successor(id, present) : present;
         TransactionLogValue initialized = state.initialized(next, timeoutMs, now());
         if (caller != null) {
             renewals.add(id, caller, initialized);
@@ -116,8 +123,22 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
                 || (caller.id() == state.previousProducerId() && caller.isExhausted());
     }
 
-    private Producer newProducer() {
-        return new Producer(producerIds.getAsLong(), (short) 0);
+    /** The epochs go on under a new producer id, since some clients take epoch 0 for an id that was never used. */
+    private Producer successor(String id, Producer present) {
+        if (present.isExhausted()) {
+            return new Producer(producerIds.getAsLong(), (short) 0);
+        }
+        return doubted.has(id, present.id())
+                ? new Producer(producerIds.getAsLong(), present.next().epoch())
+                : present.next();
+    }
+
+    /** Whether the id has got a new producer id because of a doubt, and this is the former one. */
+    private boolean isReplaced(String id, @Nullable TransactionState state, Producer producer) {
+        return state != null
+                && producer.id() != state.producer().id()
+                && !hasHad(state, producer)
+                && doubted.has(id, producer.id());
     }
 
     // -- AddPartitionsToTxn, AddOffsetsToTxn
@@ -126,7 +147,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     CoordinatorResult<Errors, CoordinatorRecord> addPartitions(
             String id, Producer producer, Collection<TopicPartition> partitions, short clientVersion) {
         TransactionState state = transactions.get(id);
-        Errors error = mayWrite(state, producer);
+        Errors error = mayWrite(id, state, producer);
         if (error == Errors.INVALID_PRODUCER_ID_MAPPING
                 && clientVersion >= TransactionState.BUMPS_EPOCH
                 && state != null
@@ -151,7 +172,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     /** Whether the transaction has these partitions: a partition asks before it takes the first record. */
     Map<TopicPartition, Errors> verify(String id, Producer producer, Collection<TopicPartition> partitions) {
         TransactionState state = transactions.get(id);
-        Errors error = mayWrite(state, producer);
+        Errors error = mayWrite(id, state, producer);
         Map<TopicPartition, Errors> errors = new HashMap<>();
         for (TopicPartition partition : partitions) {
             boolean unknown =
@@ -161,7 +182,10 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         return errors;
     }
 
-    private static Errors mayWrite(@Nullable TransactionState state, Producer producer) {
+    private Errors mayWrite(String id, @Nullable TransactionState state, Producer producer) {
+        if (isReplaced(id, state, producer)) {
+            return Errors.PRODUCER_FENCED;
+        }
         return state == null ? Errors.INVALID_PRODUCER_ID_MAPPING : state.mayWrite(producer);
     }
 
@@ -181,6 +205,9 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         }
         if (state.isNext(producer)) {
             return answer(ProducerAnswer.of(Errors.CONCURRENT_TRANSACTIONS));
+        }
+        if (isReplaced(id, state, producer)) {
+            return answer(ProducerAnswer.of(Errors.PRODUCER_FENCED));
         }
         return clientVersion >= TransactionState.BUMPS_EPOCH
                 ? endAndBump(id, state, producer, result, clientVersion)
@@ -262,8 +289,26 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     /** Timers are not in the log: each leader sets them anew. */
     @Override
     public void onLoaded(CoordinatorMetadataImage image) {
+        if (partitionsInDoubt.contains(context.partition().partition())) {
+            transactions.forEach((id, state) -> doubted.add(id, state.producer().id()));
+            later("store doubts", 0, this::storeDoubts);
+        }
         later("end transactions", 0, this::endOverdue);
         later("forget ids", settings.forgetEveryMs(), this::forgetExpired);
+    }
+
+    /** A prepared transaction keeps its record, which its markers refer to. Its completion stores the doubt. */
+    private CoordinatorResult<Void, CoordinatorRecord> storeDoubts() {
+        Map<String, TransactionLogValue> copies = new HashMap<>();
+        transactions.forEach((id, state) -> {
+            if (doubted.has(id, state.producer().id()) && !state.status().isPrepared()) {
+                copies.put(id, state.copy());
+            }
+        });
+        CompletableFuture<Void> committed = new CompletableFuture<>();
+        var unused = committed.thenRun(
+                () -> partitionsInDoubt.remove(context.partition().partition()));
+        return new CoordinatorResult<>(records(copies), null, committed, true, false);
     }
 
     @Override
@@ -308,7 +353,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         List<CoordinatorRecord> tombstones = new ArrayList<>();
         transactions.forEach((id, state) -> {
             if (state.hasExpired(now(), settings.idExpirationMs())) {
-                tombstones.add(CoordinatorRecord.tombstone(new TransactionLogKey().setTransactionalId(id)));
+                tombstones.add(tombstone(id));
             }
         });
         return new CoordinatorResult<>(tombstones, null, null, true, false);
@@ -337,6 +382,18 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         return transactions.get(id);
     }
 
+    /** @param confirms whether to write a record too: the tombstone of the empty id, which no client can have */
+    CoordinatorResult<List<DescribeTransactionsResponseData.TransactionState>, CoordinatorRecord> openOf(
+            Set<Long> ofProducers, boolean confirms) {
+        List<DescribeTransactionsResponseData.TransactionState> open = new ArrayList<>();
+        transactions.forEach((id, state) -> {
+            if (state.status().isOpen() && ofProducers.contains(state.producer().id())) {
+                open.add(TransactionListing.describe(id, state, null));
+            }
+        });
+        return new CoordinatorResult<>(confirms ? List.of(tombstone("")) : List.of(), open);
+    }
+
     /** The committed state of all ids. */
     Map<String, TransactionState> all(long committedOffset) {
         Map<String, TransactionState> all = new HashMap<>();
@@ -353,9 +410,11 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         if (value == null) {
             transactions.remove(id);
             renewals.remove(id);
+            doubted.remove(id);
         } else {
             transactions.put(id, new TransactionState((TransactionLogValue) value.message()));
             renewals.replay(id, (TransactionLogValue) value.message());
+            doubted.replay(id, (TransactionLogValue) value.message());
         }
     }
 
@@ -385,7 +444,12 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
                 .toList();
     }
 
+    private static CoordinatorRecord tombstone(String id) {
+        return CoordinatorRecord.tombstone(new TransactionLogKey().setTransactionalId(id));
+    }
+
     private CoordinatorRecord record(String id, TransactionLogValue value) {
+        doubted.store(id, value);
         short version = clusterVersion.get().transactionLogValueVersion();
         if (version == 0) {
             value.setPreviousProducerId(-1).setNextProducerId(-1).setClientTransactionVersion((short) 0);

@@ -188,6 +188,13 @@ final class TransactionState {
         return next(status(), producer(), nowMs);
     }
 
+    /** A record that changes nothing. */
+    TransactionLogValue copy() {
+        TransactionLogValue copy = value.duplicate();
+        copy.unknownTaggedFields().addAll(value.unknownTaggedFields());
+        return copy;
+    }
+
     /** The producer that is valid once the markers are written. */
     Producer afterCompletion() {
         return value.nextProducerId() == NO_PRODUCER ? producer() : new Producer(value.nextProducerId(), (short) 0);

@@ -2,6 +2,7 @@ package io.highwater.coordination.txn;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,6 +38,7 @@ final class Coordinating {
     final AtomicLong producerIds = new AtomicLong(1_000);
     boolean producerIdsAtHand = true;
     TransactionVersion clusterVersion = TransactionVersion.TV_2;
+    final Set<Integer> inDoubt = new HashSet<>();
     private SimulatedRuntime runtime = elected();
 
     /** The broker leads from now on, with what the log says. */
@@ -58,7 +60,12 @@ final class Coordinating {
                 log,
                 time,
                 context -> new TransactionShard(
-                        context, TransactionSettings.of(Map.of()), () -> clusterVersion, this::newProducerId, sender));
+                        context,
+                        TransactionSettings.of(Map.of()),
+                        () -> clusterVersion,
+                        this::newProducerId,
+                        sender,
+                        inDoubt));
         self[0].start();
         return self[0];
     }

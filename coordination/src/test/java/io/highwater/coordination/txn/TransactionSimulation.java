@@ -189,11 +189,18 @@ final class TransactionSimulation {
                 () -> self[0].epoch(),
                 (id, decided) -> self[0].write(shard -> shard.complete(id, decided)),
                 retry -> time.after(100, retry));
+        // Nothing committed is lost here, so these doubts are needless. They must do no harm.
+        Set<Integer> inDoubt = new HashSet<>(log.end() % 3 == 0 ? Set.of(0) : Set.of());
         self[0] = new SimulatedRuntime(
                 log,
                 time,
                 context -> new TransactionShard(
-                        context, SETTINGS, () -> TransactionVersion.TV_2, producerIds::getAndIncrement, sender));
+                        context,
+                        SETTINGS,
+                        () -> TransactionVersion.TV_2,
+                        producerIds::getAndIncrement,
+                        sender,
+                        inDoubt));
         coordinators.forEach(former -> time.after(random.nextInt(LATEST_MS), () -> {
             if (coordinators.remove(former)) {
                 former.close();

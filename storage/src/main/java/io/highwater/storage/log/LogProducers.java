@@ -31,6 +31,21 @@ public final class LogProducers {
         return states.producers();
     }
 
+    /** Any thread. False if no transaction is open. */
+    public boolean mayHaveTransactions() {
+        return states.firstUnstableOffset() != ProducerStates.ALL_STABLE;
+    }
+
+    /** Owner. See {@link ProducerStates#inTransaction}. */
+    public @Nullable ActiveProducer inTransaction(long producerId) {
+        return states.inTransaction(producerId);
+    }
+
+    /** Owner. See {@link ProducerStates#inTransactions}. */
+    public List<ActiveProducer> inTransactions() {
+        return states.inTransactions();
+    }
+
     /** Owner. See {@link ProducerStates#beginVerification}. */
     public long beginVerification(long producerId, short epoch, int sequence, boolean adds, long nowMs) {
         return states.beginVerification(producerId, epoch, sequence, adds, nowMs);

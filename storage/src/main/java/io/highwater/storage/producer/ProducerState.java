@@ -41,6 +41,11 @@ final class ProducerState {
         return transactionFirstOffset != NONE;
     }
 
+    ActiveProducer describe() {
+        return new ActiveProducer(
+                producerId, epoch, lastSequence(), lastTimestampMs, coordinatorEpoch, transactionFirstOffset);
+    }
+
     /** The last batch of the current epoch, or null. */
     @Nullable
     AppendedBatch last() {

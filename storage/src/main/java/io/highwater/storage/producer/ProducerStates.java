@@ -322,14 +322,20 @@ public final class ProducerStates {
 
     /** All producers, in no order; a copy. */
     public List<ActiveProducer> producers() {
-        return producers.values().stream()
-                .map(state -> new ActiveProducer(
-                        state.producerId,
-                        state.epoch,
-                        state.lastSequence(),
-                        state.lastTimestampMs,
-                        state.coordinatorEpoch,
-                        state.transactionFirstOffset))
+        return producers.values().stream().map(ProducerState::describe).toList();
+    }
+
+    /** The producer, if it has a transaction open. Null also while a repair may still correct that. */
+    public @Nullable ActiveProducer inTransaction(long producerId) {
+        ProducerState state = find(producerId);
+        return state != null && state.hasOpenTransaction() && watch == null ? state.describe() : null;
+    }
+
+    /** All producers that are {@link #inTransaction}. */
+    public List<ActiveProducer> inTransactions() {
+        return open.values().stream()
+                .map(this::inTransaction)
+                .filter(Objects::nonNull)
                 .toList();
     }
 

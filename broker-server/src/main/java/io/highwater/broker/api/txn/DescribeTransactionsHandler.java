@@ -2,6 +2,7 @@ package io.highwater.broker.api.txn;
 
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.coordinator.txn.OpenTransactionsQuery;
 import io.highwater.controlplane.access.Access;
 import io.highwater.coordination.txn.TransactionCoordination;
 import io.vertx.core.Future;
@@ -15,7 +16,10 @@ import org.apache.kafka.common.message.DescribeTransactionsResponseData.Transact
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the state of transactional ids, without the topics that the client may not describe. */
+/**
+ * Tells the state of transactional ids, without the topics that the client may not describe. Brokers also ask by
+ * producer id, see {@link OpenTransactionsQuery}.
+ */
 final class DescribeTransactionsHandler implements ApiHandler<DescribeTransactionsRequestData> {
     private final TransactionCoordination transactions;
 
@@ -25,6 +29,10 @@ final class DescribeTransactionsHandler implements ApiHandler<DescribeTransactio
 
     @Override
     public Future<@Nullable ApiMessage> handle(ApiRequest request, DescribeTransactionsRequestData body) {
+        OpenTransactionsQuery query = OpenTransactionsQuery.in(body);
+        if (query != null && request.allows(Access.toCluster(AclOperation.CLUSTER_ACTION))) {
+            return TransactionApis.answer(query.answerBy(transactions));
+        }
         List<CompletableFuture<TransactionState>> states = new ArrayList<>();
         body.transactionalIds().forEach(id -> states.add(describe(request, id)));
         return TransactionApis.answer(CompletableFuture.allOf(states.toArray(new CompletableFuture<?>[0]))

@@ -4,6 +4,7 @@ import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.PartitionLookup;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.coordination.group.GroupCoordination;
+import io.highwater.storage.producer.ActiveProducer;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,12 +20,17 @@ import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest.TxnMarkerEntry;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes the end of a transaction to those of its partitions that this broker leads. For the offsets that it commits,
  * the group coordinator does so. Any thread.
  */
 public final class MarkerWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(MarkerWriter.class);
+
     private final Partitions partitions;
     private final GroupCoordination groups;
     private final int timeoutMs;
@@ -45,9 +51,9 @@ public final class MarkerWriter {
         List<Future<Errors>> written = new ArrayList<>();
         for (TopicPartition partition : marker.partitions()) {
             written.add(
-                    partition.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME)
-                            ? writeOffsets(partition, marker)
-                            : writeRecords(partition, marker));
+                    marker.transactionResult() == TransactionResult.COMMIT
+                            ? commit(partition, marker)
+                            : write(partition, marker));
         }
         return Future.all(written).map(all -> {
             Map<TopicPartition, Errors> errors = new HashMap<>();
@@ -56,6 +62,72 @@ public final class MarkerWriter {
             }
             return errors;
         });
+    }
+
+    /** The records of a transaction have its marker's epoch, or the one before. Older ones belong to another. */
+    private Future<Errors> commit(TopicPartition name, TxnMarkerEntry marker) {
+        return abortOlder(name, marker.producerId(), marker.producerEpoch() - 1)
+                .compose(error -> error == Errors.NONE ? write(name, marker) : Future.succeededFuture(error));
+    }
+
+    /**
+     * Aborts a producer's open transaction if it is of an epoch below this one. The marker has the old epoch, so it
+     * cannot end a newer transaction, however late it comes.
+     */
+    Future<Errors> abortOlder(TopicPartition name, long producerId, int epoch) {
+        ActiveProducer open = find(name, producerId);
+        if (open == null || open.producerEpoch() >= epoch) {
+            return Future.succeededFuture(Errors.NONE);
+        }
+        return abort(name, open, open.producerEpoch(), "its producer has gone on to a later one")
+                .map(error -> error == Errors.INVALID_PRODUCER_EPOCH ? Errors.NONE : error);
+    }
+
+    /** Aborts a transaction if it is still open. The next epoch keeps its producer from committing the rest of it. */
+    Future<Errors> abortOrphan(TopicPartition name, long producerId, long firstOffset) {
+        ActiveProducer open = find(name, producerId);
+        if (open == null || open.openTransactionFirstOffset() != firstOffset) {
+            return Future.succeededFuture(Errors.NONE);
+        }
+        return abort(
+                name, open, (short) Math.min(open.producerEpoch() + 1, Short.MAX_VALUE), "no coordinator knows it");
+    }
+
+    boolean isOpen(TopicPartition name, long producerId, long firstOffset) {
+        ActiveProducer open = find(name, producerId);
+        return open != null && open.openTransactionFirstOffset() == firstOffset;
+    }
+
+    private @Nullable ActiveProducer find(TopicPartition name, long producerId) {
+        Partition partition = partitions.lookup(name.topic(), name.partition()).partition();
+        return partition == null ? null : partition.leaderSide().openTransaction(producerId);
+    }
+
+    private Future<Errors> abort(TopicPartition name, ActiveProducer open, short markerEpoch, String cause) {
+        TxnMarkerEntry marker = new TxnMarkerEntry(
+                open.producerId(),
+                markerEpoch,
+                Math.max(0, open.coordinatorEpoch()),
+                TransactionResult.ABORT,
+                List.of(name),
+                (short) 0);
+        return write(name, marker).onSuccess(error -> {
+            if (error == Errors.NONE) {
+                LOG.warn(
+                        "[{}] The transaction of producer {} from offset {} is aborted, because {}. A power loss can"
+                                + " leave such a transaction",
+                        name,
+                        open.producerId(),
+                        open.openTransactionFirstOffset(),
+                        cause);
+            }
+        });
+    }
+
+    private Future<Errors> write(TopicPartition name, TxnMarkerEntry marker) {
+        return name.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME)
+                ? writeOffsets(name, marker)
+                : writeRecords(name, marker);
     }
 
     private Future<Errors> writeRecords(TopicPartition name, TxnMarkerEntry marker) {

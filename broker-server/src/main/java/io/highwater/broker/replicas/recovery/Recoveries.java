@@ -177,6 +177,12 @@ public final class Recoveries {
         return replica != null && replica.ask(ReplicaRecovery::mayLackRecords);
     }
 
+    /** Any thread. See {@link ReplicaRecovery#takeDoubt}. */
+    public boolean takeDoubt(Partition partition) {
+        RecoveringReplica replica = replicas.get(idOf(partition));
+        return replica != null && replica.ask(ReplicaRecovery::takeDoubt);
+    }
+
     /** Any thread. Where a replica stands. */
     public State stateOf(TopicIdPartition id) {
         RecoveringReplica replica = replicas.get(id);

@@ -1,0 +1,122 @@
+package io.highwater.broker.coordinator.txn;
+
+import io.highwater.broker.partition.Partition;
+import io.highwater.storage.producer.ActiveProducer;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicData;
+import org.apache.kafka.common.message.DescribeTransactionsResponseData.TransactionState;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Aborts the transactions in partitions led here that no coordinator knows. A power loss leaves them if it takes the
+ * coordinator's records or the partition's marker. Nothing is aborted unless every coordinator has answered.
+ */
+public final class OrphanSweeper {
+    private static final Logger LOG = LoggerFactory.getLogger(OrphanSweeper.class);
+
+    private final Supplier<Collection<Partition>> hosted;
+    private final Survey coordinators;
+    private final MarkerWriter markers;
+
+    /** The transactions that were open at the last look. */
+    private Set<Open> seen = Set.of();
+
+    private Future<?> sweep = Future.succeededFuture();
+
+    /** Finds out which transactions the coordinators have open. */
+    @FunctionalInterface
+    public interface Survey {
+        /**
+         * Fails unless all coordinators answer.
+         *
+         * @param confirms whether each must prove by a write that no other has taken its place
+         */
+        Future<List<TransactionState>> openOf(Set<Long> producerIds, boolean confirms);
+    }
+
+    private record Open(TopicPartition partition, long producerId, long firstOffset) {}
+
+    private record Member(TopicPartition partition, long producerId) {}
+
+    /** @param hosted the replicas of this broker */
+    public OrphanSweeper(Supplier<Collection<Partition>> hosted, Survey coordinators, MarkerWriter markers) {
+        this.hosted = hosted;
+        this.coordinators = coordinators;
+        this.markers = markers;
+    }
+
+    /**
+     * Asks about the transactions that began under an earlier leader or before the last look. One thread at a time.
+     *
+     * @return completes when the orphans among them are aborted, or when the coordinators could not tell
+     */
+    public Future<?> look() {
+        if (!sweep.isComplete()) {
+            return sweep;
+        }
+        Set<Open> present = new HashSet<>();
+        List<Open> old = new ArrayList<>();
+        for (Partition partition : hosted.get()) {
+            if (!partition.role().leading()) {
+                continue;
+            }
+            for (ActiveProducer producer : partition.leaderSide().openTransactions()) {
+                Open open = new Open(
+                        partition.topicPartition(), producer.producerId(), producer.openTransactionFirstOffset());
+                present.add(open);
+                if (seen.contains(open) || open.firstOffset < partition.role().epochStartOffset()) {
+                    old.add(open);
+                }
+            }
+        }
+        seen = present;
+        sweep = unknownAmong(old, false)
+                .compose(suspects -> unknownAmong(suspects, true))
+                .compose(orphans -> Future.join(orphans.stream()
+                        .map(orphan -> markers.abortOrphan(orphan.partition, orphan.producerId, orphan.firstOffset))
+                        .toList()))
+                .otherwise(failure -> {
+                    LOG.debug("{} old transactions stay open: {}", old.size(), failure.getMessage());
+                    return null;
+                });
+        return sweep;
+    }
+
+    /** A coordinator knows a transaction from before its first record until after its last marker. */
+    private Future<List<Open>> unknownAmong(List<Open> some, boolean confirms) {
+        List<Open> stillOpen = some.stream()
+                .filter(open -> markers.isOpen(open.partition, open.producerId, open.firstOffset))
+                .toList();
+        if (stillOpen.isEmpty()) {
+            return Future.succeededFuture(stillOpen);
+        }
+        Set<Long> producerIds = stillOpen.stream().map(Open::producerId).collect(Collectors.toSet());
+        return coordinators
+                .openOf(producerIds, confirms)
+                .map(OrphanSweeper::members)
+                .map(known -> stillOpen.stream()
+                        .filter(open -> !known.contains(new Member(open.partition, open.producerId)))
+                        .toList());
+    }
+
+    private static Set<Member> members(List<TransactionState> transactions) {
+        Set<Member> members = new HashSet<>();
+        for (TransactionState transaction : transactions) {
+            for (TopicData topic : transaction.topics()) {
+                for (int index : topic.partitions()) {
+                    members.add(new Member(new TopicPartition(topic.topic(), index), transaction.producerId()));
+                }
+            }
+        }
+        return members;
+    }
+}
