@@ -3,6 +3,7 @@ package io.highwater.itests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.cli.CommandRun;
 import io.highwater.testkit.HighwaterTestCluster;
 import io.highwater.testkit.PartitionCondition;
 import io.highwater.testkit.TestBroker;
@@ -27,6 +28,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -88,11 +90,30 @@ class LostTransactionsIT {
         assertEnds("abandoned", 1, "first");
     }
 
+    @Test
+    void whyNamesAGroupWhoseOffsetHasOutlivedItsRecords() throws Exception {
+        start(1);
+        Map<Path, Long> onDisk = logSizes(false);
+        onDisk.keySet().removeIf(log -> log.toString().contains(Topic.GROUP_METADATA_TOPIC_NAME));
+        commit("abandoned", "lost", 3);
+        assertEnds("abandoned", 3, "first", "lost");
+
+        losePower(onDisk);
+
+        String url = "http://127.0.0.1:" + cluster.broker(1).httpPort();
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(
+                        () -> assertThat(CommandRun.of("why", "--url", url).out())
+                                .contains(
+                                        "Group \"abandoned\" has committed offset 3 in abandoned-0, but the log ends at offset 2"));
+    }
+
     private void start(int brokers) throws Exception {
         cluster = HighwaterTestCluster.builder()
                 .brokers(brokers)
                 .config("transaction.state.log.num.partitions", "3")
                 .config("offsets.topic.num.partitions", "1")
+                .config("highwater.http.port", "0")
                 .config("transaction.abort.timed.out.transaction.cleanup.interval.ms", "500")
                 .start();
         for (String id : IDS) {

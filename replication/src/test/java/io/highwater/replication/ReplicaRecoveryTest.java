@@ -98,6 +98,18 @@ class ReplicaRecoveryTest {
         assertThat(machine.state()).isEqualTo(State.TRUSTED);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCrashIsToldOnceAlsoAfterCatchingUp(boolean hasCrashed) {
+        open(hasCrashed);
+        machine.onCaughtUp();
+        decide(2, ALL);
+
+        assertThat(machine.takeDoubt()).isEqualTo(hasCrashed);
+        next();
+        assertThat(machine.takeDoubt()).isFalse();
+    }
+
     @Test
     void catchingUpEndsTheDoubtAndARestartOfTheLogBringsItBack() {
         open(true);

@@ -53,6 +53,12 @@ public final class LocalStateTopic implements StateTopic {
     }
 
     @Override
+    public boolean takesWrites(int partition) {
+        Partition hosted = lookup(partition).partition();
+        return hosted != null && hosted.leaderSide().takesWrites();
+    }
+
+    @Override
     public CompletableFuture<Long> verifyTransaction(
             int partition, String transactionalId, long producerId, short producerEpoch, boolean adds) {
         Partition hosted;

@@ -152,6 +152,11 @@ public final class LeaderSide {
                 .join();
     }
 
+    /** Whether a write with acks=all would be admitted now. */
+    public boolean takesWrites() {
+        return !isDiskFull() && lock.ask(role -> role.asLeader().admit(ACKS_ALL)) == Errors.NONE;
+    }
+
     /** Whether writes are refused for lack of space. */
     public boolean isDiskFull() {
         return tasks.directory().refusesRecords();

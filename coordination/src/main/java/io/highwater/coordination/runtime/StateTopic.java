@@ -45,6 +45,11 @@ public interface StateTopic {
      */
     long append(int partition, int leaderEpoch, MemoryRecords batch, long guard, short transactionVersion);
 
+    /** False if an {@link #append} would be refused now, whatever its records. */
+    default boolean takesWrites(int partition) {
+        return true;
+    }
+
     /**
      * Asks the coordinator of a transaction whether this partition is in it, or to add it. Fails with Kafka's own
      * exceptions if it is not.

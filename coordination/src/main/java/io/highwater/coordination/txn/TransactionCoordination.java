@@ -67,14 +67,12 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
     private final TransactionSettings settings;
     private final TransactionMarkers markers;
     private final LongSupplier producerIds;
+    private final DoubtedLogs inDoubt;
     private final PatternSearches searches = new PatternSearches();
     private final Supplier<TransactionVersion> clusterVersion;
 
     /** The latest one of each partition; empty if another broker leads it now. */
     private final Map<Integer, MarkerSender> senders = new ConcurrentHashMap<>();
-
-    /** Partitions whose log may have lost records, until it says so itself. */
-    private final Set<Integer> inDoubt = ConcurrentHashMap.newKeySet();
 
     /**
      * Starts nothing yet.
@@ -109,6 +107,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
         this.settings = settings;
         this.markers = markers;
         this.producerIds = producerIds;
+        this.inDoubt = new DoubtedLogs(ConcurrentHashMap.newKeySet(), log::takesWrites);
         this.clusterVersion = () -> TransactionVersion.fromFeatureLevel(transactionVersion.get());
     }
 
@@ -131,7 +130,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
 
     /** The log of a partition may have lost committed records; see {@link DoubtedIds}. Called before its election. */
     public void onStateInDoubt(int partition) {
-        inDoubt.add(partition);
+        inDoubt.partitions().add(partition);
     }
 
     private CompletableFuture<Void> complete(String id, TransactionState decided) {

@@ -38,6 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionShard.class);
+    private static final long DOUBT_RETRY_MS = 500;
 
     private final ShardContext context;
     private final TransactionSettings settings;
@@ -47,14 +48,13 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     private final TimelineHashMap<String, TransactionState> transactions;
     private final Renewals renewals;
     private final DoubtedIds doubted = new DoubtedIds();
-    private final Set<Integer> partitionsInDoubt;
+    private final DoubtedLogs logsInDoubt;
 
     /**
      * No ids yet.
      *
      * @param clusterVersion the cluster's level of the feature {@code transaction.version}
      * @param producerIds gives a new one; throws {@link CoordinatorLoadInProgressException} while it has none
-     * @param partitionsInDoubt those whose log may have lost records; the shard removes its own when that is stored
      */
     TransactionShard(
             ShardContext context,
@@ -62,13 +62,13 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
             Supplier<TransactionVersion> clusterVersion,
             LongSupplier producerIds,
             MarkerSender markers,
-            Set<Integer> partitionsInDoubt) {
+            DoubtedLogs logsInDoubt) {
         this.context = context;
         this.settings = settings;
         this.clusterVersion = clusterVersion;
         this.producerIds = producerIds;
         this.markers = markers;
-        this.partitionsInDoubt = partitionsInDoubt;
+        this.logsInDoubt = logsInDoubt;
         this.transactions = new TimelineHashMap<>(context.snapshots(), 0);
         this.renewals = new Renewals(context.snapshots());
     }
@@ -289,7 +289,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     /** Timers are not in the log: each leader sets them anew. */
     @Override
     public void onLoaded(CoordinatorMetadataImage image) {
-        if (partitionsInDoubt.contains(context.partition().partition())) {
+        if (logsInDoubt.partitions().contains(context.partition().partition())) {
             transactions.forEach((id, state) -> doubted.add(id, state.producer().id()));
             later("store doubts", 0, this::storeDoubts);
         }
@@ -299,6 +299,11 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
 
     /** A prepared transaction keeps its record, which its markers refer to. Its completion stores the doubt. */
     private CoordinatorResult<Void, CoordinatorRecord> storeDoubts() {
+        int partition = context.partition().partition();
+        if (!logsInDoubt.takesWrites().test(partition)) {
+            later("store doubts", DOUBT_RETRY_MS, this::storeDoubts);
+            return new CoordinatorResult<>(List.of());
+        }
         Map<String, TransactionLogValue> copies = new HashMap<>();
         transactions.forEach((id, state) -> {
             if (doubted.has(id, state.producer().id()) && !state.status().isPrepared()) {
@@ -306,8 +311,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
             }
         });
         CompletableFuture<Void> committed = new CompletableFuture<>();
-        var unused = committed.thenRun(
-                () -> partitionsInDoubt.remove(context.partition().partition()));
+        var unused = committed.thenRun(() -> logsInDoubt.partitions().remove(partition));
         return new CoordinatorResult<>(records(copies), null, committed, true, false);
     }
 

@@ -39,6 +39,7 @@ final class Coordinating {
     boolean producerIdsAtHand = true;
     TransactionVersion clusterVersion = TransactionVersion.TV_2;
     final Set<Integer> inDoubt = new HashSet<>();
+    boolean takesWrites = true;
     private SimulatedRuntime runtime = elected();
 
     /** The broker leads from now on, with what the log says. */
@@ -65,7 +66,7 @@ final class Coordinating {
                         () -> clusterVersion,
                         this::newProducerId,
                         sender,
-                        inDoubt));
+                        new DoubtedLogs(inDoubt, partition -> takesWrites)));
         self[0].start();
         return self[0];
     }

@@ -81,6 +81,22 @@ class DoubtedIdsTest {
     }
 
     @Test
+    void itIsStoredOnceTheFollowersAreBack() {
+        coordinator.init(null);
+        coordinator.takesWrites = false;
+        coordinator.inDoubt.add(0);
+        coordinator.failOver();
+        coordinator.time.advance(5_000);
+        assertThat(coordinator.log.end()).isEqualTo(1);
+
+        coordinator.takesWrites = true;
+        coordinator.time.advance(1_000);
+
+        assertThat(coordinator.log.end()).isEqualTo(2);
+        assertThat(coordinator.inDoubt).isEmpty();
+    }
+
+    @Test
     void aRepeatedRequestGetsTheSameProducerAfterACrash() {
         Producer first = coordinator.init(null).producer();
         Producer second = coordinator.init(first).producer();

@@ -29,9 +29,8 @@ final class DescribeTransactionsHandler implements ApiHandler<DescribeTransactio
 
     @Override
     public Future<@Nullable ApiMessage> handle(ApiRequest request, DescribeTransactionsRequestData body) {
-        OpenTransactionsQuery query = OpenTransactionsQuery.in(body);
-        if (query != null && request.allows(Access.toCluster(AclOperation.CLUSTER_ACTION))) {
-            return TransactionApis.answer(query.answerBy(transactions));
+        if (OpenTransactionsQuery.isIn(body) && request.allows(Access.toCluster(AclOperation.CLUSTER_ACTION))) {
+            return TransactionApis.answer(OpenTransactionsQuery.of(body).answerBy(transactions));
         }
         List<CompletableFuture<TransactionState>> states = new ArrayList<>();
         body.transactionalIds().forEach(id -> states.add(describe(request, id)));

@@ -3,13 +3,14 @@ package io.highwater.broker.coordinator.txn;
 import io.highwater.coordination.txn.TransactionCoordination;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Asks a broker for the open transactions of some producer ids. It is a tagged field of DescribeTransactions. The
@@ -22,21 +23,19 @@ public record OpenTransactionsQuery(Set<Integer> statePartitions, Set<Long> prod
     private static final int TAG = 10_000;
     private static final int HEADER_BYTES = 1 + Integer.BYTES;
 
-    /**
-     * The query in a request; null if it has none.
-     *
-     * @throws InvalidRequestException if the field is malformed
-     */
-    public static @Nullable OpenTransactionsQuery in(DescribeTransactionsRequestData request) {
-        for (RawTaggedField field : request.unknownTaggedFields()) {
-            if (field.tag() == TAG) {
-                return read(ByteBuffer.wrap(field.data()));
-            }
-        }
-        return null;
+    /** Whether the request is such a query. */
+    public static boolean isIn(DescribeTransactionsRequestData request) {
+        return field(request.unknownTaggedFields()).isPresent();
     }
 
-    private static OpenTransactionsQuery read(ByteBuffer bytes) {
+    /**
+     * The query that {@link #isIn} the request.
+     *
+     * @throws InvalidRequestException if it is malformed
+     */
+    public static OpenTransactionsQuery of(DescribeTransactionsRequestData request) {
+        ByteBuffer bytes = ByteBuffer.wrap(
+                field(request.unknownTaggedFields()).orElseThrow().data());
         long count = bytes.limit() < HEADER_BYTES ? -1 : bytes.getInt(1);
         long idBytes = bytes.limit() - HEADER_BYTES - count * Integer.BYTES;
         if (count < 0 || idBytes < 0 || idBytes % Long.BYTES != 0) {
@@ -54,7 +53,8 @@ public record OpenTransactionsQuery(Set<Integer> statePartitions, Set<Long> prod
         return new OpenTransactionsQuery(statePartitions, producerIds, bytes.get(0) != 0);
     }
 
-    DescribeTransactionsRequestData toRequest() {
+    /** A request that names no transactional id. */
+    public DescribeTransactionsRequestData toRequest() {
         ByteBuffer bytes = ByteBuffer.allocate(
                         HEADER_BYTES + statePartitions.size() * Integer.BYTES + producerIds.size() * Long.BYTES)
                 .put((byte) (confirms ? 1 : 0))
@@ -77,7 +77,12 @@ public record OpenTransactionsQuery(Set<Integer> statePartitions, Set<Long> prod
         });
     }
 
-    static boolean isComplete(DescribeTransactionsResponseData response) {
-        return response.unknownTaggedFields().stream().anyMatch(field -> field.tag() == TAG);
+    /** Whether the response to a query has all open transactions that were asked for. */
+    public static boolean isComplete(DescribeTransactionsResponseData response) {
+        return field(response.unknownTaggedFields()).isPresent();
+    }
+
+    private static Optional<RawTaggedField> field(List<RawTaggedField> all) {
+        return all.stream().filter(field -> field.tag() == TAG).findFirst();
     }
 }

@@ -7,6 +7,7 @@ import io.highwater.controlplane.PartitionView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The answer about the whole cluster: its nodes, then its partitions, then the groups in trouble. Pure. */
 final class ClusterDiagnosis {
@@ -20,10 +21,11 @@ final class ClusterDiagnosis {
         evidence.image().topics().forEach(topic -> partitions.addAll(topic.partitions()));
         List<Finding> rest = new ArrayList<>(new PartitionFindings(evidence, partitions).all());
         List<Evidence.Coordinated> groups = evidence.groups();
-        // A group without members may have been given up long ago.
+        // A group without members may have been given up long ago. But one whose offset is ahead can only be saved now.
         List<Finding> ofGroups = groups.stream()
-                .filter(group -> group.details().group().members() != 0)
-                .map(group -> new GroupDiagnosis(evidence, group).inOneSentence())
+                .flatMap(group -> group.details().group().members() == 0
+                        ? GroupDiagnosis.commitAhead(evidence, group.details().group()).stream()
+                        : Stream.of(new GroupDiagnosis(evidence, group).inOneSentence()))
                 .filter(Finding::trouble)
                 .toList();
         rest.addAll(ofGroups.subList(0, Math.min(MAX_GROUPS, ofGroups.size())));

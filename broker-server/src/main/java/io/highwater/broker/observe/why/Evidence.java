@@ -187,11 +187,12 @@ record Evidence(
                 .filter(each -> each.producerId() == open.producerId())
                 .findFirst()
                 .map(each -> of(each, open.firstOffset()))
-                .orElseGet(() -> new LongTransaction(
-                        open.firstOffset(),
-                        open.idleMs(),
-                        "a transaction of producer " + open.producerId(),
-                        "No coordinator has reported it: see kafka-transactions find-hanging."));
+                .orElseGet(
+                        () -> new LongTransaction(
+                                open.firstOffset(),
+                                open.idleMs(),
+                                "a transaction of producer " + open.producerId(),
+                                "No coordinator has reported it. It is aborted once all have confirmed that; see also kafka-transactions find-hanging."));
         return found.ageMs < LONG_TRANSACTION_MS ? null : found;
     }
 

@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -203,7 +204,7 @@ final class GroupDiagnosis {
             findings.add(flapping);
         }
         addSetbacks(findings);
-        addCommitsAhead(findings);
+        commitAhead(evidence, group, "It").ifPresent(findings::add);
         findings.addAll(progress);
         addMembership(findings);
         return findings;
@@ -237,21 +238,27 @@ final class GroupDiagnosis {
                         + (all.size() == 1 ? "" : " The same holds in " + count(all.size() - 1, "more place") + "."))));
     }
 
+    /** For an answer about the cluster: an offset of the group that lies beyond the end of its log. */
+    static Optional<Finding> commitAhead(Evidence evidence, CoordinatedGroup group) {
+        return commitAhead(evidence, group, "Group " + quoted(group.id()));
+    }
+
     /** The leaders were asked after the coordinator, so a commit of records that exist is never ahead. */
-    private void addCommitsAhead(List<Finding> findings) {
+    private static Optional<Finding> commitAhead(Evidence evidence, CoordinatedGroup group, String subject) {
         for (Committed each : group.committed()) {
-            ReplicaState leader = leader(each);
+            ReplicaState leader = evidence.leaders().get(new PartitionName(each.topic(), each.partition()));
             if (leader != null && each.offset() > leader.logEndOffset()) {
-                findings.add(new Finding(
+                return Optional.of(new Finding(
                         "COMMIT_AHEAD",
                         true,
                         null,
-                        "It has committed offset " + each.offset() + " in " + each.topic() + "-" + each.partition()
+                        subject + " has committed offset " + each.offset() + " in " + each.topic() + "-"
+                                + each.partition()
                                 + ", but the log ends at offset " + leader.logEndOffset()
                                 + ". A member that begins there follows its auto.offset.reset, or fails."));
-                return;
             }
         }
+        return Optional.empty();
     }
 
     private void addMembership(List<Finding> findings) {

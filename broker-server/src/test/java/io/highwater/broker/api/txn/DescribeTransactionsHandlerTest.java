@@ -1,0 +1,113 @@
+package io.highwater.broker.api.txn;
+
+import static io.highwater.broker.api.TestCluster.topic;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.highwater.broker.api.Requests;
+import io.highwater.broker.api.groups.CoordinatorTopics;
+import io.highwater.broker.api.groups.OneStatePartition;
+import io.highwater.broker.coordinator.txn.OpenTransactionsQuery;
+import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.access.Authorizer;
+import io.highwater.coordination.txn.TransactionCoordination;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.DescribeTransactionsRequestData;
+import org.apache.kafka.common.message.DescribeTransactionsResponseData;
+import org.apache.kafka.common.message.DescribeTransactionsResponseData.TransactionState;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Brokers ask the real coordinator by producer id. It leads partition 0 of its state topic, in memory. */
+class DescribeTransactionsHandlerTest {
+    private static final String ID = "transfers";
+    private static final long PRODUCER = 7;
+
+    private final TransactionCoordination transactions = new TransactionCoordination(
+            Map.of(),
+            new OneStatePartition(),
+            marker -> CompletableFuture.completedFuture(Map.of()),
+            () -> PRODUCER,
+            () -> (short) 2);
+
+    @BeforeEach
+    void begin() {
+        CoordinatorTopics.publish(
+                ClusterImage.builder().topic(topic("__transaction_state", 1, 1)).build(), transactions);
+        transactions.onElections(Map.of(0, 0));
+        InitProducerIdRequestData init =
+                new InitProducerIdRequestData().setTransactionalId(ID).setTransactionTimeoutMs(600_000);
+        await().until(() -> transactions.initProducerId(init, (short) 5).join().errorCode() == Errors.NONE.code());
+        transactions
+                .addOffsets(ID, PRODUCER, (short) 0, new TopicPartition("orders", 0), (short) 3)
+                .join();
+    }
+
+    @AfterEach
+    void close() {
+        transactions.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBrokerLearnsOfTheProducersThatItNames(boolean confirms) {
+        var known = ask(new OpenTransactionsQuery(Set.of(0), Set.of(PRODUCER, 8L), confirms));
+        var unknown = ask(new OpenTransactionsQuery(Set.of(0), Set.of(8L), confirms));
+
+        assertThat(known).matches(OpenTransactionsQuery::isComplete);
+        assertThat(known.transactionStates())
+                .extracting(TransactionState::transactionalId)
+                .containsExactly(ID);
+        assertThat(unknown).matches(OpenTransactionsQuery::isComplete);
+        assertThat(unknown.transactionStates()).isEmpty();
+    }
+
+    @Test
+    void aPartitionThatIsNotLoadedHereMakesTheResponseIncomplete() {
+        assertThat(OpenTransactionsQuery.isComplete(ask(new OpenTransactionsQuery(Set.of(0, 1), Set.of(8L), false))))
+                .isFalse();
+    }
+
+    @Test
+    void aClientLearnsNothing() {
+        var response = ask(
+                new OpenTransactionsQuery(Set.of(0), Set.of(PRODUCER), true).toRequest(),
+                Requests.allowing(access -> access.operation() != AclOperation.CLUSTER_ACTION));
+
+        assertThat(OpenTransactionsQuery.isComplete(response)).isFalse();
+        assertThat(response.transactionStates()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 4, 6, 12})
+    void aMalformedQueryIsRefused(int bytes) {
+        DescribeTransactionsRequestData body = new DescribeTransactionsRequestData();
+        body.unknownTaggedFields().add(new RawTaggedField(10_000, new byte[bytes]));
+
+        assertThatThrownBy(() -> ask(body, Authorizer.ALLOWS_EVERYTHING)).isInstanceOf(InvalidRequestException.class);
+    }
+
+    private DescribeTransactionsResponseData ask(OpenTransactionsQuery query) {
+        return ask(query.toRequest(), Authorizer.ALLOWS_EVERYTHING);
+    }
+
+    private DescribeTransactionsResponseData ask(DescribeTransactionsRequestData body, Authorizer authorizer) {
+        return (DescribeTransactionsResponseData) Objects.requireNonNull(new DescribeTransactionsHandler(transactions)
+                .handle(Requests.request(ApiKeys.DESCRIBE_TRANSACTIONS, 0, body, authorizer), body)
+                .await());
+    }
+}
