@@ -45,9 +45,13 @@ final class ReplicaTier {
 
     private record Attempt(RemoteLogSegmentMetadata segment, SegmentVersion version) {}
 
-    /** What the store has of the log, and what this was derived from. */
-    private record View(RemoteLog remote, StoredSegments stored, long logStart) {
-        static final View NONE = new View(RemoteLog.EMPTY, StoredSegments.NONE, -1);
+    /**
+     * What the store has of the log, and what this was derived from.
+     *
+     * @param ledEpoch from before the log was read
+     */
+    private record View(RemoteLog remote, StoredSegments stored, Lineage lineage, long logStart, int ledEpoch) {
+        static final View NONE = new View(RemoteLog.EMPTY, StoredSegments.NONE, new Lineage(List.of(), 0), -1, -1);
     }
 
     /** @param ownsStore see {@link Ownership#isHeld} */
@@ -80,6 +84,7 @@ final class ReplicaTier {
 
     /** Compares the log with the metadata that was last read, and tells the log which segments it may delete. */
     synchronized RemoteLog refresh() throws IOException {
+        int ledEpoch = replica.ledEpoch();
         PartitionLog log = replica.log();
         StoredSegments stored = metadata.segmentsOf(replica.id());
         List<LeaderEpoch> epochs = log.epochs();
@@ -93,7 +98,7 @@ final class ReplicaTier {
         }
         // Readers must find a segment in the store before it leaves the disk.
         RemoteLog remote = RemoteLog.of(stored.segments(), lineage, logStart);
-        view = new View(remote, stored, logStart);
+        view = new View(remote, stored, lineage, logStart, ledEpoch);
         log.tiering().keepFrom(ownsStore.getAsBoolean() ? seenEnd(remote, log.localStartOffset()) : 0);
         replica.onCopied(remote.endFrom(log.localStartOffset()), epochs);
         return remote;
@@ -203,17 +208,27 @@ final class ReplicaTier {
     /** The segments that a leader has to delete; none on a follower. */
     List<RemoteLogSegmentMetadata> garbage() {
         View now = view;
-        int leaderEpoch = replica.ledEpoch();
-        return leaderEpoch < 0
-                ? List.of()
-                : Expiry.garbage(now.stored.segments(), now.remote, now.logStart, leaderEpoch);
+        return isOfThisLeader(now)
+                ? Expiry.garbage(now.stored.segments(), now.remote, now.logStart, now.ledEpoch)
+                : List.of();
     }
 
     /** Further segments that a leader has to delete; none on a follower. */
     List<RemoteLogSegmentMetadata> leftovers(long nowMs) {
         View now = view;
-        return Expiry.leftovers(
-                now.stored.segments(), now.remote, replica.log().settings().retention(), replica.ledEpoch(), nowMs);
+        return isOfThisLeader(now)
+                ? Expiry.leftovers(
+                        now.stored.segments(),
+                        now.lineage,
+                        replica.log().settings().retention(),
+                        now.ledEpoch,
+                        nowMs)
+                : List.of();
+    }
+
+    /** Before an election, the log may have been shorter or different. */
+    private boolean isOfThisLeader(View made) {
+        return made.ledEpoch >= 0 && made.ledEpoch == replica.ledEpoch();
     }
 
     /**

@@ -9,6 +9,7 @@ import io.highwater.tiering.access.RemoteStore;
 import io.highwater.tiering.metadata.Catalog;
 import io.highwater.tiering.metadata.MetadataPartition;
 import io.highwater.tiering.plan.Lineage;
+import io.highwater.tiering.plan.RemoteLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -92,24 +93,29 @@ record SegmentWriter(RemoteStore store, MetadataPartition metadata, TieringSetti
 
     /** As {@link #delete}, for a segment that is no part of the log, and may lie above its start. */
     void deleteLeftover(RemoteLogSegmentMetadata segment) throws IOException {
-        if (metadata.stateOf(segment.remoteLogSegmentId()) == RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
-            metadata.write(new RemoteLogSegmentMetadataUpdate(
-                    segment.remoteLogSegmentId(),
-                    wallMs.getAsLong(),
-                    segment.customMetadata(),
-                    RemoteLogSegmentState.DELETE_SEGMENT_STARTED,
-                    Catalog.BESIDE_THE_LOG));
-        }
-        delete(segment);
+        delete(segment, Catalog.BESIDE_THE_LOG);
     }
 
+    /**
+     * The deletion of a finished copy tells later leaders that the log starts behind it. One that was chosen while it was
+     * unfinished must not, although its confirmation may still come first.
+     */
     void delete(RemoteLogSegmentMetadata segment) throws IOException {
+        delete(segment, RemoteLog.isReadable(segment) ? settings.nodeId() : Catalog.BESIDE_THE_LOG);
+    }
+
+    private void delete(RemoteLogSegmentMetadata segment, int brokerId) throws IOException {
         RemoteLogSegmentState state = metadata.stateOf(segment.remoteLogSegmentId());
         if (state == null) {
             return;
         }
         if (state != RemoteLogSegmentState.DELETE_SEGMENT_STARTED) {
-            metadata.write(update(segment, segment.customMetadata(), RemoteLogSegmentState.DELETE_SEGMENT_STARTED));
+            metadata.write(new RemoteLogSegmentMetadataUpdate(
+                    segment.remoteLogSegmentId(),
+                    wallMs.getAsLong(),
+                    segment.customMetadata(),
+                    RemoteLogSegmentState.DELETE_SEGMENT_STARTED,
+                    brokerId));
         }
         store.delete(segment);
         metadata.write(update(segment, segment.customMetadata(), RemoteLogSegmentState.DELETE_SEGMENT_FINISHED));

@@ -27,10 +27,13 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 
 /** The only replica of a tiered partition, with a real log. Each segment has one record. */
 public final class LoneLeader implements TieredReplica, BackgroundTasks, AutoCloseable {
-    /** The timestamp of all records. */
+    /** The timestamp of records, unless a test gives another. */
     static final long WRITTEN_MS = 1_700_000_000_000L;
 
-    static final int SEGMENT_BYTES = batch().sizeInBytes();
+    static final int SEGMENT_BYTES = batch(WRITTEN_MS).sizeInBytes();
+
+    /** -1 makes it a follower. Records are always written in epoch 0. */
+    volatile int ledEpoch;
 
     private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
     private final PartitionLog log;
@@ -64,9 +67,14 @@ public final class LoneLeader implements TieredReplica, BackgroundTasks, AutoClo
     }
 
     /** Appends, seals and commits that many segments. */
-    public synchronized void write(int segments) throws IOException {
+    public void write(int segments) throws IOException {
+        write(segments, WRITTEN_MS);
+    }
+
+    synchronized void write(int segments, long timestampMs) throws IOException {
         for (int i = 0; i < segments; i++) {
-            var records = new BatchValidator().validate(batch(), log.settings(), AppendOrigin.CLIENT, WRITTEN_MS);
+            var records =
+                    new BatchValidator().validate(batch(timestampMs), log.settings(), AppendOrigin.CLIENT, WRITTEN_MS);
             assertThat(log.append(records, AppendOrigin.CLIENT, 0, WRITTEN_MS).error())
                     .isEqualTo(Errors.NONE);
             log.roll(WRITTEN_MS);
@@ -95,7 +103,7 @@ public final class LoneLeader implements TieredReplica, BackgroundTasks, AutoClo
 
     @Override
     public int ledEpoch() {
-        return 0;
+        return ledEpoch;
     }
 
     @Override
@@ -137,7 +145,7 @@ public final class LoneLeader implements TieredReplica, BackgroundTasks, AutoClo
         log.abandon();
     }
 
-    private static MemoryRecords batch() {
-        return MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(WRITTEN_MS, new byte[1000]));
+    private static MemoryRecords batch(long timestampMs) {
+        return MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(timestampMs, new byte[1000]));
     }
 }

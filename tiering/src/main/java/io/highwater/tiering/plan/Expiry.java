@@ -3,9 +3,6 @@ package io.highwater.tiering.plan;
 import io.highwater.storage.log.LogSettings;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
-import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /** What a leader deletes from the store. It raises the log start first, and then deletes the segments below it. */
@@ -76,24 +73,21 @@ public final class Expiry {
     }
 
     /**
-     * The segments of earlier leaders that are no part of the log, and are older than {@code retention.ms}. After an unclean
-     * election they can lie above the log start for ever. Only their age counts: if the leader has lost its log, they are
-     * the last copy.
+     * The segments of earlier leaders that have no record of the log, and are older than {@code retention.ms}. After an
+     * unclean election they can lie above the log start for ever. Only their age counts: if the leader has lost its log, they
+     * are the last copy. A segment with records of the log stays even if nothing reads it now: its copy may be under way.
      */
     public static List<RemoteLogSegmentMetadata> leftovers(
             List<RemoteLogSegmentMetadata> segments,
-            RemoteLog log,
+            Lineage lineage,
             LogSettings.Retention limits,
             int leaderEpoch,
             long nowMs) {
-        Set<RemoteLogSegmentId> used = log.spans().stream()
-                .map(span -> span.segment().remoteLogSegmentId())
-                .collect(Collectors.toSet());
         return segments.stream()
-                .filter(segment -> !used.contains(segment.remoteLogSegmentId()))
                 .filter(segment -> Lineage.lastEpochOf(segment) < leaderEpoch)
                 .filter(segment ->
                         limits.delete() && limits.ms() >= 0 && nowMs - segment.maxTimestampMs() > limits.ms())
+                .filter(segment -> lineage.shared(segment) == null)
                 .toList();
     }
 }

@@ -68,14 +68,24 @@ class RemoteLogTest {
         List<RemoteLogSegmentMetadata> all = List.of(first, lost, finished(500, 600, Map.of(6, 500L)));
         LogSettings.Retention second = new LogSettings.Retention(true, 1_000, -1, 0);
 
-        assertThat(Expiry.leftovers(all, of(first), second, 5, 1_499)).isEmpty();
-        assertThat(Expiry.leftovers(all, of(first), second, 5, 9_000)).containsExactly(lost);
-        assertThat(Expiry.leftovers(all, of(first), second, -1, 9_000))
+        assertThat(Expiry.leftovers(all, LINEAGE, second, 5, 1_499)).isEmpty();
+        assertThat(Expiry.leftovers(all, LINEAGE, second, 5, 9_000)).containsExactly(lost);
+        assertThat(Expiry.leftovers(all, LINEAGE, second, -1, 9_000))
                 .as("on a follower")
                 .isEmpty();
-        assertThat(Expiry.leftovers(all, of(), bytes(1), 7, 9_000))
+        assertThat(Expiry.leftovers(all, new Lineage(List.of(), 0), bytes(1), 7, 9_000))
                 .as("on a leader with an empty log")
                 .isEmpty();
+    }
+
+    @Test
+    void aSegmentThatIsPartlyOursIsALeftoverOnceTheLogStartsBehindThatPart() {
+        List<RemoteLogSegmentMetadata> partly = List.of(finished(100, 400, Map.of(2, 100L, 3, 140L)));
+        LogSettings.Retention second = new LogSettings.Retention(true, 1_000, -1, 0);
+        Lineage later = new Lineage(List.of(new LeaderEpoch(5, 120)), 300);
+
+        assertThat(Expiry.leftovers(partly, LINEAGE, second, 5, 9_000)).isEmpty();
+        assertThat(Expiry.leftovers(partly, later, second, 5, 9_000)).isEqualTo(partly);
     }
 
     @Test
