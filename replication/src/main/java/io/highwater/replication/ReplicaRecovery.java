@@ -57,7 +57,7 @@ public final class ReplicaRecovery {
 
     private State state = State.OFFLINE;
     private boolean mayLackRecords;
-    private boolean wasInDoubt;
+    private boolean hasPossibleLoss;
     private boolean isIncomplete;
     private boolean hasOldLog;
     private boolean wasAwayTooLong;
@@ -219,7 +219,7 @@ public final class ReplicaRecovery {
     public List<RecoveryAction> next(ReplicaMetadata metadata, @Nullable LocalLog log, long nowMs) {
         List<RecoveryAction> actions = new ArrayList<>();
         isPredecessorElected = metadata.isElected() && !metadata.isCurrent();
-        wasInDoubt |= mayLackRecords || (metadata.isElected() && metadata.isUncleanElection());
+        hasPossibleLoss |= mayLackRecords || (metadata.isElected() && metadata.isUncleanElection());
         if (state == State.LEAVING) {
             leave(metadata, nowMs, actions);
         } else if (hasOldLog && (metadata.isLastResort() || mayBeCompared(metadata))) {
@@ -564,9 +564,9 @@ public final class ReplicaRecovery {
      * Whether the log may have lost committed records since the last call. Catching up does not change that: the leader
      * may have lost them too.
      */
-    public boolean takeDoubt() {
-        boolean was = wasInDoubt;
-        wasInDoubt = false;
+    public boolean takePossibleLoss() {
+        boolean was = hasPossibleLoss;
+        hasPossibleLoss = false;
         return was;
     }
 

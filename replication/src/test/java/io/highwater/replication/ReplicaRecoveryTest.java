@@ -105,9 +105,9 @@ class ReplicaRecoveryTest {
         machine.onCaughtUp();
         decide(2, ALL);
 
-        assertThat(machine.takeDoubt()).isEqualTo(hasCrashed);
+        assertThat(machine.takePossibleLoss()).isEqualTo(hasCrashed);
         next();
-        assertThat(machine.takeDoubt()).isFalse();
+        assertThat(machine.takePossibleLoss()).isFalse();
     }
 
     @Test

@@ -418,7 +418,7 @@ final class BrokerAssembly {
         TopicPartition name = partition.topicPartition();
         if (name.topic().equals(Topic.TRANSACTION_STATE_TOPIC_NAME)
                 && partition.role().leading()
-                && partitions.recoveries().takeDoubt(partition)) {
+                && partitions.recoveries().takePossibleLoss(partition)) {
             transactions.onStateInDoubt(name.partition());
         }
     }

@@ -433,8 +433,8 @@ public final class FollowerSide {
     }
 
     /**
-     * Whether a higher log start of the leader comes from DeleteRecords or retention. No response says so. But lost files
-     * move the start only when a log is opened, so a start that rises within one leader epoch was raised on purpose.
+     * Whether a higher log start of the leader comes from DeleteRecords or retention. No response says so. But within one
+     * leader epoch, lost files move the start only if no replica has their records.
      */
     private boolean hasDeletedOnPurpose(FetchPosition asked) {
         return followedInEpoch == asked.leaderEpoch() || asked.lastFetchedEpoch() == asked.leaderEpoch();

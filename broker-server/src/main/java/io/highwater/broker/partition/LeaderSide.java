@@ -113,6 +113,12 @@ public final class LeaderSide {
                 : null;
     }
 
+    /** For one of the {@link #openTransactions}; see {@link io.highwater.storage.producer.ProducerStates#condemn}. */
+    public boolean condemn(ActiveProducer seen) {
+        return mayTellTransactions()
+                && lock.ask(role -> !role.isLogLent() && log.producers().condemn(seen));
+    }
+
     private boolean mayTellTransactions() {
         return log.producers().mayHaveTransactions()
                 && log.damage().list().stream()

@@ -247,6 +247,14 @@ final class DataDirectory implements ReplicaDirectory {
         }
     }
 
+    /** See {@link DiskReserve#count}. */
+    void countIfFull() throws IOException {
+        DiskReserve held = reserve;
+        if (held != null) {
+            held.count();
+        }
+    }
+
     /** See {@link DiskReserve#contents}. */
     List<String> fullOf() {
         DiskReserve held = reserve;

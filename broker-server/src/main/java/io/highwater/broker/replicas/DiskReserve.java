@@ -146,13 +146,17 @@ public final class DiskReserve {
      * @throws IOException if it cannot be checked, or the file cannot be written
      */
     void look() throws IOException {
-        // Deleting and counting take long, and a writer that calls giveUp must not wait for them.
+        // Deleting takes long, and a writer that calls giveUp must not wait for it.
         try {
             aside.giveWay();
         } catch (IOException e) {
             warnOfAside(directory, e);
         }
         decide();
+    }
+
+    /** Updates the {@link #contents}, which may take long. To be called as often as {@link #look}. */
+    void count() throws IOException {
         if (!givenUp) {
             looksWhileFull.set(0);
         } else if (looksWhileFull.getAndIncrement() % LOOKS_PER_COUNT == 0) {

@@ -118,6 +118,7 @@ final class PeriodicTasks {
             directories(DataDirectory::lookAtRoom);
             handover.look(directories.all().stream().anyMatch(DataDirectory::refusesRecords));
         });
+        every(DiskReserve.LOOK_MS, "count what fills a disk", () -> directories(DataDirectory::countIfFull));
         ends.add(() -> directories(DataDirectory::endReserve));
     }
 

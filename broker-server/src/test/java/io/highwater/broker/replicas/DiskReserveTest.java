@@ -83,6 +83,7 @@ class DiskReserveTest {
         freeBytes = 0;
 
         reserve.look();
+        reserve.count();
         assertThat(reserve.contents()).anyMatch(part -> part.startsWith("1.0 MiB") && part.contains("-stray"));
 
         freeBytes = totalBytes;

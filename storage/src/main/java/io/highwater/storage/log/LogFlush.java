@@ -80,21 +80,8 @@ final class LogFlush {
     private void flush(Segment segment) throws IOException {
         try (SegmentLease lease = segment.lease()) {
             if (lease != null) { // else it has been deleted meanwhile
-                if (lease.mayHaveLostPages()) {
-                    rewriteLostPages(lease);
-                }
                 state.syncs.run(lease::flush);
             }
-        }
-    }
-
-    /** It may read for seconds, so the write-back does not wait for it. */
-    private void rewriteLostPages(SegmentLease lease) throws IOException {
-        try {
-            lease.rewriteLostPages();
-        } catch (IOException e) {
-            state.syncs.failed(e);
-            throw e;
         }
     }
 

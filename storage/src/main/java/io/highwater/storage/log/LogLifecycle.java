@@ -27,9 +27,13 @@ final class LogLifecycle {
         DamageAtStart damage = new DamageAtStart(stored, epochs, withLeftovers);
         LogOpenOptions options = damage.confirmedOptions();
         damage.replaceMissingFiles(names);
-        LogLoader loader = new LogLoader(options, files, epochs, producers, damage, hasFailed, nowMs);
+        boolean isMarked = FailedSyncMark.isAmong(names);
+        LogLoader loader = new LogLoader(options, files, epochs, producers, damage, hasFailed || isMarked, nowMs);
         try {
             LoadedLog loaded = loader.load(names);
+            if (isMarked) {
+                FailedSyncMark.clear(directory);
+            }
             epochs.flush();
             LogState state = new LogState(options, files, epochs, producers, loaded);
             state.checks.onTruncated();

@@ -48,10 +48,10 @@ final class LogLoader {
     private final LeaderEpochRepair epochRepair;
 
     /**
-     * Whether the disk is compared with the page cache before a recovery reads, because a sync may just have failed or
-     * acknowledgements promise the disk. Otherwise the first flush does that, and a start after a kill is no slower.
+     * Whether a recovery first compares the disk with the page cache: after a failure, and if acknowledgements promise
+     * the disk, since a process can be killed before it has noted a failed sync.
      */
-    private final boolean needsDiskAtOnce;
+    private final boolean distrustsCache;
 
     private boolean hasRecovered;
 
@@ -74,7 +74,7 @@ final class LogLoader {
         this.producers = producers;
         this.damage = damage;
         this.nowMs = nowMs;
-        this.needsDiskAtOnce = hasFailed || options.settings().flush().messages() < Long.MAX_VALUE;
+        this.distrustsCache = hasFailed || options.settings().flush().messages() < Long.MAX_VALUE;
         this.epochRepair = new LeaderEpochRepair(options.topicPartition(), epochs, segments, damage);
     }
     /** @param names of the directory's files, without leftovers */
@@ -235,8 +235,7 @@ final class LogLoader {
         List<Segment> unflushed = unflushed();
         for (int i = 0; i < unflushed.size() && !wasCut; i++) {
             Segment segment = unflushed.get(i);
-            segment.distrustCache();
-            if (needsDiskAtOnce) {
+            if (distrustsCache) {
                 segment.rewriteLostPages();
             }
             recover(segment);

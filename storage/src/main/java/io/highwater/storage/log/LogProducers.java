@@ -41,6 +41,11 @@ public final class LogProducers {
         return states.inTransaction(producerId);
     }
 
+    /** Owner. See {@link ProducerStates#condemn}. */
+    public boolean condemn(ActiveProducer seen) {
+        return states.condemn(seen);
+    }
+
     /** Owner. See {@link ProducerStates#inTransactions}. */
     public List<ActiveProducer> inTransactions() {
         return states.inTransactions();

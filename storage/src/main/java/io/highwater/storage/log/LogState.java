@@ -131,6 +131,7 @@ final class LogState {
         if (cause instanceof SyncFailedException) {
             hasFailedSync = true;
             broken = cause;
+            FailedSyncMark.set(files.directory());
         }
     }
 

@@ -89,6 +89,11 @@ final class ProducerRules {
     }
 
     private static ProducerCheckResult transaction(ProducerState state, ProducerBatch batch) {
+        if (state.isCondemned && state.hasOpenTransaction()) {
+            return ProducerCheckResult.refused(
+                    Errors.INVALID_PRODUCER_EPOCH,
+                    "the open transaction of producer " + batch.producerId() + " is being aborted");
+        }
         if (state.hasOpenTransaction() && !batch.transactional()) {
             return ProducerCheckResult.refused(
                     Errors.INVALID_TXN_STATE,

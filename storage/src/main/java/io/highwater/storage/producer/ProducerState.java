@@ -28,6 +28,9 @@ final class ProducerState {
     /** First offset of the open transaction, or {@link #NONE}. */
     long transactionFirstOffset = NONE;
 
+    /** Whether the open transaction is about to be aborted, and takes no more records. In memory only. */
+    boolean isCondemned;
+
     /** A ring buffer; {@link #newest} is the index of the last batch. */
     private final @Nullable AppendedBatch[] batches = new AppendedBatch[MAX_BATCHES];
 
@@ -107,6 +110,7 @@ final class ProducerState {
         lastTimestampMs = timestampMs;
         idleSinceMs = NONE;
         transactionFirstOffset = NONE;
+        isCondemned = false;
     }
 
     /** Adds a batch from earlier in the log, unless a later one is known. Returns whether it has. */

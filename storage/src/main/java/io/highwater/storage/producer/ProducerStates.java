@@ -331,6 +331,19 @@ public final class ProducerStates {
         return state != null && state.hasOpenTransaction() && watch == null ? state.describe() : null;
     }
 
+    /**
+     * Lets no more records join an open transaction, which the caller then aborts.
+     *
+     * @return false if its producer has written since it was seen like this, or has got a marker
+     */
+    public boolean condemn(ActiveProducer seen) {
+        boolean isUnchanged = seen.equals(inTransaction(seen.producerId()));
+        if (isUnchanged) {
+            findOrCreate(seen.producerId()).isCondemned = true;
+        }
+        return isUnchanged;
+    }
+
     /** All producers that are {@link #inTransaction}. */
     public List<ActiveProducer> inTransactions() {
         return open.values().stream()

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the pages of a file that a failed sync has lost, and writes them again. The system marks such pages as clean:
  * reads show them, the next sync succeeds without them, and they are gone after a reboot. That outlasts the process
- * that saw the failure. Any thread with a pin, also during appends and truncations.
+ * that saw the failure. For a recovery, while nothing else changes the file.
  */
 final class LostPages {
     private static final Logger log = LoggerFactory.getLogger(LostPages.class);
@@ -22,12 +22,6 @@ final class LostPages {
 
     private final LogFile file;
     private final Disk disk;
-
-    /** Later bytes are written by this log, which sees their failures itself. */
-    private final int end;
-
-    /** The system reports a failure once, and a second caller must not miss it. Guarded by this. */
-    private @Nullable SyncFailedException failure;
 
     /** Opens a file for reads past the page cache. */
     interface Disk {
@@ -43,49 +37,42 @@ final class LostPages {
     LostPages(LogFile file, Disk disk) {
         this.file = file;
         this.disk = disk;
-        this.end = file.end();
     }
 
     /** When this returns, a sync that succeeds covers the whole file. Writes only what it cannot find on the disk. */
-    synchronized void rewrite() throws IOException {
-        if (failure != null) {
-            throw failure;
-        }
+    void rewrite() throws IOException {
+        int end = file.end();
         if (end == 0) {
             return;
         }
         try (FileChannel uncached = tryToOpen()) {
             List<Integer> rewritten = new ArrayList<>();
+            boolean hasLacked = false;
             for (long position = 0; position < end; position += CHUNK_BYTES) {
-                if (compare(uncached, (int) position) != Chunk.SAME) {
+                Chunk chunk = compare(uncached, (int) position);
+                if (chunk != Chunk.SAME) {
                     file.rewrite((int) position, (int) Math.min(CHUNK_BYTES, end - position));
                     rewritten.add((int) position);
+                    hasLacked |= chunk == Chunk.DIFFERENT;
                 }
             }
             if (!rewritten.isEmpty()) {
                 file.force();
                 confirm(uncached, rewritten);
             }
-        } catch (SyncFailedException e) {
-            failure = e;
-            throw e;
+            if (hasLacked) {
+                log.warn("The disk lacked parts of {}; they are written again", file.path());
+            }
         }
     }
 
     /** A file system may take a page that it has lost for one that needs no new block. */
     private void confirm(@Nullable FileChannel uncached, List<Integer> rewritten) throws IOException {
         for (int position : rewritten) {
-            int truncations = file.truncations();
-            if (compare(uncached, position) == Chunk.DIFFERENT && file.truncations() == truncations) {
+            if (compare(uncached, position) == Chunk.DIFFERENT) {
                 throw new SyncFailedException("the disk does not keep " + file.path() + " from byte " + position
                         + " on, although it was written again; mount the file system anew");
             }
-        }
-        if (uncached != null) {
-            log.warn(
-                    "The disk lacked parts of {}, from byte {} on; they are written again",
-                    file.path(),
-                    rewritten.get(0));
         }
     }
 
@@ -99,10 +86,7 @@ final class LostPages {
     }
 
     private Chunk compare(@Nullable FileChannel uncached, int position) {
-        int size = Math.min(CHUNK_BYTES, Math.min(end, file.end()) - position);
-        if (size <= 0) {
-            return Chunk.SAME; // truncated meanwhile
-        }
+        int size = Math.min(CHUNK_BYTES, file.end() - position);
         if (uncached == null) {
             return Chunk.UNREADABLE;
         }

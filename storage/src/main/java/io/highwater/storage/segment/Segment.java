@@ -32,8 +32,6 @@ public final class Segment {
     private final SegmentPositions positions;
     private final SegmentTimestamps timestamps;
 
-    /** Null unless a recovery has read this segment. */
-    private volatile @Nullable LostPages lostPages;
 
     // For the owner only.
     private final SegmentIndexer indexer;
@@ -343,30 +341,17 @@ public final class Segment {
         });
     }
 
-    /** A recovery is about to read it: an earlier sync of its batches may have failed. */
-    public void distrustCache() {
-        lostPages = new LostPages(logFile, UncachedFile::open);
-    }
-
-    // ---- for any thread ----
-
-    /** After {@link #distrustCache}: writes again what the page cache has and the disk lacks. May read the whole file. */
+    /** Before a recovery: writes again what the page cache has and the disk lacks. Reads the whole file. */
     public void rewriteLostPages() throws IOException {
-        LostPages possible = lostPages;
-        if (possible != null) {
-            handles.pin(); // without a check of the indexes, which a recovery has yet to rebuild
-            try {
-                possible.rewrite();
-            } finally {
-                handles.unpin();
-            }
-            lostPages = null;
+        handles.pin(); // without a check of the indexes, which the recovery has yet to rebuild
+        try {
+            new LostPages(logFile, UncachedFile::open).rewrite();
+        } finally {
+            handles.unpin();
         }
     }
 
-    boolean mayHaveLostPages() {
-        return lostPages != null;
-    }
+    // ---- for any thread ----
 
     /** For checks for damage. */
     public SegmentCondition condition() {

@@ -265,16 +265,6 @@ public final class SegmentLease implements AutoCloseable {
         leased().trimIndexes();
     }
 
-    /** Whether a recovery has read its batches, and only the page cache is known to have them. */
-    public boolean mayHaveLostPages() {
-        return segment.mayHaveLostPages();
-    }
-
-    /** See {@link Segment#rewriteLostPages}. */
-    public void rewriteLostPages() throws IOException {
-        leased().rewriteLostPages();
-    }
-
     /** Writes everything to the disk and waits for it. */
     public void flush() throws IOException {
         handles().run(() -> {

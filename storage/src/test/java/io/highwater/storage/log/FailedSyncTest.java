@@ -47,6 +47,13 @@ class FailedSyncTest {
         assertThatThrownBy(log::close).isInstanceOf(IOException.class);
         assertThatThrownBy(log::flush).as("of a write that still waits").isInstanceOf(IOException.class);
         assertThat(log.recoveryPoint()).isZero();
+
+        Path mark = directory.resolve(".highwater-failed-sync");
+        assertThat(mark).as("for the next process").exists();
+        try (PartitionLog recovered = fixture.openAfterCrash(0)) {
+            assertThat(recovered.logEndOffset()).isOne();
+            assertThat(mark).doesNotExist();
+        }
     }
 
     @Test
@@ -74,28 +81,6 @@ class FailedSyncTest {
 
             assertThat(before).matches(result -> result.duplicate() && result.mustFlush());
             assertThat(after).matches(result -> result.duplicate() && !result.mustFlush());
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
-    void recoveredBatchesAreLookedForOnTheDiskBeforeTheyCountAsFlushed(boolean hasFailed, boolean flushesEach)
-            throws IOException {
-        LogFixture fixture = new LogFixture(directory).with("flush.messages", flushesEach ? 1 : Long.MAX_VALUE);
-        PartitionLog before = fixture.openClean();
-        fixture.append(before, 0, "a");
-        before.roll(NOW);
-        before.abandon();
-        LogOpenOptions options = fixture.options(0, 0, false);
-
-        try (PartitionLog log = hasFailed
-                        ? PartitionLog.openFailed(options, fixture, NOW)
-                        : PartitionLog.open(options, fixture, NOW);
-                SegmentLease recovered = Objects.requireNonNull(log.leaseSealedAbove(-1))) {
-            assertThat(recovered.mayHaveLostPages()).isEqualTo(!hasFailed && !flushesEach);
-            log.flush();
-            assertThat(recovered.mayHaveLostPages()).isFalse();
-            assertThat(log.recoveryPoint()).isOne();
         }
     }
 

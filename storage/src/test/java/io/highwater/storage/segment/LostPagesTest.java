@@ -84,16 +84,6 @@ class LostPagesTest {
     }
 
     @Test
-    void truncatedBytesDoNotComeBack() throws IOException {
-        LostPages pages = new LostPages(file, path -> FileChannel.open(directory.resolve("none")));
-        file.truncate(10, false);
-
-        pages.rewrite();
-
-        assertThat(cache).hasBinaryContent(Arrays.copyOf(data, 10));
-    }
-
-    @Test
     void aDiskThatStillLacksThemFailsTheSync() throws IOException {
         Files.write(disk, Arrays.copyOf(data, SIZE - 1));
 
@@ -104,7 +94,7 @@ class LostPagesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"No space left on device", "Input/output error", "Erreur inconnue"})
-    void aFailedSyncIsOneWhateverItsTextAndForEachCaller(String text) throws IOException {
+    void aFailedSyncIsOneWhateverItsText(String text) throws IOException {
         Files.write(disk, new byte[SIZE]);
         LostPages pages = new LostPages(file, path -> FileChannel.open(disk));
         channel.onForce = () -> {
@@ -115,7 +105,6 @@ class LostPagesTest {
         assertThatThrownBy(pages::rewrite)
                 .isInstanceOf(SyncFailedException.class)
                 .hasMessageContaining(text);
-        assertThatThrownBy(pages::rewrite).isInstanceOf(SyncFailedException.class);
     }
 
     @Test

@@ -83,19 +83,16 @@ public final class MarkerWriter {
                 .map(error -> error == Errors.INVALID_PRODUCER_EPOCH ? Errors.NONE : error);
     }
 
-    /** Aborts a transaction if it is still open. The next epoch keeps its producer from committing the rest of it. */
-    Future<Errors> abortOrphan(TopicPartition name, long producerId, long firstOffset) {
-        ActiveProducer open = find(name, producerId);
-        if (open == null || open.openTransactionFirstOffset() != firstOffset) {
+    /**
+     * Aborts a transaction, unless its producer has written since it was seen like this. Under the older protocol those
+     * records may be of a new transaction. The marker has the next epoch, so that later ones are refused.
+     */
+    Future<Errors> abortOrphan(Partition partition, ActiveProducer seen) {
+        if (!partition.leaderSide().condemn(seen)) {
             return Future.succeededFuture(Errors.NONE);
         }
-        return abort(
-                name, open, (short) Math.min(open.producerEpoch() + 1, Short.MAX_VALUE), "no coordinator knows it");
-    }
-
-    boolean isOpen(TopicPartition name, long producerId, long firstOffset) {
-        ActiveProducer open = find(name, producerId);
-        return open != null && open.openTransactionFirstOffset() == firstOffset;
+        short epoch = (short) Math.min(seen.producerEpoch() + 1, Short.MAX_VALUE);
+        return abort(partition.topicPartition(), seen, epoch, "no coordinator knows it");
     }
 
     private @Nullable ActiveProducer find(TopicPartition name, long producerId) {

@@ -43,7 +43,12 @@ public final class OrphanSweeper {
         Future<List<TransactionState>> openOf(Set<Long> producerIds, boolean confirms);
     }
 
-    private record Open(TopicPartition partition, long producerId, long firstOffset) {}
+    /** A transaction as it was seen; each write of its producer makes it another. */
+    private record Open(Partition partition, ActiveProducer producer) {
+        boolean isUnchanged() {
+            return producer.equals(partition.leaderSide().openTransaction(producer.producerId()));
+        }
+    }
 
     private record Member(TopicPartition partition, long producerId) {}
 
@@ -55,7 +60,7 @@ public final class OrphanSweeper {
     }
 
     /**
-     * Asks about the transactions that began under an earlier leader or before the last look. One thread at a time.
+     * Asks about the transactions that began under an earlier leader, or are idle since the last look. One thread at a time.
      *
      * @return completes when the orphans among them are aborted, or when the coordinators could not tell
      */
@@ -70,10 +75,9 @@ public final class OrphanSweeper {
                 continue;
             }
             for (ActiveProducer producer : partition.leaderSide().openTransactions()) {
-                Open open = new Open(
-                        partition.topicPartition(), producer.producerId(), producer.openTransactionFirstOffset());
+                Open open = new Open(partition, producer);
                 present.add(open);
-                if (seen.contains(open) || open.firstOffset < partition.role().epochStartOffset()) {
+                if (seen.contains(open) || producer.openTransactionFirstOffset() < partition.role().epochStartOffset()) {
                     old.add(open);
                 }
             }
@@ -82,7 +86,7 @@ public final class OrphanSweeper {
         sweep = unknownAmong(old, false)
                 .compose(suspects -> unknownAmong(suspects, true))
                 .compose(orphans -> Future.join(orphans.stream()
-                        .map(orphan -> markers.abortOrphan(orphan.partition, orphan.producerId, orphan.firstOffset))
+                        .map(orphan -> markers.abortOrphan(orphan.partition, orphan.producer))
                         .toList()))
                 .otherwise(failure -> {
                     LOG.debug("{} old transactions stay open: {}", old.size(), failure.getMessage());
@@ -94,17 +98,17 @@ public final class OrphanSweeper {
     /** A coordinator knows a transaction from before its first record until after its last marker. */
     private Future<List<Open>> unknownAmong(List<Open> some, boolean confirms) {
         List<Open> stillOpen = some.stream()
-                .filter(open -> markers.isOpen(open.partition, open.producerId, open.firstOffset))
+                .filter(Open::isUnchanged)
                 .toList();
         if (stillOpen.isEmpty()) {
             return Future.succeededFuture(stillOpen);
         }
-        Set<Long> producerIds = stillOpen.stream().map(Open::producerId).collect(Collectors.toSet());
+        Set<Long> producerIds = stillOpen.stream().map(open -> open.producer.producerId()).collect(Collectors.toSet());
         return coordinators
                 .openOf(producerIds, confirms)
                 .map(OrphanSweeper::members)
                 .map(known -> stillOpen.stream()
-                        .filter(open -> !known.contains(new Member(open.partition, open.producerId)))
+                        .filter(open -> !known.contains(new Member(open.partition.topicPartition(), open.producer.producerId())))
                         .toList());
     }
 

@@ -177,10 +177,10 @@ public final class Recoveries {
         return replica != null && replica.ask(ReplicaRecovery::mayLackRecords);
     }
 
-    /** Any thread. See {@link ReplicaRecovery#takeDoubt}. */
-    public boolean takeDoubt(Partition partition) {
+    /** Any thread. See {@link ReplicaRecovery#takePossibleLoss}. */
+    public boolean takePossibleLoss(Partition partition) {
         RecoveringReplica replica = replicas.get(idOf(partition));
-        return replica != null && replica.ask(ReplicaRecovery::takeDoubt);
+        return replica != null && replica.ask(ReplicaRecovery::takePossibleLoss);
     }
 
     /** Any thread. Where a replica stands. */

@@ -127,12 +127,12 @@ final class RecoveryActions {
                 .whenComplete((answer, failure) -> replica.tell(partition, ReplicaRecovery::onProposalEnded));
     }
 
-    private void repair(RecoveringReplica replica, PartitionView view, boolean skipsUnwritten) {
+    private void repair(RecoveringReplica replica, PartitionView view, boolean mayGiveUp) {
         ReplicaRepair repair = repairOf(replica);
         Partition partition = repair.partition();
         AsideFiles aside = host.asideOf(partition);
         recovery.repairs().execute(() -> {
-            RepairRules.Outcome outcome = repair.attempt(peers(view.replicas(), partition), aside, skipsUnwritten);
+            RepairRules.Outcome outcome = repair.attempt(peers(view.replicas(), partition), aside, mayGiveUp);
             stepAfter.accept(replica, () -> replica.tell(partition, machine -> machine.onRepairEnded(outcome)));
         });
     }

@@ -70,23 +70,23 @@ final class ReplicaRepair {
      * Repairs what can be repaired now.
      *
      * @param aside what was cut off this log earlier
-     * @param skipsUnwritten whether offsets that a crash has left unwritten, and deleted {@link OldestSegments}, are
+     * @param mayGiveUp whether offsets that a crash has left unwritten, and deleted {@link OldestSegments}, are
      *     given up if no source has them
      */
-    Outcome attempt(List<PeerLog> peers, @Nullable AsideFiles aside, boolean skipsUnwritten) {
+    Outcome attempt(List<PeerLog> peers, @Nullable AsideFiles aside, boolean mayGiveUp) {
         shortfalls.clear();
         reasons.clear();
         AsideBatches kept = aside == null
                 ? null
                 : AsideBatches.of(aside, new TopicIdPartition(partition.topicId(), partition.topicPartition()));
         Predicate<Hole> isAccepted = losses.now();
-        Predicate<Hole> mayBeSkipped = hole -> skipsUnwritten && isUnwritten(hole);
+        Predicate<Hole> mayBeSkipped = hole -> mayGiveUp && isUnwritten(hole);
         List<PeerLog> all = new ArrayList<>(peers);
         if (log.settings().tiering().enabled()) {
             all.add(new StoreLog(partition));
         }
         Supplier<PeerCopies> newCopies = () -> new PeerCopies(log, all, kept, isAccepted, mayBeSkipped);
-        passDeletedSegments(newCopies.get(), skipsUnwritten);
+        passDeletedSegments(newCopies.get(), mayGiveUp);
         List<Long> segments = log.damage().list().stream()
                 .map(Damage::segmentBaseOffset)
                 .distinct()

@@ -110,6 +110,31 @@ class OrphansTest {
         assertThat(log()).containsExactly("records 5", "COMMIT 5", "records 5");
     }
 
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void recordsThatComeDuringTheSurveyAreNotAborted(boolean duringConfirmation) {
+        Promise<List<TransactionState>> late = Promise.promise();
+        OrphanSweeper sweeper = sweeper(
+                (ids, confirms) -> confirms == duringConfirmation ? late.future() : Future.succeededFuture(List.of()));
+        sweeper.look().await();
+        Future<?> sweep = sweeper.look();
+
+        write(5, 1, VerificationGuards.NONE);
+        late.complete(List.of());
+        sweep.await();
+
+        assertThat(log()).containsExactly("records 5", "records 5");
+    }
+
+    @Test
+    void noRecordComesBetweenTheDecisionAndTheMarker() {
+        assertThat(orders.leaderSide().condemn(orders.leaderSide().openTransactions().get(0))).isTrue();
+
+        assertThat(write(5, 1, VerificationGuards.NONE)).isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
+        markers.abortOlder(ORDERS, PRODUCER, 6).await();
+        assertThat(write(6, 0, VerificationGuards.ANY)).isEqualTo(Errors.NONE);
+    }
+
     @Test
     void damageMayHideItsMarker() {
         orders.log().damage().add(new Damage(Damage.Kind.RECORDS, 0, 0, 1, "a flipped bit"));
