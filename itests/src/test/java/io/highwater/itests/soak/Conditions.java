@@ -10,12 +10,22 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 
 /** Waits for the state of partitions. */
 public final class Conditions {
     static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private Conditions() {}
+
+    /** Begins a wait that looks often, and that the death of another thread does not end. */
+    static ConditionFactory await(String what) {
+        return Awaitility.await(what)
+                .dontCatchUncaughtExceptions()
+                .atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(50));
+    }
 
     /** Waits until every partition has all its replicas in sync. */
     static void awaitFullIsr(Admin admin, String topic) {
@@ -41,7 +51,7 @@ public final class Conditions {
         });
     }
 
-    private static TopicDescription describe(Admin admin, String topic) throws Exception {
+    static TopicDescription describe(Admin admin, String topic) throws Exception {
         return admin.describeTopics(List.of(topic))
                 .allTopicNames()
                 .get()

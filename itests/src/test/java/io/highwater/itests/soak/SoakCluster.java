@@ -37,7 +37,7 @@ public final class SoakCluster implements AutoCloseable {
 
     /** As above, with one or two log directories on each node. */
     SoakCluster(Path directory, int logDirectories) {
-        this(directory, true, logDirectories, "highwater.scrub.interval.ms=1000", SoakNode.THIS_BUILD);
+        this(directory, SIZE, true, logDirectories, "highwater.scrub.interval.ms=1000", SoakNode.THIS_BUILD);
     }
 
     /** A cluster without relays, so that connections to a dead process are refused, as in production. */
@@ -52,17 +52,22 @@ public final class SoakCluster implements AutoCloseable {
 
     /** As above, with the brokers of another release. */
     static SoakCluster direct(Path directory, String settings, String classPath) {
-        return new SoakCluster(directory, false, 1, settings, classPath);
+        return new SoakCluster(directory, SIZE, false, 1, settings, classPath);
     }
 
-    private SoakCluster(Path directory, boolean relayed, int logDirectories, String more, String classPath) {
+    /** A cluster without relays that has another number of nodes. */
+    static SoakCluster ofSize(int size, Path directory, String settings) {
+        return new SoakCluster(directory, size, false, 1, settings, SoakNode.THIS_BUILD);
+    }
+
+    private SoakCluster(Path directory, int size, boolean relayed, int logDirectories, String more, String classPath) {
         this.relayed = relayed;
-        List<Integer> ports = Ports.free(4 * SIZE);
-        clientPorts = ports.subList(0, SIZE);
-        brokerPorts = ports.subList(SIZE, 2 * SIZE);
-        controllerPorts = ports.subList(2 * SIZE, 3 * SIZE);
-        httpPorts = ports.subList(3 * SIZE, 4 * SIZE);
-        for (int id = 1; id <= SIZE; id++) {
+        List<Integer> ports = Ports.free(4 * size);
+        clientPorts = ports.subList(0, size);
+        brokerPorts = ports.subList(size, 2 * size);
+        controllerPorts = ports.subList(2 * size, 3 * size);
+        httpPorts = ports.subList(3 * size, 4 * size);
+        for (int id = 1; id <= size; id++) {
             String settings = """
                 process.roles=broker,controller
                 node.id=%d
@@ -150,7 +155,7 @@ public final class SoakCluster implements AutoCloseable {
                     .atMost(Conditions.TIMEOUT)
                     .failFast("a node has ended", () -> !nodes.stream().allMatch(SoakNode::isRunning))
                     .ignoreExceptions()
-                    .until(() -> admin.describeCluster().nodes().get().size() == SIZE);
+                    .until(() -> admin.describeCluster().nodes().get().size() == clientPorts.size());
         } catch (ConditionTimeoutException | TerminalFailureException e) {
             throw new AssertionError(nodes.stream().map(SoakNode::console).collect(Collectors.joining("\n")), e);
         }
@@ -181,7 +186,7 @@ public final class SoakCluster implements AutoCloseable {
 
     /** {@code controller.quorum.voters} for one node: the others have the addresses of its relays. */
     private String voters(int id, List<Integer> controllerPorts) {
-        return IntStream.rangeClosed(1, SIZE)
+        return IntStream.rangeClosed(1, controllerPorts.size())
                 .mapToObj(voter -> {
                     int port = controllerPorts.get(voter - 1);
                     return voter + "@127.0.0.1:" + (voter == id ? port : relayPort(id, voter, port));

@@ -51,7 +51,8 @@ final class SoakDisks implements AutoCloseable {
         mounted.forEach(node -> run("umount -l \"$0\"", node));
     }
 
-    private static void run(String script, Path node) {
+    /** Runs a shell script, in which {@code $0} is the path. */
+    static void run(String script, Path node) {
         try {
             Process shell = new ProcessBuilder("sh", "-c", script, node.toString())
                     .redirectErrorStream(true)

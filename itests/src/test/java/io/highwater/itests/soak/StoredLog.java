@@ -11,9 +11,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** The batches of a replica on disk, whatever the bounds of its segments. The broker must not run. */
+/** The batches of a replica on disk, whatever the bounds of its segments. Fails if a segment vanishes. */
 final class StoredLog {
     private static final int OFFSET_AND_LENGTH_BYTES = 12;
 
@@ -45,6 +49,19 @@ final class StoredLog {
             }
             return one.length == 0 && two.length == 0;
         }
+    }
+
+    /** The records below an offset, markers included, by offset. The broker may append meanwhile. */
+    NavigableMap<Long, StoredRecord> recordsBelow(long end) throws IOException {
+        NavigableMap<Long, StoredRecord> records = new TreeMap<>();
+        for (Path segment : segments) {
+            for (RecordBatch batch : MemoryRecords.readableRecords(ByteBuffer.wrap(Files.readAllBytes(segment)))
+                    .batches()) {
+                batch.forEach(record -> records.put(record.offset(), StoredRecord.of(batch, record)));
+            }
+        }
+        records.tailMap(end).clear();
+        return records;
     }
 
     private InputStream open() throws IOException {
