@@ -45,8 +45,10 @@ final class Stage implements AutoCloseable {
                 .pollInterval(Duration.ofMillis(400));
     }
 
+    /** Returns when all brokers know it. Otherwise a coordinator could refuse a commit, or kcat could give up. */
     void createTopic() {
         cluster.createTopic(name, 2);
+        cluster.awaitSameMetadata();
     }
 
     void atEnd(Runnable closer) {

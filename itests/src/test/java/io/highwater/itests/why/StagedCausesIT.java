@@ -105,7 +105,7 @@ class StagedCausesIT {
         scripts.put("flapping-kcat", StagedCausesIT::kcatFlaps);
         scripts.put("records-deleted-kcat", StagedCausesIT::recordsAreDeletedWhileNobodyReads);
         scripts.put("missing-source-streams", StagedCausesIT::aSourceTopicIsMissing);
-        scripts.put("partitions-added-streams", stage -> partitionsAreAdded(stage, () -> streamsJoins(stage)));
+        scripts.put("partitions-added-streams", StagedCausesIT::partitionsAreAddedForStreams);
         scripts.put("falling-behind", stage -> aMemberIsSlow(stage, 3));
         scripts.put("catching-up", stage -> aMemberIsSlow(stage, 0));
         scripts.put("long-fetches", StagedCausesIT::aMemberWaitsForManyBytes);
@@ -139,10 +139,7 @@ class StagedCausesIT {
             scripts.put("poll-interval-" + protocol, stage -> aMemberDoesNotPoll(stage, protocol));
             scripts.put("subscription-" + protocol, stage -> aSubscriptionChanges(stage, protocol));
             scripts.put("hold-up-" + protocol, stage -> aMemberHoldsTheRebalanceUp(stage, protocol));
-            scripts.put(
-                    "partitions-added-" + protocol,
-                    stage -> partitionsAreAdded(
-                            stage, () -> stage.java(protocol, "a").awaitPartitions(2)));
+            scripts.put("partitions-added-" + protocol, stage -> partitionsAreAddedForJava(stage, protocol));
         }
         // The cluster makes its clients at their first use, which is not for several threads.
         Admin unused = Clients.admin(cluster);
@@ -236,6 +233,7 @@ class StagedCausesIT {
     private static void aSubscriptionChanges(Stage stage, String protocol) {
         stage.createTopic();
         stage.cluster.createTopic(stage.name + "-more", 1);
+        stage.cluster.awaitSameMetadata();
         JavaMember member = stage.java(protocol, "a").awaitPartitions(2);
 
         member.subscribe(stage.name, stage.name + "-more");
@@ -245,18 +243,27 @@ class StagedCausesIT {
                 "member \"a\"" + HERE + " changed its subscription, adding \"" + stage.name + "-more\"");
     }
 
-    private static void partitionsAreAdded(Stage stage, Runnable join) throws Exception {
+    private static void partitionsAreAddedForStreams(Stage stage) throws Exception {
         stage.createTopic();
-        stage.cluster.awaitSameMetadata();
-        join.run();
+        streamsJoins(stage);
         addAPartition(stage);
         awaitGrowth(stage);
     }
 
     /** It asks for metadata twice a second, and could join again before its coordinator knows the cause. */
+    private static void partitionsAreAddedForJava(Stage stage, String protocol) throws Exception {
+        stage.createTopic();
+        JavaMember member = stage.java(protocol, "a").awaitPartitions(2);
+        member.stall();
+        addAPartition(stage);
+        stage.cluster.awaitSameMetadata();
+        member.resume();
+        awaitGrowth(stage);
+    }
+
+    /** As {@link #partitionsAreAddedForJava}. */
     private static void partitionsAreAddedForKcat(Stage stage) throws Exception {
         stage.createTopic();
-        stage.cluster.awaitSameMetadata();
         KcatMember member = stage.kcat("a").awaitAssignment();
         member.signal("STOP");
         try {
@@ -314,7 +321,7 @@ class StagedCausesIT {
         KafkaProducer<String, String> producer = stage.producer(Map.of());
         stage.write(producer, "read");
         JavaMember member = stage.java(protocol, "asleep").awaitPartitions(2);
-        stage.awaitSummary("has no lag");
+        stage.awaitSummary("has no lag\\."); // its first commit may have only the empty partition
 
         member.stall();
         stage.write(producer, "1", "2", "3", "4", "5");
@@ -382,7 +389,6 @@ class StagedCausesIT {
 
     private static void aCommitIsAheadOfTheLog(Stage stage) throws Exception {
         stage.createTopic();
-        stage.cluster.awaitSameMetadata();
         get(Clients.admin(stage.cluster)
                 .alterConsumerGroupOffsets(
                         stage.name, Map.of(new TopicPartition(stage.name, 0), new OffsetAndMetadata(500)))
@@ -446,7 +452,6 @@ class StagedCausesIT {
 
     private static void offsetsInAnOpenTransaction(Stage stage) {
         stage.createTopic();
-        stage.cluster.awaitSameMetadata();
         Map<TopicPartition, OffsetAndMetadata> offsets =
                 Map.of(new TopicPartition(stage.name, 0), new OffsetAndMetadata(0));
         ConsumerGroupMetadata group;
@@ -463,7 +468,6 @@ class StagedCausesIT {
 
     private static void theFirstOffsetsAreInAnOpenTransaction(Stage stage) {
         stage.createTopic();
-        stage.cluster.awaitSameMetadata();
         try (KafkaConsumer<String, String> consumer = consumer(stage, Map.of())) {
             inTransaction(stage)
                     .sendOffsetsToTransaction(
@@ -479,7 +483,6 @@ class StagedCausesIT {
     private static void aMemberIsRefused(
             Stage stage, String protocol, String error, String setting, String first, String second) {
         stage.createTopic();
-        stage.cluster.awaitSameMetadata();
         try (KafkaConsumer<String, String> one = consumer(stage, Map.of("group.protocol", protocol, setting, first));
                 KafkaConsumer<String, String> other =
                         consumer(stage, Map.of("group.protocol", protocol, setting, second))) {
