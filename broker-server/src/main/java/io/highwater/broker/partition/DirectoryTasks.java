@@ -102,7 +102,7 @@ public final class DirectoryTasks implements BackgroundTasks {
 
     @Override
     public void deleteLater(String what, long delayMs, int files, Task task) {
-        disk.deleteAfter(delayMs, files, what, () -> soon(what, task));
+        disk.deleteAfter(directory.isShortOfRoom() ? 0 : delayMs, files, what, () -> soon(what, task));
     }
 
     @Override

@@ -61,6 +61,14 @@ public final class LogMaintenance {
         }
     }
 
+    /** As {@link #retain}, but only if the disk is short of room and whole segments lie below the log start. */
+    public void retainIfShortOfRoom() {
+        if (tasks.directory().isShortOfRoom()
+                && log.firstSegmentBaseOffset() < log.segmentBaseOffset(log.logStartOffset())) {
+            retain();
+        }
+    }
+
     private void tryToRetain() {
         lock.change((role, nowMs) -> {
             if (role.isLogLent()) {

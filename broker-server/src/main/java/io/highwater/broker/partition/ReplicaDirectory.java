@@ -10,6 +10,9 @@ public interface ReplicaDirectory {
     /** Whether its disk is full, so that records are refused. Hot. */
     boolean refusesRecords();
 
+    /** Whether its disk has so little room that the files of deleted records do not wait for their time. */
+    boolean isShortOfRoom();
+
     /**
      * A log could not be written or read. Decides whether the request fails, the replica goes offline, or the whole
      * directory. Called without the partition's lock; must not throw an exception.

@@ -286,6 +286,12 @@ final class DataDirectory implements ReplicaDirectory {
         return held != null && held.isGivenUp();
     }
 
+    @Override
+    public boolean isShortOfRoom() {
+        DiskReserve held = reserve;
+        return held != null && held.isShort();
+    }
+
     // failures
 
     @Override

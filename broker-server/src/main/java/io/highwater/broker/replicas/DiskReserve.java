@@ -47,6 +47,7 @@ public final class DiskReserve {
     private final AsideFiles aside;
     private final AtomicInteger looksWhileFull = new AtomicInteger();
     private volatile boolean givenUp;
+    private volatile boolean isShort;
     private volatile List<String> contents = List.of();
 
     /** Guarded by this. */
@@ -123,6 +124,11 @@ public final class DiskReserve {
         return givenUp;
     }
 
+    /** Whether the last look has found no {@linkplain DiskSpace#spareBytes spare room}. */
+    boolean isShort() {
+        return isShort;
+    }
+
     /** The disk is full. */
     synchronized void giveUp() {
         if (givenUp) {
@@ -153,6 +159,7 @@ public final class DiskReserve {
             warnOfAside(directory, e);
         }
         decide();
+        isShort = new DiskSpace(disk.freeBytes(), disk.totalBytes()).spareBytes() < 0;
     }
 
     /** Updates the {@link #contents}, which may take long. To be called as often as {@link #look}. */

@@ -117,6 +117,9 @@ final class PeriodicTasks {
         every(DiskReserve.LOOK_MS, "look at the room of log directories", () -> {
             directories(DataDirectory::lookAtRoom);
             handover.look(directories.all().stream().anyMatch(DataDirectory::refusesRecords));
+            if (directories.all().stream().anyMatch(DataDirectory::isShortOfRoom)) {
+                partitions(partition -> partition.maintenance().retainIfShortOfRoom());
+            }
         });
         every(DiskReserve.LOOK_MS, "count what fills a disk", () -> directories(DataDirectory::countIfFull));
         ends.add(() -> directories(DataDirectory::endReserve));

@@ -234,6 +234,11 @@ public final class PartitionRoom implements AutoCloseable, ControllerRequests, P
     public void checkpointFirstDirtyOffsets() {}
 
     @Override
+    public boolean isShortOfRoom() {
+        return false;
+    }
+
+    @Override
     public boolean refusesRecords() {
         return diskIsFull;
     }

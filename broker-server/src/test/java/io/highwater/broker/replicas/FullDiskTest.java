@@ -43,9 +43,12 @@ import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A link to the device that is always full, in the place of a file, makes one attempt to write it fail as on a full
@@ -87,6 +90,40 @@ class FullDiskTest {
 
             assertThat(produce(node, "x").error()).isEqualTo(Errors.NONE);
             assertThat(node.roles).endsWith("orders-0 leads", "all given");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, 50, false", "100, 49, true", "10000, 1024, false", "10000, 1023, true"})
+    void deletedRecordsLeaveADiskThatIsShortOfRoomAtOnce(long totalMib, long freeMib, boolean isShort)
+            throws Exception {
+        try (TestNode node = new TestNode(dir("a"))) {
+            node.configure("orders", Map.of("file.delete.delay.ms", "3600000"));
+            node.create("orders", 1);
+            produce(node, "deleted");
+            assertThat(hosted(node).maintenance().rollIfLeaderHasMore(0)).isTrue();
+            produce(node, "kept");
+            hosted(node).leaderSide().deleteRecords(1, 1_000).await();
+            node.directories().get(0).beginReserve(new DiskReserve.Disk() {
+                @Override
+                public long freeBytes() {
+                    return freeMib << 20;
+                }
+
+                @Override
+                public long totalBytes() {
+                    return totalMib << 20;
+                }
+            });
+
+            node.freeRoom();
+            hosted(node).maintenance().retainIfShortOfRoom();
+
+            assertThat(hosted(node).log().segmentBaseOffset(0)).isEqualTo(isShort ? 1 : 0);
+            if (isShort) {
+                Path first = dir("a").resolve("orders-0/00000000000000000000.log");
+                Awaitility.await().until(() -> !Files.exists(first) && !Files.exists(Path.of(first + ".deleted")));
+            }
         }
     }
 

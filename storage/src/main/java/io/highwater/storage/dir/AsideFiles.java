@@ -45,9 +45,6 @@ public final class AsideFiles {
     /** All folders together take at most the disk's size divided by this. */
     static final int DISK_PARTS = 20;
 
-    /** They leave so much free, or half of a smaller disk. Writes must not use that up between two calls of {@link #giveWay}. */
-    static final long LEFT_FREE_BYTES = 1L << 30;
-
     private static final Logger LOG = LoggerFactory.getLogger(AsideFiles.class);
     private static final Pattern FOLDER = Pattern.compile("(\\d{1,18})-(.+)");
     private static final String ROUTINE_SUFFIX = ".below-start";
@@ -288,7 +285,7 @@ public final class AsideFiles {
     /** How large all folders together may be now. */
     private long allowedBytes(DiskSpace space) {
         long share = Math.min(limits.get().maxBytes(), space.totalBytes() / DISK_PARTS);
-        long spare = space.usableBytes() + sizeBytes - Math.min(LEFT_FREE_BYTES, space.totalBytes() / 2);
+        long spare = space.spareBytes() + sizeBytes;
         return Math.max(0, Math.min(share, spare));
     }
 

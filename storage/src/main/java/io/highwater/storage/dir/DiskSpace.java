@@ -13,6 +13,8 @@ import java.nio.file.attribute.BasicFileAttributes;
  * @param totalBytes all of it
  */
 public record DiskSpace(long usableBytes, long totalBytes) {
+    private static final long LEFT_FREE_BYTES = 1L << 30;
+
     /**
      * Asks the file system of a directory. {@link Files#getFileStore} would also look for its mount point, which a
      * chroot may not have.
@@ -26,5 +28,10 @@ public record DiskSpace(long usableBytes, long totalBytes) {
             Files.readAttributes(directory, BasicFileAttributes.class); // throws the reason, which File does not tell
         }
         return space;
+    }
+
+    /** What is free beyond 1 GiB, or half of a smaller disk. If it is negative, no file that can go should stay. */
+    public long spareBytes() {
+        return usableBytes - Math.min(LEFT_FREE_BYTES, totalBytes / 2);
     }
 }

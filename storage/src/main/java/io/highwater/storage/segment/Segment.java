@@ -32,7 +32,6 @@ public final class Segment {
     private final SegmentPositions positions;
     private final SegmentTimestamps timestamps;
 
-
     // For the owner only.
     private final SegmentIndexer indexer;
     private final AppendSpace space;

@@ -77,7 +77,9 @@ public final class OrphanSweeper {
             for (ActiveProducer producer : partition.leaderSide().openTransactions()) {
                 Open open = new Open(partition, producer);
                 present.add(open);
-                if (seen.contains(open) || producer.openTransactionFirstOffset() < partition.role().epochStartOffset()) {
+                if (seen.contains(open)
+                        || producer.openTransactionFirstOffset()
+                                < partition.role().epochStartOffset()) {
                     old.add(open);
                 }
             }
@@ -97,18 +99,18 @@ public final class OrphanSweeper {
 
     /** A coordinator knows a transaction from before its first record until after its last marker. */
     private Future<List<Open>> unknownAmong(List<Open> some, boolean confirms) {
-        List<Open> stillOpen = some.stream()
-                .filter(Open::isUnchanged)
-                .toList();
+        List<Open> stillOpen = some.stream().filter(Open::isUnchanged).toList();
         if (stillOpen.isEmpty()) {
             return Future.succeededFuture(stillOpen);
         }
-        Set<Long> producerIds = stillOpen.stream().map(open -> open.producer.producerId()).collect(Collectors.toSet());
+        Set<Long> producerIds =
+                stillOpen.stream().map(open -> open.producer.producerId()).collect(Collectors.toSet());
         return coordinators
                 .openOf(producerIds, confirms)
                 .map(OrphanSweeper::members)
                 .map(known -> stillOpen.stream()
-                        .filter(open -> !known.contains(new Member(open.partition.topicPartition(), open.producer.producerId())))
+                        .filter(open -> !known.contains(
+                                new Member(open.partition.topicPartition(), open.producer.producerId())))
                         .toList());
     }
 

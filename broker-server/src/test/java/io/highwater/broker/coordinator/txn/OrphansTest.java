@@ -128,7 +128,9 @@ class OrphansTest {
 
     @Test
     void noRecordComesBetweenTheDecisionAndTheMarker() {
-        assertThat(orders.leaderSide().condemn(orders.leaderSide().openTransactions().get(0))).isTrue();
+        assertThat(orders.leaderSide()
+                        .condemn(orders.leaderSide().openTransactions().get(0)))
+                .isTrue();
 
         assertThat(write(5, 1, VerificationGuards.NONE)).isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
         markers.abortOlder(ORDERS, PRODUCER, 6).await();
