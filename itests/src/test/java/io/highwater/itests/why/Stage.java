@@ -45,9 +45,16 @@ final class Stage implements AutoCloseable {
                 .pollInterval(Duration.ofMillis(400));
     }
 
-    /** Returns when all brokers know it. Otherwise a coordinator could refuse a commit, or kcat could give up. */
     void createTopic() {
-        cluster.createTopic(name, 2);
+        createTopic(name, 2);
+    }
+
+    /** Returns when all brokers know it. Otherwise a coordinator could refuse a commit, or kcat could give up. */
+    void createTopic(String topic, int partitions) {
+        // The cluster sends one request at a time, and the wait behind other stages would count against its timeout.
+        synchronized (cluster) {
+            cluster.createTopic(topic, partitions);
+        }
         cluster.awaitSameMetadata();
     }
 

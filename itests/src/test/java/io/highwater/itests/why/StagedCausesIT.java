@@ -232,8 +232,7 @@ class StagedCausesIT {
 
     private static void aSubscriptionChanges(Stage stage, String protocol) {
         stage.createTopic();
-        stage.cluster.createTopic(stage.name + "-more", 1);
-        stage.cluster.awaitSameMetadata();
+        stage.createTopic(stage.name + "-more", 1);
         JavaMember member = stage.java(protocol, "a").awaitPartitions(2);
 
         member.subscribe(stage.name, stage.name + "-more");
