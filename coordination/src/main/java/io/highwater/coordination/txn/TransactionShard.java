@@ -249,6 +249,9 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         }
         if (again && (state.status().isPrepared() || state.status().isComplete())) {
             Errors error = state.status().answerTo(result);
+            if (error == Errors.INVALID_TXN_STATE && result == TransactionResult.COMMIT) {
+                return answer(ProducerAnswer.of(Errors.PRODUCER_FENCED)); // it was aborted without its producer
+            }
             return answer(error == Errors.NONE ? ProducerAnswer.of(present) : ProducerAnswer.of(error));
         }
         if (!producer.equals(present)) {
@@ -259,7 +262,9 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         }
         boolean open = state.status() == TransactionStatus.ONGOING;
         if (!open && result == TransactionResult.COMMIT) {
-            return answer(ProducerAnswer.of(Errors.INVALID_TXN_STATE));
+            // Kafka Streams recovers from being fenced, but not from an invalid state.
+            boolean mayBeLost = doubted.has(id, present.id());
+            return answer(ProducerAnswer.of(mayBeLost ? Errors.PRODUCER_FENCED : Errors.INVALID_TXN_STATE));
         }
         TransactionLogValue prepared = state.prepared(result, present.next(), idAfter(present), clientVersion, now());
         TransactionState decided = new TransactionState(prepared);

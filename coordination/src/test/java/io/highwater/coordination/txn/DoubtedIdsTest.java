@@ -67,6 +67,13 @@ class DoubtedIdsTest {
     }
 
     @Test
+    void theCommitOfATransactionThatTheLogHasLostIsFenced() {
+        Producer producer = crash(TransactionVersion.TV_2, NEW, TransactionStatus.COMPLETE_COMMIT, 0);
+
+        assertThat(coordinator.end(producer, COMMIT, NEW).error()).isEqualTo(Errors.PRODUCER_FENCED);
+    }
+
+    @Test
     void theDoubtCountsWhileTheLogRefusesIt() {
         Producer old = coordinator.init(null).producer();
         coordinator.log.refusing(true);

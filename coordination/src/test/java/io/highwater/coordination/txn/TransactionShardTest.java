@@ -170,11 +170,11 @@ class TransactionShardTest {
     @CsvSource({
         "PREPARE_COMMIT, COMMIT, CONCURRENT_TRANSACTIONS",
         "PREPARE_COMMIT, ABORT, INVALID_TXN_STATE",
-        "PREPARE_ABORT, COMMIT, INVALID_TXN_STATE",
+        "PREPARE_ABORT, COMMIT, PRODUCER_FENCED",
         "PREPARE_ABORT, ABORT, CONCURRENT_TRANSACTIONS",
         "COMPLETE_COMMIT, COMMIT, NONE",
         "COMPLETE_COMMIT, ABORT, INVALID_TXN_STATE",
-        "COMPLETE_ABORT, COMMIT, INVALID_TXN_STATE",
+        "COMPLETE_ABORT, COMMIT, PRODUCER_FENCED",
         "COMPLETE_ABORT, ABORT, NONE"
     })
     void aNewClientMayAskTwice(TransactionStatus status, TransactionResult result, Errors expected) {
@@ -276,7 +276,7 @@ class TransactionShardTest {
         assertThat(coordinator.markers)
                 .extracting(TxnMarkerEntry::transactionResult)
                 .containsExactly(ABORT);
-        assertThat(coordinator.end(producer, COMMIT, NEW).error()).isEqualTo(Errors.INVALID_TXN_STATE);
+        assertThat(coordinator.end(producer, COMMIT, NEW).error()).isEqualTo(Errors.PRODUCER_FENCED);
         assertThat(coordinator.end(producer, ABORT, NEW).producer()).isEqualTo(producer.next());
         assertThat(coordinator.init(producer).producer()).isEqualTo(producer.next());
     }
