@@ -141,6 +141,9 @@ public final class FollowerSide {
             listener.onAwayTooLong(asked.fetchOffset());
             return BACK_OFF;
         }
+        if (taken.hasRecordsToKeep) { // at once, because only this process knows why the log starts later
+            tasks.soon("keep aside what the leader of " + log.topicPartition() + " lacks", maintenance::retain);
+        }
         if (taken.hasCaughtUp && caughtUpInEpoch != asked.leaderEpoch()) {
             caughtUpInEpoch = asked.leaderEpoch();
             listener.onCaughtUp();
@@ -235,6 +238,7 @@ public final class FollowerSide {
         private boolean needsWholeLog;
         private boolean wasAwayTooLong;
         private boolean hasCaughtUp;
+        private boolean hasRecordsToKeep;
 
         Answer(FetchPosition asked, LeaderAnswer answer, FetchedRecords fetched, int fetchedBytes) {
             this.asked = asked;
@@ -331,7 +335,10 @@ public final class FollowerSide {
             hasCaughtUp = fetcherLag == 0;
             boolean isOnPurpose = hasDeletedOnPurpose(asked);
             followedInEpoch = asked.leaderEpoch();
-            return role.onFetched(answer.highWatermark(), answer.logStartOffset(), isOnPurpose);
+            long logStart = log.logStartOffset();
+            Completions left = role.onFetched(answer.highWatermark(), answer.logStartOffset(), isOnPurpose);
+            hasRecordsToKeep = !isOnPurpose && log.logStartOffset() > logStart;
+            return left;
         }
 
         @Override

@@ -158,7 +158,9 @@ class GoodCopyTest {
                     .await();
         } else {
             answer(new LeaderAnswer(null, 3, start, null), MemoryRecords.EMPTY);
-            hosted().maintenance().retain();
+            if (kept == 0) { // what is to be kept does not wait for retention, which a restart could come before
+                hosted().maintenance().retain();
+            }
         }
 
         await().until(() -> Files.notExists(data.resolve("orders-0/" + "0".repeat(20) + ".log")));

@@ -77,10 +77,19 @@ final class MissingSegments {
         Long first = present.floor(logStartOffset);
         if (first != null) {
             missing.headSet(first).clear();
-        } else if (isStartExact && deleted.lower(firstPresent) == null && logStartOffset < flushedOffset) {
-            missing.add(logStartOffset);
+        } else if (isStartExact
+                && deleted.lower(firstPresent) == null
+                && (logStartOffset < flushedOffset || (flushedOffset == 0 && hasBytes(directory, firstPresent)))) {
+            missing.add(logStartOffset); // a young log has no recovery point yet, and its later records speak for it
         }
         return missing.headSet(boundOffset, false);
+    }
+
+    private static boolean hasBytes(Path directory, long baseOffset) {
+        return SegmentFiles.file(directory, baseOffset, SegmentFiles.LOG)
+                        .toFile()
+                        .length()
+                > 0;
     }
 
     /** The end of the last batch in a segment's file. */

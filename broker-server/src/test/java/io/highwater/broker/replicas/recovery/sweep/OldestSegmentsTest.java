@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** An operator deletes the oldest segments of a partition on three brokers. */
@@ -77,6 +79,22 @@ class OldestSegmentsTest {
         end(Moment.KILLED);
         goOn(Moment.KILLED);
         assertServesFrom(start);
+    }
+
+    @ParameterizedTest(name = "segments by broker: {0}, {1}, {2}")
+    @CsvSource({"2, 0, 0", "0, 2, 0", "2, 2, 1", "2, 2, 2"})
+    void thatAlsoHoldsBeforeTheFirstRecoveryPointIsStored(int ofFirst, int ofSecond, int ofThird) throws Exception {
+        write(LogKind.PLAIN);
+        List<Integer> counts = List.of(ofFirst, ofSecond, ofThird);
+
+        end(Moment.KILLED);
+        for (int id : NODES) {
+            Files.writeString(cluster.directoryOf(id).resolve("recovery-point-offset-checkpoint"), "0\n0\n");
+            delete(id, 0, counts.get(id - 1), ".");
+        }
+        goOn(Moment.KILLED);
+
+        assertServesFrom(bases.get(Collections.min(counts)));
     }
 
     @Test
