@@ -9,14 +9,17 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -38,6 +41,8 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
     private int lastCorrelationId;
     private @Nullable IOException failure;
+    private @Nullable SilenceWatch silence;
+    private boolean hasKeepAlive;
 
     /** Receives the response to one request. */
     public interface Answer {
@@ -48,7 +53,9 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
         void failed(IOException cause);
     }
 
-    private record Pending(int correlationId, ApiKeys api, short version, Answer answer, ScheduledFuture<?> timeout) {}
+    /** @param waitMs how long the request allows the other broker to wait */
+    private record Pending(
+            int correlationId, ApiKeys api, short version, int waitMs, Answer answer, ScheduledFuture<?> timeout) {}
 
     /**
      * What a connection is for, and its limits.
@@ -79,6 +86,30 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
         security.addTo(channel.pipeline(), "frames", "peer");
     }
 
+    /**
+     * Closes the connection if the other broker stays silent after a response is due: that of a fetch after its maximum
+     * wait, any other at once. Call it before the first request.
+     *
+     * @param onSilence runs while a silence is longer than {@link LinkTimeouts#SILENCE_MS}, even if it is still allowed
+     */
+    public void closeWhenSilent(LinkTimeouts timeouts, Runnable onSilence) {
+        silence = new SilenceWatch(timeouts.clock(), loop, silentMs -> {
+            onSilence.run();
+            if (timeouts.onSilence(silentMs)) {
+                abort(new SocketTimeoutException("no byte for " + silentMs + " ms although a response was due"));
+            }
+        });
+        channel.pipeline().addFirst("silence", silence);
+    }
+
+    /** Closes the connection if the link is dead; see {@link KeepAlive}. For one request at a time. */
+    void closeWhenDead() {
+        if (channel.isOpen()) {
+            hasKeepAlive = true;
+            KeepAlive.enable(channel);
+        }
+    }
+
     /** Sends a request. The handler is called later, never before this method returns. */
     public void send(ApiKeys api, short version, ApiMessage body, Answer answer) {
         assert loop.inEventLoop();
@@ -92,8 +123,29 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
                 () -> fail(new IOException("no response to " + api.name + " within " + timeoutMs + " ms")),
                 timeoutMs,
                 TimeUnit.MILLISECONDS);
-        pending.add(new Pending(correlationId, api, version, answer, timeout));
-        var unused = channel.writeAndFlush(encode(api, version, correlationId, body));
+        int waitMs = body instanceof FetchRequestData fetch ? fetch.maxWaitMs() : 0;
+        pending.add(new Pending(correlationId, api, version, waitMs, answer, timeout));
+        ByteBuf frame = encode(api, version, correlationId, body);
+        if (hasKeepAlive) {
+            KeepAlive.beforeRequest(channel, frame.readableBytes());
+        }
+        var unused = channel.writeAndFlush(frame);
+        if (pending.size() == 1) {
+            expectNext();
+        }
+    }
+
+    /** The other broker begins with a request when it has answered the one before. */
+    private void expectNext() {
+        if (silence == null) {
+            return;
+        }
+        Pending next = pending.peek();
+        if (next == null) {
+            silence.expectNothing();
+        } else {
+            silence.expectIn(next.waitMs());
+        }
     }
 
     private ByteBuf encode(ApiKeys api, short version, int correlationId, ApiMessage body) {
@@ -127,6 +179,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
                 throw new IOException("a response without a request");
             }
             next.timeout().cancel(false);
+            expectNext();
             next.answer().received(decode(next, frame));
         } catch (RuntimeException | IOException e) {
             if (next != null) {
@@ -172,11 +225,24 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
         fail(new IOException("closed"));
     }
 
+    /** Drops what is not sent yet, so that no old request arrives when the link works again. */
+    private void abort(IOException cause) {
+        if (channel.isOpen()) {
+            channel.config().setOption(ChannelOption.SO_LINGER, 0);
+            // Past TLS and Vert.x, which would wait until all is written.
+            var unused = channel.pipeline().firstContext().close();
+        }
+        fail(cause);
+    }
+
     private void fail(IOException cause) {
         if (failure != null) {
             return;
         }
         failure = cause;
+        if (silence != null) {
+            silence.stop();
+        }
         var unused = channel.close();
         for (Pending waiting = pending.poll(); waiting != null; waiting = pending.poll()) {
             waiting.timeout().cancel(false);

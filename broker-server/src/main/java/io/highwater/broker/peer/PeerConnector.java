@@ -6,6 +6,7 @@ import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.security.ListenerConfigs;
 import io.highwater.broker.security.SaslLogins;
 import io.highwater.broker.security.TlsEngines;
+import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PeerAddresses;
@@ -14,7 +15,9 @@ import io.netty.handler.ssl.SslHandler;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.net.ConnectOptions;
 import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetSocket;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -41,6 +44,7 @@ public final class PeerConnector implements AutoCloseable {
     private final @Nullable SaslLogins sasl;
     private final Executor handshakes;
     private final HostResolver hosts;
+    private final Clock clock;
 
     /**
      * Connects to nobody yet.
@@ -50,9 +54,21 @@ public final class PeerConnector implements AutoCloseable {
      * @throws InvalidSettingException if this broker's own certificate or login cannot be used
      */
     public PeerConnector(Vertx vertx, LiveConfig config, Supplier<ClusterImage> image, PeerAddresses addresses) {
+        this(vertx, config, image, addresses, new HostResolver(vertx), Clock.SYSTEM);
+    }
+
+    /** @param clock measures silence */
+    PeerConnector(
+            Vertx vertx,
+            LiveConfig config,
+            Supplier<ClusterImage> image,
+            PeerAddresses addresses,
+            HostResolver hosts,
+            Clock clock) {
         this.config = config;
         this.image = image;
-        this.hosts = new HostResolver(vertx);
+        this.hosts = hosts;
+        this.clock = clock;
         this.addresses = addresses;
         BrokerConfig atStart = config.current();
         this.listener = atStart.interBrokerListenerName();
@@ -90,17 +106,38 @@ public final class PeerConnector implements AutoCloseable {
         return broker == null ? Optional.empty() : broker.node(listener).map(addresses::of);
     }
 
+    /** The timeouts for a new series of connections to one broker. None of them exceeds {@code limitMs}. */
+    public LinkTimeouts newTimeouts(int limitMs) {
+        return new LinkTimeouts(clock, limitMs);
+    }
+
     /**
-     * Connects to a broker. Requests can be sent at once: they wait for the handshake and the login, and fail with
-     * them.
+     * Resolves the name of a broker and tries once to connect. Requests can be sent at once: they wait for the
+     * handshake and the login, and fail with them.
      *
      * @param context its event loop serves the connection, and completes the future
      */
     public Future<PeerConnection> connect(
-            NetClient client, Context context, Node broker, PeerConnection.Limits limits) {
+            NetClient client, Context context, Node broker, PeerConnection.Limits limits, LinkTimeouts timeouts) {
         return prepare(context, broker)
-                .compose(handlers -> hosts.connect(broker.host(), address -> client.connect(broker.port(), address))
-                        .map(socket -> new PeerConnection(socket, handlers, limits)));
+                .compose(handlers -> hosts.connect(
+                                broker.host(), address -> open(client, address, broker.port(), timeouts))
+                        .map(socket -> new PeerConnection(socket, handlers, limits)))
+                .andThen(attempt -> {
+                    if (attempt.failed()) {
+                        timeouts.onConnectFailed(attempt.cause());
+                    }
+                });
+    }
+
+    private Future<NetSocket> open(NetClient client, String address, int port, LinkTimeouts timeouts) {
+        long startMs = clock.monotonicMs();
+        return client.connect(
+                        new ConnectOptions().setHost(address).setPort(port).setTimeout(timeouts.connectMs()))
+                .map(socket -> {
+                    timeouts.onConnected(clock.monotonicMs() - startMs);
+                    return socket;
+                });
     }
 
     /** On a worker thread, because new certificates are read here, and a login may ask a plugin. */

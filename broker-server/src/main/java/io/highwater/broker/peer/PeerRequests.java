@@ -88,13 +88,12 @@ public final class PeerRequests implements AutoCloseable {
         int timeoutMs = config.getInt("request.timeout.ms");
         this.limits =
                 new PeerConnection.Limits("broker-" + config.nodeId() + "-" + purpose, maxResponseBytes, timeoutMs);
-        this.client = vertx.createNetClient(
-                new NetClientOptions().setTcpNoDelay(true).setConnectTimeout(Math.max(1, timeoutMs)));
+        this.client = vertx.createNetClient(new NetClientOptions().setTcpNoDelay(true));
     }
 
     /**
      * Sends a request in the newest version that both brokers know. The future completes on another thread, at the
-     * latest after {@code request.timeout.ms} for the connection and as much for each batch up to its own, and fails if
+     * latest after four attempts to connect and {@code request.timeout.ms} for each batch up to its own, and fails if
      * there is no response.
      */
     public Future<ApiMessage> send(int brokerId, ApiKeys api, ApiMessage body) {
@@ -134,6 +133,7 @@ public final class PeerRequests implements AutoCloseable {
         final Context context =
                 vertx.contextBuilder().withEventLoop(loops.next()).build();
         private final int brokerId;
+        private final LinkTimeouts timeouts = peers.newTimeouts(limits.timeoutMs());
 
         /** Not sent yet. */
         private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
@@ -164,7 +164,7 @@ public final class PeerRequests implements AutoCloseable {
                     sendBatch(open, waiting.remove());
                 } else {
                     isBusy = true;
-                    connect();
+                    connect(1);
                 }
             }
         }
@@ -201,15 +201,19 @@ public final class PeerRequests implements AutoCloseable {
             });
         }
 
-        private void connect() {
+        private void connect(int attempt) {
             Optional<Node> address = peers.address(brokerId);
             if (address.isEmpty()) {
                 failed(new IOException("the address of broker " + brokerId + " is unknown"));
                 return;
             }
-            peers.connect(client, context, address.get(), limits).onComplete(connected -> {
+            peers.connect(client, context, address.get(), limits, timeouts).onComplete(connected -> {
                 if (connected.succeeded()) {
                     askForVersions(connected.result());
+                } else if (LinkTimeouts.isTimeout(connected.cause())
+                        && attempt < LinkTimeouts.ATTEMPTS_PER_ROUND
+                        && !closed) {
+                    connect(attempt + 1); // one lost packet must not fail the requests
                 } else {
                     failed(new IOException(connected.cause().getMessage(), connected.cause()));
                 }
@@ -221,6 +225,7 @@ public final class PeerRequests implements AutoCloseable {
                 fresh.close();
                 return;
             }
+            fresh.closeWhenDead();
             ApiVersionsRequestData request = new ApiVersionsRequestData()
                     .setClientSoftwareName("highwater")
                     .setClientSoftwareVersion("0");

@@ -7,7 +7,6 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
-import io.highwater.controlplane.PeerAddresses;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
@@ -26,6 +25,8 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** The test plays the other broker. */
 class PeerRequestsTest {
@@ -33,6 +34,7 @@ class PeerRequestsTest {
     private static final int UNKNOWN = 3;
 
     private final Vertx vertx = Vertx.vertx();
+    private final TestNetwork network = new TestNetwork();
     private ScriptedLeader other;
     private PeerRequests requests;
 
@@ -45,22 +47,20 @@ class PeerRequestsTest {
                 "controller.listener.names", "CONTROLLER",
                 "listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
                 "controller.quorum.bootstrap.servers", "127.0.0.1:9093"));
-        Endpoint endpoint = new Endpoint("PLAINTEXT", SecurityProtocol.PLAINTEXT, "127.0.0.1", other.port());
+        Endpoint endpoint = new Endpoint("PLAINTEXT", SecurityProtocol.PLAINTEXT, TestNetwork.HOST, other.port());
         ClusterImage image = ClusterImage.builder()
                 .broker(new BrokerView(
                         OTHER, 1, Uuid.randomUuid(), false, false, null, Map.of("PLAINTEXT", endpoint), List.of()))
                 .build();
-        requests = new PeerRequests(
-                "test",
-                vertx,
-                config,
-                new PeerConnector(vertx, new LiveConfig(config), () -> image, PeerAddresses.NONE));
+        requests =
+                new PeerRequests("test", vertx, config, network.connector(vertx, new LiveConfig(config), () -> image));
     }
 
     @AfterEach
     void stop() throws IOException {
         requests.close();
         other.close();
+        network.close();
         vertx.close().await();
     }
 
@@ -92,6 +92,17 @@ class PeerRequestsTest {
 
         await().until(next::succeeded);
         assertThat(other.connections).isEqualTo(2);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aRequestSurvivesAnAttemptThatTimesOutAndGoesToTheNewAddress() throws IOException {
+        network.nextLookupIsDead(other.port());
+
+        Future<ApiMessage> response = ask();
+        answer(0);
+
+        await().until(response::succeeded);
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.highwater.broker.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -75,15 +74,21 @@ public final class ScriptedLeader implements AutoCloseable {
     }
 
     public void answer(ApiMessage body) throws IOException {
+        socket().getOutputStream().write(frame(body));
+    }
+
+    /** The bytes of a response to the last request. */
+    public byte[] frame(ApiMessage body) {
         ApiKeys api = ApiKeys.forId(asked.requestApiKey());
         ResponseHeaderData header = new ResponseHeaderData().setCorrelationId(asked.correlationId());
         byte[] head = bytes(header, api.responseHeaderVersion(asked.requestApiVersion()));
         byte[] rest = bytes(body, asked.requestApiVersion());
-        DataOutputStream out = new DataOutputStream(socket().getOutputStream());
-        out.writeInt(head.length + rest.length);
-        out.write(head);
-        out.write(rest);
-        out.flush();
+        int sizeBytes = head.length + rest.length;
+        return ByteBuffer.allocate(Integer.BYTES + sizeBytes)
+                .putInt(sizeBytes)
+                .put(head)
+                .put(rest)
+                .array();
     }
 
     /** Closes the connection without a response. */
@@ -102,7 +107,8 @@ public final class ScriptedLeader implements AutoCloseable {
         return body;
     }
 
-    private ApiMessage read() throws IOException {
+    /** The next request, also if it asks for the versions. */
+    public ApiMessage read() throws IOException {
         if (socket == null) {
             Socket accepted = server.accept();
             accepted.setSoTimeout(TIMEOUT_MS);

@@ -31,8 +31,4 @@ record LeaderConnection(PeerConnection peer, FetchVersions versions) {
             }
         });
     }
-
-    void close() {
-        peer.close();
-    }
 }

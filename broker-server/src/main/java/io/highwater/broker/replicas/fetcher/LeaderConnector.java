@@ -1,5 +1,6 @@
 package io.highwater.broker.replicas.fetcher;
 
+import io.highwater.broker.peer.LinkTimeouts;
 import io.highwater.broker.peer.PeerConnection;
 import io.highwater.broker.peer.PeerConnector;
 import io.highwater.broker.time.Clock;
@@ -8,6 +9,7 @@ import io.vertx.core.Context;
 import io.vertx.core.net.NetClient;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -16,12 +18,13 @@ import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects a fetcher to its leader. If the leader cannot be reached, tries again after longer and longer waits, and
- * logs that only once. Used on the event loop of the fetcher.
+ * Connects a fetcher to its leader. If the leader cannot be reached, tries again, and logs that only once: after a
+ * timeout at once, otherwise after longer and longer waits. Used on the event loop of the fetcher.
  */
 final class LeaderConnector {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderConnector.class);
@@ -37,10 +40,15 @@ final class LeaderConnector {
     private final ClusterMetadata metadata;
     private final PeerSettings settings;
     private final Clock clock;
+    private final LinkTimeouts timeouts;
     private boolean connecting;
     private boolean closed;
     private boolean loggedUnreachable;
     private int failures;
+    private volatile boolean unreachable;
+
+    /** The latest connection, also before the leader has told its versions. */
+    private @Nullable PeerConnection latest;
 
     /** Receives the result of an attempt, on the event loop. */
     interface Outcome {
@@ -78,6 +86,7 @@ final class LeaderConnector {
         this.metadata = metadata;
         this.settings = settings;
         this.clock = clock;
+        this.timeouts = peers.newTimeouts(settings.socketTimeoutMs());
     }
 
     int leaderId() {
@@ -90,6 +99,16 @@ final class LeaderConnector {
 
     long brokerEpoch() {
         return metadata.brokerEpoch().getAsLong();
+    }
+
+    /** See {@link ReplicaFetchers#unreachableLeaders}. Any thread. */
+    boolean isUnreachable() {
+        return unreachable;
+    }
+
+    /** Whether a connection or an attempt has failed since the last useful response. */
+    boolean hasFailed() {
+        return failures > 0;
     }
 
     /** Tries to connect once. Does nothing during an attempt or the wait after it. */
@@ -108,8 +127,11 @@ final class LeaderConnector {
                 "broker-" + settings.nodeId() + "-fetcher-" + number,
                 settings.maxAnswerBytes(),
                 settings.socketTimeoutMs());
-        context.runOnContext(nothing -> peers.connect(client, context, leader.get(), limits)
+        // A name server may be silent for much longer than an attempt takes.
+        Future<?> overdue = loop.schedule(this::onSilence, LinkTimeouts.SILENCE_MS, TimeUnit.MILLISECONDS);
+        context.runOnContext(nothing -> peers.connect(client, context, leader.get(), limits, timeouts)
                 .onComplete(connected -> {
+                    overdue.cancel(false);
                     if (connected.succeeded()) {
                         onConnected(connected.result(), outcome);
                     } else {
@@ -124,7 +146,7 @@ final class LeaderConnector {
             LOG.info("{} has lost its connection: {}", this, cause.getMessage());
         }
         connecting = true;
-        retryLater(outcome);
+        retryLater(cause, outcome);
     }
 
     /** A fetch response could be used. Only this ends a series of failures. */
@@ -134,11 +156,24 @@ final class LeaderConnector {
         }
         loggedUnreachable = false;
         failures = 0;
+        unreachable = false;
     }
 
-    /** Stops all attempts. */
+    /** No partition is fetched for now, so nothing would show that the leader can be reached again. */
+    void onNothingToFetch() {
+        unreachable = false;
+    }
+
+    /** Stops all attempts, and closes the connection. */
     void close() {
         closed = true;
+        if (latest != null) {
+            latest.close();
+        }
+    }
+
+    private void onSilence() {
+        unreachable = true;
     }
 
     private void onConnected(PeerConnection connection, Outcome outcome) {
@@ -146,6 +181,8 @@ final class LeaderConnector {
             connection.close();
             return;
         }
+        latest = connection;
+        connection.closeWhenSilent(timeouts, this::onSilence);
         ApiVersionsRequestData request =
                 new ApiVersionsRequestData().setClientSoftwareName("highwater").setClientSoftwareVersion("0");
         connection.send(ApiKeys.API_VERSIONS, API_VERSIONS_VERSION, request, new PeerConnection.Answer() {
@@ -186,11 +223,14 @@ final class LeaderConnector {
                     cause.getMessage(),
                     settings.backoffMs());
         }
-        retryLater(outcome);
+        retryLater(cause, outcome);
     }
 
-    private void retryLater(Outcome outcome) {
-        long waitMs = Math.min(settings.backoffMs(), (long) FIRST_RETRY_MS << Math.min(failures, 16));
+    private void retryLater(Throwable cause, Outcome outcome) {
+        unreachable = true;
+        long waitMs = LinkTimeouts.isTimeout(cause)
+                ? 0
+                : Math.min(settings.backoffMs(), (long) FIRST_RETRY_MS << Math.min(failures, 16));
         failures++;
         var unused = clock.schedule(
                 loop,

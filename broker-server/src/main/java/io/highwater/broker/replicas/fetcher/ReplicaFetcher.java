@@ -46,6 +46,7 @@ final class ReplicaFetcher {
         @Override
         public void connected(LeaderConnection connected) {
             connection = connected;
+            isFirstAfterFailure = connector.hasFailed();
             fetchNextOrRetry();
         }
 
@@ -66,6 +67,9 @@ final class ReplicaFetcher {
 
     /** Whether a partition or a leader epoch has come since the last request. */
     private boolean hasUnsent;
+
+    /** Such a fetch does not wait: only the next one shows the leader that its responses arrive again. */
+    private boolean isFirstAfterFailure;
 
     private boolean closed;
     private @Nullable ScheduledFuture<?> timer;
@@ -122,15 +126,17 @@ final class ReplicaFetcher {
         return results.bytes();
     }
 
+    /** See {@link ReplicaFetchers#unreachableLeaders}. Any thread. */
+    boolean isLeaderUnreachable() {
+        return connector.isUnreachable();
+    }
+
     /** Stops fetching. Any thread. */
     void close() {
         loop.execute(() -> {
             closed = true;
             partitions.removeAll();
             connector.close();
-            if (connection != null) {
-                connection.close();
-            }
             if (timer != null) {
                 timer.cancel(false);
             }
@@ -178,9 +184,15 @@ final class ReplicaFetcher {
         List<FollowedPartition> wanted = new ArrayList<>(partitions.all().size());
         long nextMs = partitions.choose(wanted, nowMs);
         if (wanted.isEmpty()) {
+            if (partitions.all().stream().noneMatch(followed -> followed.retryAtMs() > nowMs)) {
+                connector.onNothingToFetch();
+            }
             wakeAt(nextMs, nowMs);
         } else if (connection == null) {
             connect();
+        } else if (isFirstAfterFailure) {
+            isFirstAfterFailure = false;
+            fetch(connection, wanted, 0);
         } else {
             // The request must end when the next waiting partition can be fetched.
             fetch(connection, wanted, (int) Math.min(settings.waitMaxMs(), nextMs - nowMs));

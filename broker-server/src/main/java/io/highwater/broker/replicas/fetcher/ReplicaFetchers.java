@@ -21,8 +21,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Utils;
 
@@ -40,7 +43,10 @@ public final class ReplicaFetchers implements RoleListener, AutoCloseable {
     private final PeerConnector peers;
     private final Clock clock;
     private final NetClient client;
-    private final Map<FetcherId, FetcherEntry> fetchers = new HashMap<>();
+
+    /** Changed under the lock of this object, but also read without it. */
+    private final Map<FetcherId, FetcherEntry> fetchers = new ConcurrentHashMap<>();
+
     private final Map<Partition, FetcherId> assigned = new HashMap<>();
     private int fetchersPerLeader;
     private boolean closed;
@@ -100,10 +106,7 @@ public final class ReplicaFetchers implements RoleListener, AutoCloseable {
 
     /** The options of connections to leaders. */
     static NetClientOptions sockets(PeerSettings settings) {
-        NetClientOptions options = new NetClientOptions()
-                .setTcpNoDelay(true)
-                .setTcpKeepAlive(true)
-                .setConnectTimeout(Math.max(1, settings.socketTimeoutMs()));
+        NetClientOptions options = new NetClientOptions().setTcpNoDelay(true).setTcpKeepAlive(true);
         if (settings.receiveBufferBytes() > 0) {
             options.setReceiveBufferSize(settings.receiveBufferBytes());
         }
@@ -156,6 +159,19 @@ public final class ReplicaFetchers implements RoleListener, AutoCloseable {
         LeaderConnector connector = new LeaderConnector(
                 id.leaderId(), id.number(), context, loop, client, peers, metadata, settings, clock);
         return new ReplicaFetcher(connector, settings, throttle, clock);
+    }
+
+    /**
+     * The leaders from which a fetcher gets nothing: no byte for 1.5 s after a response was due, or a connection that
+     * broke or could not be made. A leader stays in the set until a whole fetch response without a top-level error has
+     * come, or no partition is fetched from it. A new connection is not enough, because a link may lose only large
+     * packets. Any thread; never waits.
+     */
+    public Set<Integer> unreachableLeaders() {
+        return fetchers.entrySet().stream()
+                .filter(entry -> entry.getValue().fetcher.isLeaderUnreachable())
+                .map(entry -> entry.getKey().leaderId())
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /** The current fetchers. Any thread. */

@@ -7,14 +7,13 @@ import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.limits.quota.ReplicationThrottle;
 import io.highwater.broker.limits.quota.ThrottledCopies;
 import io.highwater.broker.partition.Partition;
-import io.highwater.broker.peer.PeerConnector;
 import io.highwater.broker.peer.ScriptedLeader;
+import io.highwater.broker.peer.TestNetwork;
 import io.highwater.broker.replicas.TestNode;
 import io.highwater.broker.time.ManualClock;
 import io.highwater.broker.time.SkippingClock;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
-import io.highwater.controlplane.PeerAddresses;
 import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
@@ -57,6 +56,7 @@ abstract class FetchersFixture {
 
     final Vertx vertx = Vertx.vertx();
     final SkippingClock clock = new SkippingClock();
+    final TestNetwork network = new TestNetwork();
     final ManualClock rateClock = new ManualClock();
     final Map<String, String> throttledReplicas = new ConcurrentHashMap<>();
     final AtomicInteger checksBeforeRegistration = new AtomicInteger();
@@ -103,7 +103,7 @@ abstract class FetchersFixture {
                         11,
                         1_000,
                         rateClock),
-                new PeerConnector(vertx, config, this::cluster, PeerAddresses.NONE),
+                network.connector(vertx, config, this::cluster),
                 clock);
         node.listener = fetchers;
     }
@@ -120,6 +120,7 @@ abstract class FetchersFixture {
         fetchers.close();
         node.close();
         leader.close();
+        network.close();
         vertx.close().await();
     }
 
@@ -150,7 +151,7 @@ abstract class FetchersFixture {
     }
 
     ClusterImage cluster() {
-        Endpoint endpoint = new Endpoint("PLAINTEXT", SecurityProtocol.PLAINTEXT, "127.0.0.1", leader.port());
+        Endpoint endpoint = new Endpoint("PLAINTEXT", SecurityProtocol.PLAINTEXT, TestNetwork.HOST, leader.port());
         BrokerView broker = new BrokerView(
                 LEADER, 1, Uuid.randomUuid(), false, false, null, Map.of("PLAINTEXT", endpoint), List.of());
         return ClusterImage.builder()
