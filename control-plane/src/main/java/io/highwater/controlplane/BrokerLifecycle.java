@@ -1,8 +1,10 @@
 package io.highwater.controlplane;
 
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * The registration of this broker with the controller, from the start to the shutdown. All methods may be called from
@@ -81,6 +83,12 @@ public interface BrokerLifecycle {
      * unfenced for the first time.
      */
     void wantFence(boolean wanted);
+
+    /** Adds a tagged field to each heartbeat from now on, in place of the last. If it differs, one is sent at once. */
+    void attach(RawTaggedField field);
+
+    /** The tagged fields of the response to the last heartbeat; none if the next response is overdue. */
+    List<RawTaggedField> received();
 
     /**
      * Reports a failed log directory with each heartbeat from now on; the controller moves leaderships off it.

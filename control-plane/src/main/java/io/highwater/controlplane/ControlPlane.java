@@ -12,6 +12,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.Reconfigurable;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -116,6 +117,13 @@ public interface ControlPlane extends AutoCloseable {
     void endSession(int brokerId, long brokerEpoch);
 
     /**
+     * Elects the preferred leaders of these partitions, where they are in sync.
+     *
+     * @return completes when the controller of this node has decided; fails if it is not the active one
+     */
+    CompletionStage<Void> electPreferred(List<TopicPartition> partitions);
+
+    /**
      * Sends a client's request to the active controller, inside an Envelope. If another controller becomes active, it
      * sends the request again.
      *
@@ -179,6 +187,16 @@ public interface ControlPlane extends AutoCloseable {
      * @return completes when the controller has accepted it, or the partition is deleted
      */
     CompletionStage<Void> assignReplicaToDirectory(Uuid topicId, int partition, Uuid directoryId);
+
+    /**
+     * Keeps a replica in the LOST directory until {@link #releaseReplica}. Other assignments of it wait meanwhile.
+     *
+     * @return as of {@link #assignReplicaToDirectory}
+     */
+    CompletionStage<Void> holdReplica(Uuid topicId, int partition);
+
+    /** Ends {@link #holdReplica}, and sends the last assignment that has waited, if there is one. */
+    void releaseReplica(Uuid topicId, int partition);
 
     /**
      * Uses the certificates that the files have now for new connections to controllers. Reads files.

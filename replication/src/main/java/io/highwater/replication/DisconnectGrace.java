@@ -2,7 +2,7 @@ package io.highwater.replication;
 
 /**
  * Decides when a follower is removed from the in-sync replicas early, because the connection on which it fetched has
- * broken. The leader cannot know whether the process is dead or the network is unreliable, so it waits for a grace
+ * broken or fallen silent. The leader cannot know whether the process is dead or the network is unreliable, so it waits for a grace
  * period first. Each time that a follower was removed and came back, the next period is twice as long. Owned by a
  * {@link FollowerProgress}.
  */
@@ -37,6 +37,10 @@ final class DisconnectGrace {
         timesRemoved = isShortAgain(settings) ? 1 : Math.min(timesRemoved + 1, MAX_DOUBLINGS);
         disconnectedAtMs = nowMs;
         removedAtMs = nowMs;
+    }
+
+    long disconnectedAtMs() {
+        return disconnectedAtMs;
     }
 
     boolean isDisconnected() {

@@ -60,7 +60,6 @@ final class FollowerProgress {
         leaderEndAtPreviousFetch = Math.max(leaderEnd, leaderEndAtPreviousFetch);
         previousFetchAtMs = nowMs;
         wasRemoved = false;
-        disconnectGrace.onFetch();
     }
 
     void onRemoved() {
@@ -77,6 +76,10 @@ final class FollowerProgress {
 
     int replicaId() {
         return replicaId;
+    }
+
+    boolean hasFetchedSince(long atMs) {
+        return previousFetchAtMs >= atMs;
     }
 
     boolean inMaximalSet() {

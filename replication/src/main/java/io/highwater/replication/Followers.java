@@ -88,6 +88,28 @@ final class Followers {
         return disconnected;
     }
 
+    /**
+     * Number of followers that have fetched since the first of them was disconnected. Those that lose their connections
+     * together are not noticed at the same moment.
+     */
+    int countWorking(Set<Integer> among) {
+        long sinceMs = DisconnectGrace.NEVER;
+        for (FollowerProgress follower : all) {
+            if (among.contains(follower.replicaId())) {
+                sinceMs = Math.min(sinceMs, follower.disconnectGrace().disconnectedAtMs());
+            }
+        }
+        int working = 0;
+        for (FollowerProgress follower : all) {
+            if (among.contains(follower.replicaId())
+                    && !follower.disconnectGrace().isDisconnected()
+                    && follower.hasFetchedSince(sinceMs)) {
+                working++;
+            }
+        }
+        return working;
+    }
+
     /** The lowest log start offset of an active follower; {@link Long#MAX_VALUE} if there is none. */
     long lowestLogStart(Membership membership) {
         long lowest = Long.MAX_VALUE;

@@ -154,6 +154,9 @@ public final class LeaderReplica {
         }
         long before = follower.logEndOffset();
         follower.fetchedFrom(fetchOffset, followerLogStart, brokerEpoch, logEndOffset, nowMs);
+        if (!membership.isSilent(replicaId)) {
+            follower.disconnectGrace().onFetch();
+        }
         List<InSyncReplicasProposal> proposals =
                 mayJoin(follower) ? propose(Cause.CAUGHT_UP, List.of(follower), nowMs) : NOTHING;
         if (before != fetchOffset) {
@@ -164,7 +167,7 @@ public final class LeaderReplica {
     }
 
     /**
-     * The connection on which a follower last fetched has broken: its process may be dead. Unless it fetches again
+     * The connection on which a follower last fetched has broken, or the follower is silent. Unless it fetches again
      * within its grace period, {@link #onTick} proposes to remove it from the in-sync replicas at
      * {@link #nextDeadlineMs}. Must not be called for an older connection than that of its last fetch. The leader never
      * proposes fewer replicas than the minimum, nor itself alone: if it loses all followers at once, it may be the one
@@ -205,8 +208,9 @@ public final class LeaderReplica {
      * May change with any event; never in the past after a tick.
      */
     public long nextDeadlineMs() {
-        int connected = inSyncReplicas.size() - followers.countDisconnected(inSyncReplicas);
-        return pending != null || connected < Math.max(minInSyncReplicas(), 2)
+        // The end of a reassignment can take the leader itself out.
+        int working = (inSyncReplicas.contains(localId) ? 1 : 0) + followers.countWorking(inSyncReplicas);
+        return pending != null || !Sparing.allowsForLink(working, settings.minInSyncReplicas(), replicas())
                 ? DisconnectGrace.NEVER
                 : followers.earliestDueMs(inSyncReplicas, settings);
     }
@@ -247,6 +251,9 @@ public final class LeaderReplica {
 
     /** Checks whether records may be written; {@code acks} is -1 for all. Null if they may. */
     public @Nullable Refusal admit(int acks) {
+        if (membership.isCutOff() && replicas() > 1) {
+            return Refusal.NOT_LEADER;
+        }
         return acks == -1 && isUnderMin() ? Refusal.NOT_ENOUGH_REPLICAS : null;
     }
 
@@ -334,7 +341,7 @@ public final class LeaderReplica {
 
     /** {@code min.insync.replicas}, but at most the number of replicas. With fewer in sync, acks=all is refused. */
     public int minInSyncReplicas() {
-        return Math.min(settings.minInSyncReplicas(), replicas());
+        return Sparing.required(settings.minInSyncReplicas(), replicas());
     }
 
     /** Number of assigned replicas, including this one. */
@@ -404,6 +411,7 @@ public final class LeaderReplica {
     private boolean mayJoin(FollowerProgress follower) {
         return pending == null
                 && !follower.inMaximalSet()
+                && !follower.disconnectGrace().isDisconnected()
                 && LeaderRules.mayJoin(follower.logEndOffset(), highWatermark, epochStartOffset)
                 && follower.isEligible(membership)
                 && !endsReassignmentTooEarly(follower);

@@ -1,6 +1,9 @@
 package io.highwater.replication;
 
-/** The registered brokers in the latest metadata. Implementations answer from memory and have no side effects. */
+/**
+ * The registered brokers in the latest metadata, and how this broker is connected to them. Implementations answer from
+ * memory and have no side effects.
+ */
 public interface Membership {
     /** All brokers are active and have no epoch: for tests. */
     Membership ALL_ACTIVE = new Membership() {
@@ -27,5 +30,20 @@ public interface Membership {
      */
     default boolean isRegistered(int brokerId, long epochOfProcess) {
         return brokerEpoch(brokerId) == epochOfProcess;
+    }
+
+    /** Whether a follower makes no progress with this broker, even if its fetches arrive. Hot. */
+    default boolean isSilent(int brokerId) {
+        return false;
+    }
+
+    /** Whether this broker has lost controller and followers, so that others may lead its partitions. Hot. */
+    default boolean isCutOff() {
+        return false;
+    }
+
+    /** Whether these metadata may be old, because no controller sends new ones. */
+    default boolean mayBeStale() {
+        return false;
     }
 }

@@ -81,7 +81,7 @@ public record ReplicaMetadata(
 
     /** Whether writes with acks=all go on if so many replicas leave the ISR. */
     boolean canSpare(int count) {
-        return inSync.size() - count >= Math.min(minInSync, replicas.size());
+        return Sparing.allows(inSync.size() - count, minInSync, replicas.size());
     }
 
     /** Whether another replica could be elected if this one handed over. */

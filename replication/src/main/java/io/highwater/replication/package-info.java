@@ -3,8 +3,8 @@
  * classes are state machines: they get events and the time, and return values and
  * {@link io.highwater.replication.InSyncReplicasProposal}s. They do no I/O.
  *
- * <p>{@link io.highwater.replication.DiskHealth} and {@link io.highwater.replication.DiskHandover} decide for a whole
- * broker, on one thread.
+ * <p>{@link io.highwater.replication.DiskHealth} judges a disk, on one thread. The package {@code health} decides for
+ * whole brokers.
  *
  * <p>Guarded by the partition's lock. Neighbours: none; {@code broker.partition} and the simulation in the tests call
  * them.

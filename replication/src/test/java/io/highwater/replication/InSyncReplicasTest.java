@@ -276,12 +276,25 @@ class InSyncReplicasTest extends LeaderFixture {
         assertThat(careless.onTick(nowMs + MAX_LAG_MS)).isEmpty();
     }
 
+    /** Their connections break together, but the second one is noticed later. */
+    @Test
+    void aFollowerStaysUntilTheOthersHaveFetchedSinceItsDisconnection() {
+        LeaderReplica leader = leaderWithGracePeriod(2, List.of(1, 2, 3));
+        fetch(leader, 2, 0);
+        leader.onFollowerDisconnected(3, ++nowMs);
+
+        assertThat(leader.onTick(nowMs += GRACE_MS)).isEmpty();
+        fetch(leader, 2, 0);
+        assertThat(leader.onTick(nowMs)).hasSize(1);
+    }
+
     @Test
     void waitsTwiceAsLongForAFollowerThatWasRemovedBefore() {
         LeaderReplica leader = leaderWithGracePeriod(2, List.of(1, 2, 3));
         removeAndRejoin(leader, GRACE_MS, 8);
 
         leader.onFollowerDisconnected(3, nowMs);
+        fetch(leader, 2, 0);
 
         assertThat(leader.nextDeadlineMs()).isEqualTo(nowMs + 2 * GRACE_MS);
     }
@@ -293,6 +306,7 @@ class InSyncReplicasTest extends LeaderFixture {
         nowMs += DisconnectGrace.SHORT_AGAIN_AFTER_LAGS * MAX_LAG_MS + 1;
 
         leader.onFollowerDisconnected(3, nowMs);
+        fetch(leader, 2, 0);
 
         assertThat(leader.nextDeadlineMs()).isEqualTo(nowMs + GRACE_MS);
     }
@@ -307,6 +321,7 @@ class InSyncReplicasTest extends LeaderFixture {
         removeAndRejoin(leader, GRACE_MS, 12);
 
         leader.onFollowerDisconnected(3, nowMs);
+        fetch(leader, 2, 0);
 
         assertThat(leader.nextDeadlineMs()).isEqualTo(nowMs + 2 * GRACE_MS);
     }
@@ -320,6 +335,7 @@ class InSyncReplicasTest extends LeaderFixture {
     /** Follower 3 loses its connection, is removed after {@code graceMs}, and then fetches and joins again. */
     private void removeAndRejoin(LeaderReplica leader, long graceMs, int partitionEpoch) {
         leader.onFollowerDisconnected(3, nowMs);
+        fetch(leader, 2, 0);
         ask(leader.onTick(nowMs += graceMs));
         leader.onAgreed(asked, partitionEpoch, List.of(1, 2), nowMs);
         fetch(leader, 3, 0);

@@ -82,7 +82,7 @@ final class RelayedConnection {
     /** Called when a broker has died. */
     void onDown(int node) {
         if (caller.node == node) {
-            end(caller, false);
+            end(caller, true); // as the system does; the controller takes a reset for a fault of the network
         }
         if (called.node == node) {
             end(called, false);

@@ -85,7 +85,7 @@ final class Relays implements AutoCloseable {
         await(() -> List.copyOf(connections).forEach(RelayedConnection::onLinks));
     }
 
-    /** Called when a broker has ended. Resets its connections, and refuses new ones until {@link #onUp}. */
+    /** Called when a broker has ended. Ends its connections, and refuses new ones until {@link #onUp}. */
     void onDown(int node) {
         await(() -> {
             unreachable.add(node);

@@ -40,6 +40,8 @@ final class TestSettings {
         // A leader stays where a test has seen it, and moves do not depend on how full the machine's disk is.
         settings.put("leader.imbalance.check.interval.seconds", "300");
         settings.put("highwater.balance.disk.max.percent", "100");
+        // A test that holds fetches or cuts links sees what it would see with Kafka.
+        settings.put("highwater.link.handover.enable", "false");
         if (brokers == 1) {
             // With 50 partitions for each, as in Kafka, the first consumer would wait two seconds longer.
             settings.put("offsets.topic.num.partitions", "1");

@@ -17,7 +17,7 @@ import org.apache.kafka.common.Node;
  * @param privileged whether the listener is the one that brokers use among themselves, or a controller listener
  * @param address its address
  * @param authorizer decides what it may do
- * @param closed completes when the connection has ended, on its event loop
+ * @param closed completes when the connection has ended, on its event loop; fails if it broke, as by a reset
  * @param advertisedAddress changes the registered address of this broker to the one for this client
  */
 public record Client(

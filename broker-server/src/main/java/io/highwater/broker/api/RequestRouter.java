@@ -29,19 +29,25 @@ import org.jspecify.annotations.Nullable;
  * because only it knows all handlers. Immutable; any thread.
  */
 public final class RequestRouter {
+    /** How the client ids of brokers begin, also in Kafka. A client that poses as one only keeps a useless connection. */
+    private static final String BROKER_CLIENT_IDS = "broker-";
+
     private final ApiSupport support;
     private final @Nullable Route<?>[] routes;
     private final @Nullable RequestInterceptor interceptor;
     private final Supplier<Executor> loop;
     private final FailedRequests failedRequests = new FailedRequests();
     private final ApiVersionsHandler versions;
+    private final Supplier<@Nullable String> whyClientsMustLeave;
 
     private RequestRouter(
             ApiSupport support,
             ApiVersionsHandler versions,
             @Nullable Route<?>[] routes,
             @Nullable RequestInterceptor interceptor,
-            Supplier<Executor> loop) {
+            Supplier<Executor> loop,
+            Supplier<@Nullable String> whyClientsMustLeave) {
+        this.whyClientsMustLeave = whyClientsMustLeave;
         this.support = support;
         this.versions = versions;
         this.routes = routes;
@@ -70,7 +76,7 @@ public final class RequestRouter {
      * @param currentLoop the event loop of the thread that asks
      */
     public RequestRouter intercepted(RequestInterceptor between, Supplier<Executor> currentLoop) {
-        return new RequestRouter(support, versions, routes, between, currentLoop);
+        return new RequestRouter(support, versions, routes, between, currentLoop, whyClientsMustLeave);
     }
 
     /**
@@ -90,6 +96,11 @@ public final class RequestRouter {
             return Future.failedFuture(new UnanswerableException(
                     Errors.UNSUPPORTED_VERSION,
                     request.api().name + " v" + request.version() + " is not answered on this listener"));
+        }
+        String why = whyClientsMustLeave.get();
+        if (why != null && !request.clientId().startsWith(BROKER_CLIENT_IDS)) {
+            return Future.failedFuture(
+                    new UnanswerableException(Errors.BROKER_NOT_AVAILABLE, "this broker sends clients away: " + why));
         }
         if (request.authorizer().mayWait() && request.api() != ApiKeys.API_VERSIONS) {
             return onAuthorizerThread(route, request);
@@ -177,9 +188,16 @@ public final class RequestRouter {
     public static final class Builder {
         private final ListenerRole role;
         private final Map<ApiKeys, Route<?>> routes = new EnumMap<>(ApiKeys.class);
+        private Supplier<@Nullable String> whyClientsMustLeave = () -> null;
 
         private Builder(ListenerRole role) {
             this.role = role;
+        }
+
+        /** While this gives a reason, each request of a client closes its connection. Other brokers are served. */
+        public Builder sendClientsAwayWhile(Supplier<@Nullable String> reason) {
+            whyClientsMustLeave = reason;
+            return this;
         }
 
         /**
@@ -227,7 +245,7 @@ public final class RequestRouter {
             routes.forEach((api, route) -> byId[api.id] = route);
             ApiVersionsHandler versions = new ApiVersionsHandler(support, broker);
             byId[ApiKeys.API_VERSIONS.id] = new Route<>(ApiVersionsRequestData.class, AccessRule.everybody(), versions);
-            return new RequestRouter(support, versions, byId, null, () -> Runnable::run);
+            return new RequestRouter(support, versions, byId, null, () -> Runnable::run, whyClientsMustLeave);
         }
     }
 }

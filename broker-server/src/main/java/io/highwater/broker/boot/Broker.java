@@ -5,8 +5,7 @@ import io.highwater.broker.api.BrokerVersions.FeatureRange;
 import io.highwater.broker.api.LongAnswers;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.configs.DynamicConfigListener;
-import io.highwater.broker.cluster.fencing.EarlyFencing;
-import io.highwater.broker.cluster.fencing.FencingSettings;
+import io.highwater.broker.cluster.fencing.ControllerWatch;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.config.ListenerEndpoint;
@@ -328,15 +327,10 @@ public final class Broker {
         }
     }
 
-    /** Null if it is turned off. */
-    private @Nullable EarlyFencing earlyFencing(NodeParts node) {
-        FencingSettings settings = FencingSettings.of(config);
-        if (!settings.fencesEarly()) {
-            return null;
-        }
-        EarlyFencing fencing = new EarlyFencing(node.vertx(), node.controlPlane(), settings, Clock.SYSTEM);
-        steps.done("early fencing", fencing::close);
-        return fencing;
+    private ControllerWatch watchBrokers(NodeParts node) {
+        ControllerWatch watch = new ControllerWatch(node.vertx(), node.controlPlane(), config, Clock.SYSTEM);
+        steps.done("the watch of the brokers", watch::close);
+        return watch;
     }
 
     private NodeParts buildNode(NodeSettings settings, NodeIdentity identity) {
@@ -408,15 +402,15 @@ public final class Broker {
                 node, node.withTestHooks(broker.clientRouter(), status.interceptor()), waits, status::onListeners);
         steps.done("the listeners", () -> listeners.closeAll(false), () -> listeners.closeAll(true));
         listeners.start(held);
-        broker.diskWatch().start(listeners::turnClientsAway);
+        broker.healthWatch().start(listeners::turnClientsAway, status.interceptor() != null);
         readiness.setNotReady("the controller has not unfenced it yet");
         // This is undone first: while leaderships move to other brokers, the listeners still tell clients about it.
         steps.done("leading partitions", () -> leave(node.controlPlane()), () -> {});
         waits.starting(() -> "the controller to unfence this broker", lifecycle.readyToUnfence());
         inside = new NodeInspection(node, broker::partition, broker::partitionsApplied, broker::setDiskFaults);
         readiness.setNotReadyWhile(() -> {
-            String disk = broker.diskWatch().whyNotReady();
-            return disk == null && lifecycle.fenced() ? "the controller has fenced it" : disk;
+            String trouble = broker.health().latest().whyNotReady();
+            return trouble == null && lifecycle.fenced() ? "the controller has fenced it" : trouble;
         });
     }
 
@@ -486,7 +480,7 @@ public final class Broker {
         LongAnswers longAnswers = new LongAnswers();
         steps.done("long answers of the controller", longAnswers::close);
         RequestRouter router = node.withTestHooks(ControllerRouter.of(
-                node.configs(longAnswers, ListenerRole.CONTROLLER), node.versions(), earlyFencing(node)));
+                node.configs(longAnswers, ListenerRole.CONTROLLER), node.versions(), watchBrokers(node)));
         for (ListenerEndpoint endpoint : config.controllerListeners()) {
             if (isDryRun) {
                 OpenListener.secure(endpoint, config, router, node).close();

@@ -68,6 +68,8 @@ import io.highwater.broker.replicas.Partitions;
 import io.highwater.broker.replicas.cleaner.LogCleaner;
 import io.highwater.broker.replicas.diskwatch.DiskWatch;
 import io.highwater.broker.replicas.fetcher.ReplicaFetchers;
+import io.highwater.broker.replicas.health.HealthWatch;
+import io.highwater.broker.replicas.health.OwnHealth;
 import io.highwater.broker.replicas.recovery.DamageEventLog;
 import io.highwater.broker.replicas.recovery.NetworkPeerLogs;
 import io.highwater.broker.replicas.recovery.RecoveryServices;
@@ -110,7 +112,8 @@ final class BrokerAssembly {
     private final DeadlineWheel deadlines;
     private final PeerConnector peers;
     private final Partitions partitions;
-    private final DiskWatch diskWatch;
+    private final OwnHealth health;
+    private final HealthWatch healthWatch;
     private final ShareAssembly shares;
     private final GroupCoordination groups;
     private final TransactionVerifier verifier;
@@ -170,7 +173,7 @@ final class BrokerAssembly {
         PartitionEvents events = node.testHooks().events().apply(eventLog);
         remote = TieringAssembly.create(node, this::partitions, this::peerRequests, status, steps);
         RecoveryServices recovery = recoveryServices(events, coordinators, steps);
-        FenceWishes fenceWishes = new FenceWishes(controlPlane);
+        health = new OwnHealth(controlPlane);
         partitions = new Partitions(
                 config,
                 controlPlane::image,
@@ -180,11 +183,8 @@ final class BrokerAssembly {
                         deadlines,
                         disk,
                         new BatchValidator(),
-                        new ImageMembership(controlPlane::image),
-                        new ControllerLink(
-                                controlPlane,
-                                fenceWishes.add(),
-                                () -> config.current().getLong("log.dir.failure.timeout.ms")),
+                        health,
+                        new ControllerLink(controlPlane, () -> config.current().getLong("log.dir.failure.timeout.ms")),
                         RoleListener.all(List.of(scrubber, fetchers, this::onRoleChanged, coordinators, remote)),
                         events,
                         node.metrics(),
@@ -211,8 +211,15 @@ final class BrokerAssembly {
                 peers,
                 EventLoops.withoutAppends(node.vertx()));
         steps.done("questions about disks", diskQuestions::close);
-        diskWatch = new DiskWatch(config, partitions, controlPlane, fenceWishes.add(), diskQuestions, status.journal());
-        steps.done("the watch of the disks", diskWatch::close);
+        healthWatch = new HealthWatch(
+                config,
+                partitions,
+                controlPlane,
+                health,
+                new HealthWatch.Detectors(
+                        new DiskWatch(partitions, status.journal()), fetchers::unreachableLeaders, diskQuestions),
+                task -> disk.after(0, "tell leaders of silent followers", task::run));
+        steps.done("the watch of its health", healthWatch::close);
         node.metrics().disk().watchDisks(partitions::disks);
         partitions.loaded().onSuccess(loaded -> remote.start());
         steps.done("calls to the remote store", remote::stop);
@@ -352,8 +359,12 @@ final class BrokerAssembly {
         return partitions.loaded();
     }
 
-    DiskWatch diskWatch() {
-        return diskWatch;
+    HealthWatch healthWatch() {
+        return healthWatch;
+    }
+
+    OwnHealth health() {
+        return health;
     }
 
     void setDiskFaults(DiskFaults faults) {
@@ -440,7 +451,8 @@ final class BrokerAssembly {
 
     private RequestRouter router(BatchWorkers batchWorkers) {
         ControlPlane controlPlane = node.controlPlane();
-        RequestRouter.Builder routes = RequestRouter.builder(ListenerRole.BROKER);
+        RequestRouter.Builder routes =
+                RequestRouter.builder(ListenerRole.BROKER).sendClientsAwayWhile(health::whyClientsMustLeave);
         RecordsApis.addTo(
                 routes,
                 partitions,
@@ -547,6 +559,7 @@ final class BrokerAssembly {
                         node.metrics().traffic(),
                         node.metrics().waits(),
                         loops::here),
-                sessions);
+                sessions,
+                health.links());
     }
 }

@@ -5,7 +5,6 @@ import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.InSyncReplicasAnswer;
 import io.highwater.replication.InSyncReplicasProposal;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
 
@@ -14,8 +13,7 @@ import org.apache.kafka.common.Uuid;
  *
  * @param directoryFailureTimeoutMs {@code log.dir.failure.timeout.ms}
  */
-record ControllerLink(ControlPlane controlPlane, Consumer<Boolean> fenceWish, LongSupplier directoryFailureTimeoutMs)
-        implements ControllerRequests {
+record ControllerLink(ControlPlane controlPlane, LongSupplier directoryFailureTimeoutMs) implements ControllerRequests {
     @Override
     public CompletionStage<InSyncReplicasAnswer> propose(Uuid topicId, int index, InSyncReplicasProposal proposal) {
         return controlPlane.alterPartition(new io.highwater.controlplane.IsrChangeRequest(
@@ -33,11 +31,6 @@ record ControllerLink(ControlPlane controlPlane, Consumer<Boolean> fenceWish, Lo
     public void assignDirectory(Uuid topicId, int index, Uuid directoryId) {
         // The control plane repeats this until the controller has accepted it.
         var unused = controlPlane.assignReplicaToDirectory(topicId, index, directoryId);
-    }
-
-    @Override
-    public void wantFence(boolean wanted) {
-        fenceWish.accept(wanted);
     }
 
     @Override

@@ -7,7 +7,7 @@ import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.UnknownTopicIds;
 import io.highwater.broker.api.configs.ConfigsApis;
 import io.highwater.broker.api.configs.ConfigsServices;
-import io.highwater.broker.cluster.fencing.EarlyFencing;
+import io.highwater.broker.cluster.fencing.ControllerWatch;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.AccessRule;
@@ -28,19 +28,19 @@ import org.jspecify.annotations.Nullable;
 final class ControllerRouter {
     private ControllerRouter() {}
 
-    /** @param fencing receives heartbeats and refused registrations; null if it is turned off */
-    static RequestRouter of(
-            ConfigsServices configs, Supplier<BrokerVersions> versions, @Nullable EarlyFencing fencing) {
+    /** @param watch receives heartbeats and refused registrations */
+    static RequestRouter of(ConfigsServices configs, Supplier<BrokerVersions> versions, ControllerWatch watch) {
         RequestRouter.Builder router = RequestRouter.builder(ListenerRole.CONTROLLER);
         ControlPlane controlPlane = configs.controlPlane();
         ConfigsApis.addSettingsTo(router, configs);
         for (ApiKeys api : ApiSupport.known(ListenerRole.CONTROLLER)) {
             if (api != ApiKeys.API_VERSIONS && !ConfigsApis.OF_SETTINGS.contains(api)) {
                 // The controller checks the rights.
-                router.handle(api, api.messageType.newRequest().getClass(), limits(controlPlane), (request, body) -> {
-                    Future<@Nullable ApiMessage> answer = answer(controlPlane, request);
-                    return fencing == null ? answer : seenBy(fencing, request, answer);
-                });
+                router.handle(
+                        api,
+                        api.messageType.newRequest().getClass(),
+                        limits(controlPlane),
+                        (request, body) -> seenBy(watch, request, answer(controlPlane, request)));
             }
         }
         return router.build(versions);
@@ -52,17 +52,17 @@ final class ControllerRouter {
     }
 
     private static Future<@Nullable ApiMessage> seenBy(
-            EarlyFencing fencing, ApiRequest request, Future<@Nullable ApiMessage> answer) {
+            ControllerWatch watch, ApiRequest request, Future<@Nullable ApiMessage> answer) {
         if (request.api() == ApiKeys.BROKER_HEARTBEAT) {
             // The controller checks this, too, but answers later.
             if (request.wouldAllow(Access.toCluster(AclOperation.CLUSTER_ACTION))) {
-                fencing.onHeartbeat(request, answer);
+                return watch.onHeartbeat(request, answer);
             }
         } else if (request.api() == ApiKeys.BROKER_REGISTRATION) {
             return answer.onSuccess(body -> {
                 if (body instanceof BrokerRegistrationResponseData registration
                         && registration.errorCode() == Errors.DUPLICATE_BROKER_REGISTRATION.code()) {
-                    fencing.onRegistrationRefused(request);
+                    watch.onRegistrationRefused(request);
                 }
             });
         }

@@ -24,6 +24,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
+import io.netty.util.AttributeKey;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -54,6 +55,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     static final int MAX_IN_FLIGHT = 64;
 
     static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+
+    /** Set if the connection has not ended in order. */
+    static final AttributeKey<Throwable> BROKEN_BY = AttributeKey.valueOf("brokenBy");
 
     private final RequestRouter router;
     private final NetworkMetrics metrics;
@@ -517,6 +521,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         } else if (cause instanceof IOException && !closed) {
             // This is normal: clients disconnect at any time.
             LOG.debug("connection {} broke: {}", this, cause.toString());
+            ctx.channel().attr(BROKEN_BY).set(cause);
             cleanUp();
             ChannelFuture unused = ctx.close();
         } else if (!closed) {

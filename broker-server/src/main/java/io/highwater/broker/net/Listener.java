@@ -304,7 +304,9 @@ public final class Listener {
             ClientTimeSlices slices,
             @Nullable SslHandler tls) {
         Promise<Void> closed = Promise.promise();
-        channel.closeFuture().addListener(done -> closed.complete());
+        channel.closeFuture()
+                .addListener(done ->
+                        closed.complete(null, channel.attr(Connection.BROKEN_BY).get()));
         Client client = client(channel, remote, tls, closed.future());
         Connection connection = new Connection(client, router, network, this::runOnWorker, slices, abandoned, refusals);
         channel.config().setAllocator(PooledByteBufAllocator.DEFAULT).setWriteBufferWaterMark(UNSENT_BYTES);

@@ -13,12 +13,6 @@ public interface ControllerRequests {
     /** Tells the controller which log directory a replica is in. */
     void assignDirectory(Uuid topicId, int index, Uuid directoryId);
 
-    /**
-     * Asks the controller to fence this broker although it runs, so that others lead its partitions; or to unfence it
-     * again.
-     */
-    void wantFence(boolean wanted);
-
     /** Reports a failed log directory, so that other brokers lead its partitions. */
     void directoryFailed(Uuid directoryId);
 }

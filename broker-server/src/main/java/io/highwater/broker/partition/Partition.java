@@ -104,8 +104,14 @@ public final class Partition {
      */
     public FetchOutcome fetch(FetchSpec spec) {
         FetchSpec.Follower replica = spec.follower();
+        if (replica == null) {
+            FetchOutcome outcome = reads.fetch(spec);
+            return outcome.error() == Errors.OFFSET_OUT_OF_RANGE && mayBeElsewhere(spec.fetchOffset())
+                    ? FetchOutcome.refused(Errors.NOT_LEADER_OR_FOLLOWER)
+                    : outcome;
+        }
         // A second read that finds no records needs no second check of the follower.
-        if (replica == null || (replica.reread() && spec.fetchOffset() == log.logEndOffset())) {
+        if (replica.reread() && spec.fetchOffset() == log.logEndOffset()) {
             return reads.fetch(spec);
         }
         int leaderEpoch = state.role().leaderEpoch();
@@ -119,6 +125,13 @@ public final class Partition {
                     (role, nowMs) -> role.asLeader().onFollowerFetch(replica, spec.fetchOffset(), leaderEpoch, nowMs));
         }
         return outcome;
+    }
+
+    /** Whether a successor that this broker has not heard of may have that offset. The consumer must then keep it. */
+    private boolean mayBeElsewhere(long offset) {
+        return offset > log.logEndOffset()
+                && assignment().replicas() > 1
+                && services.membership().mayBeStale();
     }
 
     /**

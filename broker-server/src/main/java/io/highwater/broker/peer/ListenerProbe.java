@@ -1,5 +1,6 @@
 package io.highwater.broker.peer;
 
+import io.highwater.replication.health.FencingEffect.Outcome;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClient;
@@ -17,18 +18,6 @@ public final class ListenerProbe implements AutoCloseable {
 
     private final NetClient client;
     private final HostResolver hosts;
-
-    /** The result of an attempt. */
-    public enum Outcome {
-        /** A process listens. */
-        CONNECTED,
-
-        /** The machine runs, and no process listens. */
-        REFUSED,
-
-        /** No response, no route, an unknown host name, or an unknown error. */
-        UNCLEAR
-    }
 
     public ListenerProbe(Vertx vertx) {
         hosts = new HostResolver(vertx);

@@ -377,6 +377,11 @@ public final class Partitions implements ImageListener, AutoCloseable {
                 .toList();
     }
 
+    /** Whether a working log directory refuses records for lack of room. */
+    public boolean isAnyDirectoryFull() {
+        return directories.all().stream().anyMatch(directory -> directory.isOnline() && directory.refusesRecords());
+    }
+
     /** The replicas of each working log directory. */
     public Map<Path, List<Partition>> byDirectory() {
         return directories.all().stream()

@@ -4,7 +4,6 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionServices;
-import io.highwater.controlplane.PartitionView;
 import io.highwater.storage.segment.OpenSegments;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -111,31 +110,15 @@ final class PeriodicTasks {
     }
 
     private void watchRoom() {
-        FullDiskHandover handover =
-                new FullDiskHandover(services.nodeId(), this::copies, services.controller()::wantFence);
         directories(DataDirectory::beginReserve);
         every(DiskReserve.LOOK_MS, "look at the room of log directories", () -> {
             directories(DataDirectory::lookAtRoom);
-            handover.look(directories.all().stream().anyMatch(DataDirectory::refusesRecords));
             if (directories.all().stream().anyMatch(DataDirectory::isShortOfRoom)) {
                 partitions(partition -> partition.maintenance().retainIfShortOfRoom());
             }
         });
         every(DiskReserve.LOOK_MS, "count what fills a disk", () -> directories(DataDirectory::countIfFull));
         ends.add(() -> directories(DataDirectory::endReserve));
-    }
-
-    private List<FullDiskHandover.Copy> copies() {
-        List<FullDiskHandover.Copy> copies = new ArrayList<>();
-        for (Partition partition : map.all()) {
-            PartitionView view = map.view(partition);
-            DataDirectory directory = directories.of(partition);
-            if (view != null && directory != null && !partition.isGone()) {
-                int minInSync = partition.log().settings().replication().minInSyncReplicas();
-                copies.add(new FullDiskHandover.Copy(view, minInSync, !directory.refusesRecords()));
-            }
-        }
-        return copies;
     }
 
     private void every(long intervalMs, String name, DiskWorkers.Task task) {

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -157,6 +158,21 @@ public final class FakeControlPlane implements ControlPlane {
 
     @Override
     public CompletionStage<InSyncReplicasAnswer> alterPartition(IsrChangeRequest proposal) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<Void> holdReplica(Uuid topicId, int partition) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void releaseReplica(Uuid topicId, int partition) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<Void> electPreferred(List<TopicPartition> partitions) {
         throw new UnsupportedOperationException();
     }
 

@@ -10,8 +10,7 @@ import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.TestCluster;
 import io.highwater.broker.api.configs.ConfigsServices;
-import io.highwater.broker.cluster.fencing.EarlyFencing;
-import io.highwater.broker.cluster.fencing.FencingSettings;
+import io.highwater.broker.cluster.fencing.ControllerWatch;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
@@ -33,8 +32,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class ControllerRouterTest {
-    private static final int HOUR_MS = 3_600_000;
-
     private final Vertx vertx = Vertx.vertx();
 
     @AfterEach
@@ -50,8 +47,12 @@ class ControllerRouterTest {
                 .broker(broker(2, listener.getLocalPort()))
                 .build());
         controlPlane.activeController = true;
-        FencingSettings settings = new FencingSettings(1, "PLAINTEXT", 10, HOUR_MS, HOUR_MS);
-        EarlyFencing fencing = new EarlyFencing(vertx, controlPlane, settings, Clock.SYSTEM);
+        Map<String, String> settings = Map.of(
+                "highwater.controller.disconnect.grace.ms", "10",
+                "broker.heartbeat.interval.ms", "3600000",
+                "broker.session.timeout.ms", "7200000");
+        ControllerWatch fencing = new ControllerWatch(
+                vertx, controlPlane, TestCluster.config(settings).current(), Clock.SYSTEM);
         RequestRouter router = ControllerRouter.of(
                 new ConfigsServices(
                         TestCluster.config(Map.of()),

@@ -184,9 +184,6 @@ public final class PartitionRoom implements AutoCloseable, ControllerRequests, P
     public void assignDirectory(Uuid topicId, int index, Uuid directoryId) {}
 
     @Override
-    public void wantFence(boolean wanted) {}
-
-    @Override
     public void directoryFailed(Uuid directoryId) {}
 
     @Override

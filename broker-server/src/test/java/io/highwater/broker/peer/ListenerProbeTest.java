@@ -2,7 +2,7 @@ package io.highwater.broker.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.peer.ListenerProbe.Outcome;
+import io.highwater.replication.health.FencingEffect.Outcome;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.ConnectException;

@@ -278,7 +278,7 @@ class FullDiskTest {
     }
 
     @Test
-    void oneFullDirectoryOfSeveralIsEnoughToHandOverLeaderships() throws Exception {
+    void oneFullDirectoryOfSeveralIsReported() throws Exception {
         try (TestNode node = new TestNode(dir("a"), dir("b"))) {
             Uuid second = node.partitions.directories().get(1).id();
             Uuid topic = node.create("orders", 1, second).id();
@@ -298,9 +298,9 @@ class FullDiskTest {
             });
 
             assertThat(produce(node, "x").error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
-            await().until(() -> node.wantsFence);
+            await().until(node.partitions::isAnyDirectoryFull);
             freeBytes.set(1L << 30);
-            await().until(() -> !node.wantsFence);
+            await().until(() -> !node.partitions.isAnyDirectoryFull());
         }
     }
 

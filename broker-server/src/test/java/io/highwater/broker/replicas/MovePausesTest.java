@@ -19,6 +19,7 @@ import io.highwater.broker.partition.Batches;
 import io.highwater.broker.partition.Partition;
 import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.access.AccessRule;
+import io.highwater.replication.health.FollowerLinks;
 import io.highwater.wire.api.ListenerRole;
 import io.vertx.core.Future;
 import java.io.IOException;
@@ -96,7 +97,7 @@ class MovePausesTest {
                         ApiKeys.FETCH,
                         FetchRequestData.class,
                         AccessRule.handlerAsks(),
-                        new FetchHandler(fetches, new FetchSessions(10, node.clock::monotonicMs)))
+                        new FetchHandler(fetches, new FetchSessions(10, node.clock::monotonicMs), new FollowerLinks()))
                 .build(() -> null);
     }
 

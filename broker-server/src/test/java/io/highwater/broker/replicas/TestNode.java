@@ -75,9 +75,6 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
     /** The transactions that were found to be late. */
     final List<OpenTransaction> lateTransactions = new CopyOnWriteArrayList<>();
 
-    /** Whether this node wants others to lead what it leads. */
-    public volatile boolean wantsFence;
-
     /** Roles that were given, as words. */
     public final List<String> roles = new CopyOnWriteArrayList<>();
 
@@ -353,11 +350,6 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
     @Override
     public void assignDirectory(Uuid topicId, int index, Uuid directoryId) {
         assigned.add(directoryId);
-    }
-
-    @Override
-    public void wantFence(boolean wanted) {
-        wantsFence = wanted;
     }
 
     @Override

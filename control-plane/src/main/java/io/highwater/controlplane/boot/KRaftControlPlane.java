@@ -58,6 +58,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.Reconfigurable;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.metrics.Metrics;
@@ -379,6 +380,11 @@ public final class KRaftControlPlane implements ControlPlane {
     }
 
     @Override
+    public CompletionStage<Void> electPreferred(List<TopicPartition> partitions) {
+        return onController(controller -> controller.electPreferred(partitions));
+    }
+
+    @Override
     public void endSession(int brokerId, long brokerEpoch) {
         Running parts = parts();
         if (parts != null && parts.controller != null) {
@@ -462,6 +468,19 @@ public final class KRaftControlPlane implements ControlPlane {
     @Override
     public CompletionStage<Void> assignReplicaToDirectory(Uuid topicId, int partition, Uuid directoryId) {
         return ask(parts -> parts.directories.assign(topicId, partition, directoryId));
+    }
+
+    @Override
+    public CompletionStage<Void> holdReplica(Uuid topicId, int partition) {
+        return ask(parts -> parts.directories.hold(topicId, partition));
+    }
+
+    @Override
+    public void releaseReplica(Uuid topicId, int partition) {
+        Running parts = parts();
+        if (parts != null) {
+            parts.directories.release(topicId, partition);
+        }
     }
 
     @Override

@@ -19,14 +19,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
+import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -129,7 +135,7 @@ public final class ControllerNode {
                     .setDefaultReplicationFactor(config.defaultReplicationFactor())
                     .setDefaultNumPartitions(config.numPartitions())
                     .setSessionTimeoutNs(config.sessionTimeoutNs())
-                    .setLeaderImbalanceCheckIntervalNs(config.leaderImbalanceCheckNs())
+                    .setLeaderImbalanceCheckIntervalNs(OptionalLong.empty()) // the node decides that (ADR 36)
                     .setMaxIdleIntervalNs(config.maxIdleNs())
                     .setUncleanLeaderElectionCheckIntervalMs(config.uncleanElectionIntervalMs())
                     .setCreateTopicPolicy(createTopicPolicy)
@@ -186,15 +192,38 @@ public final class ControllerNode {
                 .setBrokerId(brokerId)
                 .setBrokerEpoch(brokerEpoch)
                 .setWantFence(true);
-        RequestHeader header = new RequestHeader(
-                ApiKeys.BROKER_HEARTBEAT, ApiKeys.BROKER_HEARTBEAT.latestVersion(), "early-fencing", 0);
-        ControllerCall call = new ControllerCall(header, wish, Caller.self(), Authorizer.ALLOWS_EVERYTHING, false);
-        return answer(call).thenAccept(answer -> {
+        return answerOwn(wish).thenAccept(answer -> {
             Errors refusal = Errors.forCode(((BrokerHeartbeatResponseData) answer).errorCode());
             if (refusal != Errors.NONE) {
                 throw refusal.exception();
             }
         });
+    }
+
+    /** See {@link io.highwater.controlplane.ControlPlane#electPreferred}. */
+    public CompletionStage<Void> electPreferred(List<TopicPartition> partitions) {
+        var topics = new ElectLeadersRequestData.TopicPartitionsCollection();
+        partitions.stream()
+                .collect(Collectors.groupingBy(
+                        TopicPartition::topic, Collectors.mapping(TopicPartition::partition, Collectors.toList())))
+                .forEach((topic, indexes) -> topics.add(new ElectLeadersRequestData.TopicPartitions()
+                        .setTopic(topic)
+                        .setPartitions(indexes)));
+        return answerOwn(new ElectLeadersRequestData()
+                        .setElectionType(ElectionType.PREFERRED.value)
+                        .setTopicPartitions(topics))
+                .thenAccept(answer -> {
+                    Errors refusal = Errors.forCode(((ElectLeadersResponseData) answer).errorCode());
+                    if (refusal != Errors.NONE) {
+                        throw refusal.exception();
+                    }
+                });
+    }
+
+    private CompletionStage<ApiMessage> answerOwn(ApiMessage request) {
+        ApiKeys api = ApiKeys.forId(request.apiKey());
+        RequestHeader header = new RequestHeader(api, api.latestVersion(), "controller-watch", 0);
+        return answer(new ControllerCall(header, request, Caller.self(), Authorizer.ALLOWS_EVERYTHING, false));
     }
 
     /** The process of this registration has ended. Another one can register in its place at once. */

@@ -29,6 +29,9 @@ public final class RaftChannel implements NetworkChannel {
     private static final Logger LOG = LoggerFactory.getLogger(RaftChannel.class);
     private static final long UNUSABLE_ANSWER_PAUSE_MS = 1_000;
 
+    /** A fetch waits for half a second, and times out after a second at the earliest. */
+    private static final long ENDED_WITHIN_MS = 950;
+
     private static final int NO_LEADER = -1;
 
     /** Gets notice of responses that the library cannot handle. Called on the network thread. */
@@ -128,17 +131,25 @@ public final class RaftChannel implements NetworkChannel {
                     if (response != null && response.data() instanceof FetchResponseData fetched) {
                         remember(leaderIn(fetched), fetched.nodeEndpoints());
                         if (isFromLeader(fetched)) {
-                            lastLeaderContact = new LeaderContact(peer.id(), System.nanoTime());
+                            lastLeaderContact = new LeaderContact(peer.id(), System.nanoTime(), false);
                             earlyElection.onFetched(peer);
                             catchUp.onFetched(peer.id(), highWatermarkIn(fetched), System.nanoTime());
                         }
                     } else if (failure != null) {
+                        noteEnd(peer);
                         earlyElection.onUnreachable(peer);
                     }
                     return CompletableFuture.completedFuture(inbound(
                             request, failure == null ? response.data() : unreachable(request, errorFor(failure))));
                 })
                 .thenCompose(answer -> answer);
+    }
+
+    private void noteEnd(Node peer) {
+        LeaderContact last = lastLeaderContact;
+        if (last != null && last.nodeId() == peer.id() && last.ageMs() < ENDED_WITHIN_MS) {
+            lastLeaderContact = new LeaderContact(last.nodeId(), last.atNanos(), true);
+        }
     }
 
     /** Delayed, because the library would ask again at once and log an error each time. */

@@ -44,8 +44,6 @@ public final class StaticConfig {
     private static final String PRINCIPAL_BUILDER = "principal.builder.class";
     private static final String NUM_PARTITIONS = "num.partitions";
     private static final String DEFAULT_REPLICATION_FACTOR = "default.replication.factor";
-    private static final String AUTO_LEADER_REBALANCE = "auto.leader.rebalance.enable";
-    private static final String IMBALANCE_CHECK_SECONDS = "leader.imbalance.check.interval.seconds";
     private static final String UNCLEAN_ELECTION_INTERVAL_MS = "unclean.leader.election.interval.ms";
     private static final String DELETE_TOPIC_ENABLE = "delete.topic.enable";
     private static final String REQUEST_TIMEOUT_MS = "request.timeout.ms";
@@ -97,7 +95,6 @@ public final class StaticConfig {
         DelegationTokenManagerConfigs.CONFIG_DEF.configKeys().values().forEach(all::define);
         positive(all, NUM_PARTITIONS, 1);
         positive(all, DEFAULT_REPLICATION_FACTOR, 1);
-        positive(all, IMBALANCE_CHECK_SECONDS, 5); // Kafka: 300. A restarted broker leads again soon
         positive(all, UNCLEAN_ELECTION_INTERVAL_MS, 300_000);
         positive(all, REQUEST_TIMEOUT_MS, 30_000);
         positive(all, CONNECTION_SETUP_TIMEOUT_MS, 10_000);
@@ -105,7 +102,6 @@ public final class StaticConfig {
         positive(all, MUTATION_QUOTA_WINDOWS, 11);
         positive(all, MUTATION_QUOTA_WINDOW_SECONDS, 1);
         all.define(DISCONNECT_GRACE_MS, ConfigDef.Type.LONG, 200, ConfigDef.Importance.MEDIUM, "");
-        flag(all, AUTO_LEADER_REBALANCE, true);
         flag(all, DELETE_TOPIC_ENABLE, true);
         flag(all, REMOTE_STORAGE, false);
         all.define(AUTHORIZER, ConfigDef.Type.STRING, "", ConfigDef.Importance.LOW, "");
@@ -163,13 +159,6 @@ public final class StaticConfig {
 
     public short defaultReplicationFactor() {
         return values.getInt(DEFAULT_REPLICATION_FACTOR).shortValue();
-    }
-
-    /** How often preferred leaders are elected again; empty for never. */
-    public OptionalLong leaderImbalanceCheckNs() {
-        return values.getBoolean(AUTO_LEADER_REBALANCE)
-                ? OptionalLong.of(TimeUnit.SECONDS.toNanos(values.getInt(IMBALANCE_CHECK_SECONDS)))
-                : OptionalLong.empty();
     }
 
     /** For how many seconds a client can save up its {@code controller_mutation_rate}. */

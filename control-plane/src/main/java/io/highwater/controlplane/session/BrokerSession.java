@@ -11,16 +11,19 @@ import io.highwater.controlplane.quorum.ControllerChannel;
 import io.highwater.controlplane.quorum.Faults;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,7 +61,9 @@ public final class BrokerSession implements BrokerLifecycle {
     private volatile State state = State.NOT_RUNNING;
     private volatile long brokerEpoch = -1;
     private volatile boolean fenced = true;
+    private volatile Received received = new Received(List.of(), 0);
 
+    private List<RawTaggedField> attached = List.of();
     private boolean ready;
     private boolean fenceWanted;
     private boolean inFlight;
@@ -69,6 +74,8 @@ public final class BrokerSession implements BrokerLifecycle {
     private final Set<Uuid> failedDirectories = new HashSet<>();
     private final Set<Uuid> acknowledgedDirectories = new HashSet<>();
     private Set<Uuid> cordonedDirectories = Set.of();
+
+    private record Received(List<RawTaggedField> fields, long atNanos) {}
 
     /** @param image the latest image; heartbeats contain its offset */
     public BrokerSession(
@@ -198,6 +205,7 @@ public final class BrokerSession implements BrokerLifecycle {
                 .setWantFence(!ready || (fenceWanted && state == State.RUNNING))
                 .setWantShutDown(state == State.PENDING_CONTROLLED_SHUTDOWN)
                 .setOfflineLogDirs(new ArrayList<>(toldFailed));
+        request.unknownTaggedFields().addAll(attached);
         if (SupportedFeatures.knowsCordonedDirectories(image.get())) {
             request.setCordonedLogDirs(new ArrayList<>(cordonedDirectories));
         }
@@ -227,6 +235,7 @@ public final class BrokerSession implements BrokerLifecycle {
             return;
         }
         lastError = Errors.NONE;
+        received = new Received(List.copyOf(answer.unknownTaggedFields()), System.nanoTime());
         acknowledgedDirectories.addAll(toldFailed);
         boolean wasFenced = fenced;
         fenced = answer.isFenced();
@@ -325,6 +334,23 @@ public final class BrokerSession implements BrokerLifecycle {
                 heartbeat();
             }
         });
+    }
+
+    @Override
+    public void attach(RawTaggedField field) {
+        executor.run(() -> {
+            if (!attached.equals(List.of(field))) {
+                attached = List.of(field);
+                heartbeat();
+            }
+        });
+    }
+
+    @Override
+    public List<RawTaggedField> received() {
+        Received last = received;
+        boolean isFresh = System.nanoTime() - last.atNanos() <= TimeUnit.MILLISECONDS.toNanos(2L * heartbeatIntervalMs);
+        return isFresh ? last.fields() : List.of();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.highwater.controlplane.session;
 
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ControlPlaneException;
+import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.quorum.ControlExecutor;
 import io.highwater.controlplane.quorum.ControllerChannel;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -23,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the controller which log directory each replica of this broker is in. Sends many in one request. Owned by the
- * thread of {@link ControlExecutor}.
+ * Tells the controller which log directory each replica of this broker is in. Sends many in one request. The replica's
+ * recovery and the broker's health can each want it in the LOST directory; it gets its real one only when neither does.
+ * Owned by the thread of {@link ControlExecutor}.
  */
 public final class DirectoryAssignments {
     /** The maximum in one request, a limit of the controller. */
@@ -43,6 +46,10 @@ public final class DirectoryAssignments {
     private final ControllerChannel channel;
     private final ControlExecutor executor;
     private final Map<Replica, Assignment> waiting = new LinkedHashMap<>();
+
+    /** The replicas that are held in the LOST directory, each with the assignment that waits for its release. */
+    private final Map<Replica, Optional<Assignment>> held = new HashMap<>();
+
     private boolean scheduled;
     private boolean inFlight;
     private boolean closed;
@@ -82,16 +89,47 @@ public final class DirectoryAssignments {
 
     public CompletableFuture<Void> assign(Uuid topicId, int partition, Uuid directoryId) {
         CompletableFuture<Void> taken = new CompletableFuture<>();
+        Assignment wish = new Assignment(directoryId, List.of(taken));
+        Replica replica = new Replica(topicId, partition);
         executor.run(() -> {
-            if (closed) {
-                taken.completeExceptionally(closedException());
-                return;
+            if (held.computeIfPresent(
+                            replica, (same, older) -> older.map(wish::with).or(() -> Optional.of(wish)))
+                    == null) {
+                add(replica, wish);
             }
-            Assignment wish = new Assignment(directoryId, List.of(taken));
-            waiting.merge(new Replica(topicId, partition), wish, (older, newer) -> newer.with(older));
-            sendIn(GATHER_MS);
         });
         return taken;
+    }
+
+    /** See {@link io.highwater.controlplane.ControlPlane#holdReplica}. */
+    public CompletableFuture<Void> hold(Uuid topicId, int partition) {
+        CompletableFuture<Void> taken = new CompletableFuture<>();
+        Replica replica = new Replica(topicId, partition);
+        executor.run(() -> {
+            if (!closed) {
+                held.putIfAbsent(replica, Optional.empty());
+            }
+            add(replica, new Assignment(PartitionView.LOST_DIRECTORY, List.of(taken)));
+        });
+        return taken;
+    }
+
+    /** Without an assignment that has waited, the replica stays where it is: its recovery reports it once it is in sync. */
+    public void release(Uuid topicId, int partition) {
+        Replica replica = new Replica(topicId, partition);
+        executor.run(() -> {
+            held.getOrDefault(replica, Optional.empty()).ifPresent(wish -> add(replica, wish));
+            held.remove(replica);
+        });
+    }
+
+    private void add(Replica replica, Assignment wish) {
+        if (closed) {
+            wish.abandoned();
+            return;
+        }
+        waiting.merge(replica, wish, (older, newer) -> newer.with(older));
+        sendIn(GATHER_MS);
     }
 
     private void sendIn(long delayMs) {
@@ -191,6 +229,8 @@ public final class DirectoryAssignments {
         closed = true;
         waiting.values().forEach(Assignment::abandoned);
         waiting.clear();
+        held.values().forEach(wish -> wish.ifPresent(Assignment::abandoned));
+        held.clear();
     }
 
     private static ControlPlaneException closedException() {

@@ -1,11 +1,16 @@
 package io.highwater.replication.simulation;
 
-import io.highwater.replication.DiskHandover;
-import io.highwater.replication.DiskHandover.Copy;
 import io.highwater.replication.DiskHealth;
 import io.highwater.replication.DiskHealth.State;
+import io.highwater.replication.health.BrokerHealth;
+import io.highwater.replication.health.Copy;
+import io.highwater.replication.health.Reports;
+import io.highwater.replication.health.Signs;
+import io.highwater.replication.health.Verdict;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * The disk of one broker, with the real decisions of its watch. While it hangs, the broker handles no request and no
@@ -19,7 +24,8 @@ final class StallingDisk {
     private final SimulatedBroker broker;
     private final List<StallingDisk> all;
     private DiskHealth health = new DiskHealth();
-    private DiskHandover handover = new DiskHandover();
+    private BrokerHealth handover = new BrokerHealth(0, 9_000, 0);
+    private Verdict verdict = Verdict.WELL;
     private int life;
     private long syncMs;
     private long probeFromMs;
@@ -68,7 +74,8 @@ final class StallingDisk {
         if (life != broker.life()) {
             life = broker.life();
             health = new DiskHealth();
-            handover = new DiskHandover();
+            handover = new BrokerHealth(broker.id, 9_000, nowMs);
+            verdict = Verdict.WELL;
             probeFromMs = nowMs;
         }
         Image known = broker.known();
@@ -85,12 +92,13 @@ final class StallingDisk {
         tickedAtMs = nowMs;
         for (StallingDisk other : all) {
             if (health.state() != State.WELL && other != this && other.broker.isUp() && !other.broker.isPaused()) {
-                handover.onPeer(other.broker.id, other.health.state() == State.WELL, nowMs);
+                handover.onAnswer(other.broker.id, other.health.state() == State.WELL, nowMs);
             }
         }
-        handover.onTick(health.state(), () -> copies(known.partition()), nowMs);
+        Signs signs = new Signs(health.state(), false, Map.of(), Set.of(), true, Reports.NONE);
+        verdict = handover.onTick(signs, () -> copies(known.partition()), true, nowMs);
         tellController(known);
-        if (handover.hasHandedOver() && syncMs == HUNG) {
+        if (verdict.wantsFence() && syncMs == HUNG) {
             broker.cluster.producers.forEach(client -> broker.cluster.network.reset(client, broker));
         }
     }
@@ -105,14 +113,21 @@ final class StallingDisk {
         int minInSync = Math.min(
                 broker.cluster.settings.minInSync(), partition.replicas().size());
         return partition.replicas().contains(broker.id)
-                ? List.of(new Copy("the partition", others, minInSync, false))
+                ? List.of(new Copy(
+                        "the partition",
+                        Copy.Role.FOLLOWER,
+                        others,
+                        minInSync,
+                        partition.replicas().size(),
+                        true,
+                        false))
                 : List.of();
     }
 
     private void tellController(Image known) {
         Controller controller = broker.cluster.controller;
         long epoch = broker.brokerEpoch();
-        boolean wantsFence = handover.hasHandedOver();
+        boolean wantsFence = verdict.wantsFence();
         boolean hangs = syncMs == HUNG;
         broker.cluster.network.tell(broker, controller, Network.Channel.HEARTBEATS, () -> {
             controller.onFenceWish(broker.id, epoch, wantsFence);

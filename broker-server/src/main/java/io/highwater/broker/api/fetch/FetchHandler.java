@@ -5,6 +5,7 @@ import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.PartitionsPerRequest;
 import io.highwater.broker.api.UnanswerableException;
+import io.highwater.replication.health.FollowerLinks;
 import io.vertx.core.Future;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,22 +37,33 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
     private final AbortSearches searches;
     private final PartitionsPerRequest limit;
 
-    /** Several handlers can share the sessions. */
-    public FetchHandler(FetchServices services, FetchSessions sessions) {
-        this(services, sessions, WaitingFetches.ofHeap());
+    /**
+     * Several handlers can share the sessions.
+     *
+     * @param links is told of the fetches of followers
+     */
+    public FetchHandler(FetchServices services, FetchSessions sessions, FollowerLinks links) {
+        this(services, sessions, links, WaitingFetches.ofHeap());
     }
 
-    FetchHandler(FetchServices services, FetchSessions sessions, WaitingFetches waiting) {
+    FetchHandler(FetchServices services, FetchSessions sessions, FollowerLinks links, WaitingFetches waiting) {
         this.waiting = waiting;
         this.searches = new AbortSearches(services.disk());
         this.services = services;
         this.sessions = sessions;
-        this.followers = new FollowerWatch(services.partitions());
+        this.followers = new FollowerWatch(services.partitions(), links);
         this.limit = new PartitionsPerRequest(services.image());
     }
 
     @Override
     public Future<@Nullable ApiMessage> handle(ApiRequest request, FetchRequestData body) {
+        int replicaId = FetchRequest.replicaId(body);
+        return FetchRequest.isValidBrokerId(replicaId) && services.image().get().broker(replicaId) != null
+                ? followers.watchProgress(request.client(), body, () -> answer(request, body))
+                : answer(request, body);
+    }
+
+    private Future<@Nullable ApiMessage> answer(ApiRequest request, FetchRequestData body) {
         UnanswerableException refusal =
                 limit.refusal(PartitionsPerRequest.count(body.topics(), FetchRequestData.FetchTopic::partitions), 1);
         if (refusal != null) {

@@ -3,27 +3,66 @@ package io.highwater.broker.api.fetch;
 import io.highwater.broker.api.Client;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.Partitions;
+import io.highwater.broker.time.Clock;
+import io.highwater.replication.health.FollowerLinks;
+import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Tells partitions when the connection of a follower has ended, which is the first sign that its process has died. Only
- * for followers with a session. Any thread.
+ * Tells partitions when the connection of a follower has ended, which is the first sign that its process has died; only
+ * for followers with a session. Tells {@link FollowerLinks} of the progress of all. Any thread.
  */
 final class FollowerWatch {
     /** More proposals would hold up the controller while it fences the broker, which makes them needless. */
     private static final int MAX_IDLE_PROPOSALS = 100;
 
     private final Partitions partitions;
+    private final FollowerLinks links;
 
     /** The sessions of each follower with an open connection, one for each of its fetchers. Guarded by this. */
     private final Map<Integer, Set<FetchSession>> sessions = new HashMap<>();
 
-    FollowerWatch(Partitions partitions) {
+    FollowerWatch(Partitions partitions, FollowerLinks links) {
         this.partitions = partitions;
+        this.links = links;
+    }
+
+    /** Has a follower's fetch answered, and notes both. */
+    Future<@Nullable ApiMessage> watchProgress(
+            Client client, FetchRequestData body, Supplier<Future<@Nullable ApiMessage>> answer) {
+        int id = FetchRequest.replicaId(body);
+        String connection = client.connectionId();
+        long brokerEpoch = body.replicaState().replicaEpoch();
+        if (links.onFetch(id, brokerEpoch, connection, body.maxWaitMs(), Clock.SYSTEM.monotonicMs())) {
+            client.closed().onComplete(closed -> links.onClosed(id, connection, Clock.SYSTEM.monotonicMs()));
+        }
+        return answer.get().map(response -> {
+            links.onResponse(id, connection, recordBytes(response), Clock.SYSTEM.monotonicMs());
+            return response;
+        });
+    }
+
+    private static long recordBytes(@Nullable ApiMessage response) {
+        long bytes = 0;
+        if (response instanceof FetchResponseData fetched) {
+            for (FetchResponseData.FetchableTopicResponse topic : fetched.responses()) {
+                for (FetchResponseData.PartitionData partition : topic.partitions()) {
+                    bytes += FetchResponse.recordsSize(partition);
+                }
+            }
+        }
+        return bytes;
     }
 
     /** The follower uses {@code session} on this client's connection. */

@@ -64,8 +64,9 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
     /** Only for brokers: tools would take a directory with an error for a broken one. */
     private DescribeLogDirsResponseData health() {
         DescribeLogDirsResponseData response = new DescribeLogDirsResponseData();
+        boolean hasRoom = !partitions.isAnyDirectoryFull();
         for (DirectoryDisk each : partitions.disks()) {
-            Errors error = each.state() == DiskHealth.State.WELL ? Errors.NONE : Errors.REQUEST_TIMED_OUT;
+            Errors error = hasRoom && each.state() == DiskHealth.State.WELL ? Errors.NONE : Errors.REQUEST_TIMED_OUT;
             response.results()
                     .add(new DescribeLogDirsResult()
                             .setLogDir(each.path().toString())

@@ -2,23 +2,34 @@ package io.highwater.broker.cluster.fencing;
 
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.Client;
-import io.highwater.broker.cluster.fencing.FencingEffect.ConnectTo;
-import io.highwater.broker.cluster.fencing.FencingEffect.Dismiss;
-import io.highwater.broker.cluster.fencing.FencingEffect.EndSession;
-import io.highwater.broker.cluster.fencing.FencingEffect.Fence;
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.config.TopicSettings;
+import io.highwater.broker.peer.Copies;
 import io.highwater.broker.peer.ListenerProbe;
-import io.highwater.broker.peer.ListenerProbe.Outcome;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.BrokerView;
+import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.Hosts;
+import io.highwater.replication.health.ClusterHealth;
+import io.highwater.replication.health.Copy;
+import io.highwater.replication.health.FailureDetector;
+import io.highwater.replication.health.FencingEffect;
+import io.highwater.replication.health.FencingEffect.ConnectTo;
+import io.highwater.replication.health.FencingEffect.Dismiss;
+import io.highwater.replication.health.FencingEffect.EndSession;
+import io.highwater.replication.health.FencingEffect.Fence;
+import io.highwater.replication.health.FencingEffect.Outcome;
+import io.highwater.replication.health.FencingSettings;
+import io.highwater.replication.health.SuspicionCause;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
@@ -30,19 +41,21 @@ import org.slf4j.LoggerFactory;
  * Does what {@link FailureDetector} decides: connects to listeners, asks the controller to fence brokers, and logs it.
  * Everything runs on one event loop, and nothing blocks; calls from other threads are passed to it.
  */
-public final class EarlyFencing implements AutoCloseable, FencingEffect.Performer {
+final class EarlyFencing implements AutoCloseable, FencingEffect.Performer {
     /** Time between two checks for missing heartbeats, and for this controller becoming the active one. */
     static final long CHECK_INTERVAL_MS = 200;
 
     /** If the time between two checks is longer, this process was paused. */
     static final long OWN_PAUSE_FROM_MS = 5 * CHECK_INTERVAL_MS;
 
+    private static final String GRACE_MS = "highwater.controller.disconnect.grace.ms";
     private static final Logger LOG = LoggerFactory.getLogger(EarlyFencing.class);
 
     private final Vertx vertx;
     private final Context context;
     private final ControlPlane controlPlane;
-    private final FencingSettings settings;
+    private final ClusterHealth health;
+    private final BrokerConfig config;
     private final Clock clock;
     private final ListenerProbe probe;
     private final FailureDetector detector;
@@ -51,20 +64,30 @@ public final class EarlyFencing implements AutoCloseable, FencingEffect.Performe
     private long lastCheckMs;
     private boolean closed;
 
-    public EarlyFencing(Vertx vertx, ControlPlane controlPlane, FencingSettings settings, Clock clock) {
-        this.vertx = vertx;
-        this.context = vertx.getOrCreateContext();
+    /** @param health is used on {@code context} */
+    EarlyFencing(Context context, ControlPlane controlPlane, ClusterHealth health, BrokerConfig config, Clock clock) {
+        this.vertx = context.owner();
+        this.context = context;
         this.controlPlane = controlPlane;
-        this.settings = settings;
+        this.health = health;
+        this.config = config;
         this.clock = clock;
         this.probe = new ListenerProbe(vertx);
-        this.detector = new FailureDetector(settings);
+        this.detector = new FailureDetector(new FencingSettings(
+                config.nodeId(),
+                config.getLong(GRACE_MS),
+                config.getInt("broker.heartbeat.interval.ms"),
+                config.getInt("broker.session.timeout.ms")));
         this.lastCheckMs = clock.monotonicMs();
         context.runOnContext(started -> check());
     }
 
+    static boolean isOn(BrokerConfig config) {
+        return config.getLong(GRACE_MS) >= 0;
+    }
+
     /** A BrokerHeartbeat request came in. Any thread; does not block. */
-    public void onHeartbeat(ApiRequest request, Future<?> answer) {
+    void onHeartbeat(ApiRequest request, Future<?> answer) {
         BrokerHeartbeatRequestData heartbeat = (BrokerHeartbeatRequestData) request.body();
         int brokerId = heartbeat.brokerId();
         long brokerEpoch = heartbeat.brokerEpoch();
@@ -87,7 +110,11 @@ public final class EarlyFencing implements AutoCloseable, FencingEffect.Performe
         if (!known) {
             client.closed()
                     .onComplete(ended -> context.runOnContext(onLoop -> {
-                        detector.onConnectionEnded(brokerId, connectionId, clock.monotonicMs());
+                        if (ended.succeeded()) {
+                            detector.onConnectionEnded(brokerId, connectionId, clock.monotonicMs());
+                        } else {
+                            detector.onConnectionBroke(brokerId, connectionId);
+                        }
                         check();
                     }));
         }
@@ -97,7 +124,7 @@ public final class EarlyFencing implements AutoCloseable, FencingEffect.Performe
      * The controller refused a BrokerRegistration request, because that broker has a session. Any thread; does not
      * block.
      */
-    public void onRegistrationRefused(ApiRequest request) {
+    void onRegistrationRefused(ApiRequest request) {
         BrokerRegistrationRequestData registration = (BrokerRegistrationRequestData) request.body();
         context.runOnContext(onLoop -> {
             BrokerView registered = controlPlane.image().broker(registration.brokerId());
@@ -122,8 +149,12 @@ public final class EarlyFencing implements AutoCloseable, FencingEffect.Performe
         lastCheckMs = nowMs;
         controlPlane
                 .lastLeaderContact()
-                .ifPresent(last -> detector.onLeaderContact(last.nodeId(), nowMs - last.ageMs()));
-        perform(detector.onCheck(controlPlane.isActiveController(), unfenced(), nowMs));
+                .ifPresent(last -> detector.onLeaderContact(last.nodeId(), nowMs - last.ageMs(), last.hasEnded()));
+        perform(detector.onCheck(
+                controlPlane.isActiveController(),
+                unfenced(),
+                id -> health.mayFenceSilent(id, () -> inSyncOn(id), nowMs),
+                nowMs));
         scheduleCheck();
     }
 
@@ -141,6 +172,17 @@ public final class EarlyFencing implements AutoCloseable, FencingEffect.Performe
             }
         }
         return epochs;
+    }
+
+    private Stream<Copy> inSyncOn(int brokerId) {
+        ClusterImage image = controlPlane.image();
+        TopicSettings topics = new TopicSettings(config::value);
+        return StreamSupport.stream(image.topics().spliterator(), false).flatMap(topic -> {
+            int minInSync = topics.minInsyncReplicas(image, topic.name());
+            return topic.partitions().stream()
+                    .filter(partition -> partition.inSyncReplicas().contains(brokerId))
+                    .map(partition -> Copies.of(brokerId, partition, minInSync, true, false));
+        });
     }
 
     private void perform(List<FencingEffect> effects) {
@@ -181,7 +223,7 @@ public final class EarlyFencing implements AutoCloseable, FencingEffect.Performe
                 })
                 .onFailure(failure -> {
                     LOG.info("Broker {} is not fenced although {}: {}", fence.brokerId(), cause, failure.toString());
-                    detector.onFencingFailed(fence);
+                    detector.onFencingFailed(fence, clock.monotonicMs());
                 });
     }
 
@@ -210,7 +252,7 @@ public final class EarlyFencing implements AutoCloseable, FencingEffect.Performe
         }
         Map<String, Endpoint> endpoints = new HashMap<>(broker.endpoints());
         endpoints.remove(BrokerConfig.HTTP_LISTENER);
-        Endpoint named = endpoints.get(settings.listener());
+        Endpoint named = endpoints.get(config.interBrokerListenerName());
         return named == null && endpoints.size() == 1
                 ? endpoints.values().iterator().next()
                 : named;

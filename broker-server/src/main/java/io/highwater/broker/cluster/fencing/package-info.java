@@ -1,10 +1,9 @@
 /**
- * Runs on nodes with a controller. Finds brokers whose process has ended, and fences them before their session times
- * out.
+ * Runs on nodes with a controller. Fences brokers that are dead or silent before their session times out, and returns
+ * leaderships to those that are back (ADR 36).
  *
- * <p>{@code FailureDetector} decides, {@code EarlyFencing} acts on an event loop of its own. It uses
- * {@code controlplane} to fence brokers and {@code peer} to connect to their listeners. {@code boot} passes the
- * heartbeats.
+ * <p>{@code FailureDetector} and {@code ClusterHealth} of {@code replication.health} decide. {@code ControllerWatch} gets
+ * the heartbeats from {@code boot}; {@code EarlyFencing} and {@code LeaderReturns} act. All share one event loop.
  */
 @NullMarked
 package io.highwater.broker.cluster.fencing;

@@ -73,7 +73,8 @@ public final class IsrMessages {
     private static String limit(Cause cause, ReplicaSettings settings) {
         return switch (cause) {
             case LAGGING -> ", limit " + settings.maxLagMs() + " ms";
-            case DISCONNECTED -> ", its connection closed, grace " + settings.disconnectGraceMs() + " ms";
+            case DISCONNECTED ->
+                ", its connection closed or fell silent, grace " + settings.disconnectGraceMs() + " ms";
             case CAUGHT_UP -> "";
         };
     }

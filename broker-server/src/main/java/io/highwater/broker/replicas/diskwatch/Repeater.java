@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A thread that repeats one task. It is never interrupted, because that would close the file that it syncs. */
-final class Repeater {
+public final class Repeater {
     private static final Logger LOG = LoggerFactory.getLogger(Repeater.class);
 
     /** A thread that waits for a hung disk is left behind after this. */
@@ -23,7 +23,7 @@ final class Repeater {
      * @param intervalMs from the start of one run to the start of the next, unless a run takes longer
      * @param atEnd runs last on that thread
      */
-    Repeater(String name, long intervalMs, Runnable task, Runnable atEnd) {
+    public Repeater(String name, long intervalMs, Runnable task, Runnable atEnd) {
         thread = new Thread(
                 () -> {
                     repeat(intervalMs, task);
@@ -34,7 +34,7 @@ final class Repeater {
         thread.start();
     }
 
-    void stop() {
+    public void stop() {
         stopped.countDown();
         try {
             thread.join(STOP_WAIT_MS);

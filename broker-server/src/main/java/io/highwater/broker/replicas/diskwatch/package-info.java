@@ -1,7 +1,6 @@
 /**
- * Writes back the records of each log directory, finds disks that hang or crawl, and lets other brokers take over (ADR
- * 33). It acts on what {@link io.highwater.replication.DiskHealth} and {@link io.highwater.replication.DiskHandover}
- * decide.
+ * Writes back the records of each log directory, and finds disks that hang or crawl (ADR 33), as {@link
+ * io.highwater.replication.DiskHealth} judges them.
  *
  * <p>Threads of its own, because an append to a hung disk blocks its event loop and holds its partition's lock.
  */

@@ -18,6 +18,7 @@ import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.replication.InSyncReplicasProposal;
+import io.highwater.replication.health.FollowerLinks;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.log.AppendOrigin;
 import io.highwater.storage.producer.VerificationGuards;
@@ -98,6 +99,7 @@ class FetchHandlerTest {
                         new Metrics(1, Dialects.usual()).waits(),
                         () -> Runnable::run),
                 new FetchSessions(10, node.clock::monotonicMs),
+                new FollowerLinks(),
                 new WaitingFetches(WAITING_PARTITIONS * WaitingFetches.PARTITION_BYTES));
     }
 
@@ -434,6 +436,7 @@ class FetchHandlerTest {
         assertThat(node.proposals).isEmpty();
 
         newEnd.complete();
+        fetch(ofFollower(3, 33));
         node.clock.advance(GRACE_MS);
         assertThat(node.proposals)
                 .singleElement()

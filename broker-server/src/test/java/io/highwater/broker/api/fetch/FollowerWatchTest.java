@@ -6,6 +6,7 @@ import io.highwater.broker.api.Client;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.replicas.TestNode;
 import io.highwater.controlplane.access.Authorizer;
+import io.highwater.replication.health.FollowerLinks;
 import io.vertx.core.Promise;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
@@ -18,7 +19,7 @@ class FollowerWatchTest {
     @Test
     void aConnectionDoesNotKeepItsFormerSessions(@TempDir Path directory) throws Exception {
         try (TestNode node = new TestNode(directory)) {
-            FollowerWatch watch = new FollowerWatch(node.partitions);
+            FollowerWatch watch = new FollowerWatch(node.partitions, new FollowerLinks());
             Client follower = Requests.client(
                     "connection",
                     "PLAINTEXT",

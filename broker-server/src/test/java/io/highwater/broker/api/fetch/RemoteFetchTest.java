@@ -14,6 +14,7 @@ import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.RemoteLogs;
 import io.highwater.broker.replicas.TestNode;
 import io.highwater.controlplane.TopicView;
+import io.highwater.replication.health.FollowerLinks;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.validation.ValidationBudget;
@@ -106,6 +107,7 @@ class RemoteFetchTest {
                         new Metrics(1, Dialects.usual()).waits(),
                         () -> Runnable::run),
                 new FetchSessions(10, node.clock::monotonicMs),
+                new FollowerLinks(),
                 new WaitingFetches(1 << 20));
     }
 

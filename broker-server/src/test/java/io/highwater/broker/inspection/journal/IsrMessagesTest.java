@@ -25,7 +25,7 @@ class IsrMessagesTest {
     void aDisconnectedFollowerIsRemoved() {
         assertThat(sentence(Cause.DISCONNECTED, new FollowerView(3, 0, 5_300, 0, 512), 1, 2))
                 .isEqualTo("Shrinking ISR from 1,2,3 to 1,2: follower 3 last fetched 512 ms ago at offset 5300,"
-                        + " leader end 5300, high watermark 5000, its connection closed, grace 500 ms");
+                        + " leader end 5300, high watermark 5000, its connection closed or fell silent, grace 500 ms");
     }
 
     @Test

@@ -286,11 +286,6 @@ final class SimulatedNode implements ControllerRequests, PartitionEvents {
     }
 
     @Override
-    public void wantFence(boolean wanted) {
-        throw new AssertionError("no disk is full");
-    }
-
-    @Override
     public void directoryFailed(Uuid directoryId) {
         throw new AssertionError("no disk has failed");
     }

@@ -1,12 +1,9 @@
-package io.highwater.broker.cluster.fencing;
+package io.highwater.replication.health;
 
 /** Why a broker is suspected to be dead. */
-enum SuspicionCause {
-    /** The connection of its last heartbeat closed. */
+public enum SuspicionCause {
+    /** The connection of its last heartbeat was closed by its sender. */
     CONNECTION_ENDED("its connection ended %d ms ago"),
-
-    /** A heartbeat is late. */
-    SILENT("its last heartbeat came %d ms ago"),
 
     /** This controller has just become the active one and has no heartbeat of the broker yet. */
     NEW_CONTROLLER("it sent no heartbeat to the controller that became active %d ms ago"),
@@ -14,10 +11,7 @@ enum SuspicionCause {
     /** Another process with its directories wants to register as this broker. */
     REPLACED("another process with its directories asked to register %d ms ago"),
 
-    /**
-     * No heartbeat for much longer than usual, but its listener may accept connections: it is frozen, or its network is
-     * down.
-     */
+    /** No heartbeat for much longer than usual: it is frozen, or its network is down. */
     FROZEN("its last heartbeat came %d ms ago");
 
     private final String sentence;
@@ -27,7 +21,7 @@ enum SuspicionCause {
     }
 
     /** The cause as a part of a sentence. */
-    String sentence(long ageMs) {
+    public String sentence(long ageMs) {
         return sentence.formatted(ageMs);
     }
 }

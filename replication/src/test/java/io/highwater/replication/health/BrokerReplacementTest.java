@@ -1,10 +1,10 @@
-package io.highwater.broker.cluster.fencing;
+package io.highwater.replication.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.cluster.fencing.FencingEffect.ConnectTo;
-import io.highwater.broker.cluster.fencing.FencingEffect.Fence;
-import io.highwater.broker.peer.ListenerProbe.Outcome;
+import io.highwater.replication.health.FencingEffect.ConnectTo;
+import io.highwater.replication.health.FencingEffect.Fence;
+import io.highwater.replication.health.FencingEffect.Outcome;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -17,7 +17,7 @@ class BrokerReplacementTest {
     private static final long EPOCH = 70;
     private static final long STEP_MS = 50;
 
-    private final FailureDetector detector = new FailureDetector(new FencingSettings(SELF, "BROKER", 200, 700, 9_000));
+    private final FailureDetector detector = new FailureDetector(new FencingSettings(SELF, 200, 700, 9_000));
     private int brokerId = 2;
     private long nowMs;
     private long fencedMs = -1;
@@ -55,7 +55,7 @@ class BrokerReplacementTest {
 
         pass(10_000);
 
-        assertThat(fencedMs).isBetween(3_000L, 3_200L);
+        assertThat(fencedMs).isBetween(3_500L, 3_700L);
         assertThat(sessionEndedMs).isBetween(9_000L, 9_200L);
     }
 
@@ -89,7 +89,7 @@ class BrokerReplacementTest {
 
         pass(4_000);
 
-        assertThat(sessionEndedMs - killedMs).isBetween(3_000L, 3_200L);
+        assertThat(sessionEndedMs - killedMs).isBetween(3_500L, 3_700L);
     }
 
     @Test
@@ -124,7 +124,7 @@ class BrokerReplacementTest {
             if (replacementAsks) {
                 detector.onReplacementRefused(brokerId, EPOCH, nowMs);
             }
-            perform(detector.onCheck(true, fencedMs < 0 ? Map.of(brokerId, EPOCH) : Map.of(), nowMs));
+            perform(detector.onCheck(true, fencedMs < 0 ? Map.of(brokerId, EPOCH) : Map.of(), id -> true, nowMs));
         }
     }
 

@@ -1,25 +1,28 @@
-package io.highwater.replication;
+package io.highwater.replication.health;
 
-import static io.highwater.replication.StalledDisks.FAST_MS;
-import static io.highwater.replication.StalledDisks.HUNG;
+import static io.highwater.replication.health.StalledDisks.FAST_MS;
+import static io.highwater.replication.health.StalledDisks.HUNG;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.replication.DiskHandover.Copy;
-import io.highwater.replication.StalledDisks.Node;
+import io.highwater.replication.DiskHealth;
+import io.highwater.replication.health.StalledDisks.Node;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class DiskHandoverTest {
+class HandoverTest {
     private static final long SLOW_MS = 200;
     private static final long[] DISKS = {FAST_MS, SLOW_MS, HUNG};
 
     private final StalledDisks cluster = new StalledDisks(3, 2);
     private final Node first = cluster.nodes.get(0);
+    private Verdict verdict = Verdict.WELL;
+    private boolean isFull;
 
     /** Each number of replicas, minimum, state of three disks, moment of the fault, and delay between their recoveries. */
     @Test
@@ -138,17 +141,17 @@ class DiskHandoverTest {
         List<Copy> copies = new ArrayList<>();
         for (List<Integer> others : sets) {
             for (int minInSync = 1; minInSync <= 3; minInSync++) {
-                copies.add(new Copy(others + " " + minInSync, others, minInSync, true));
-                copies.add(new Copy(others + " " + minInSync + " old", others, minInSync, false));
+                copies.add(copy(others + " " + minInSync, others, minInSync, true));
+                copies.add(copy(others + " " + minInSync + " old", others, minInSync, false));
             }
         }
         for (List<Integer> well : sets) {
-            DiskHandover handover = new DiskHandover();
+            BrokerHealth handover = new BrokerHealth(0, 9_000, 0);
 
             long nowMs = tick(handover, stalled, copies, well, 0, 2_000);
 
-            assertThat(handover.hasHandedOver()).isFalse();
-            assertThat(handover.givenUp())
+            assertThat(verdict.wantsFence()).isFalse();
+            assertThat(verdict.givenUp())
                     .containsExactlyInAnyOrderElementsOf(copies.stream()
                             .filter(copy -> copy.canGoAlone()
                                     && copy.othersInSync().stream()
@@ -158,28 +161,65 @@ class DiskHandoverTest {
                             .map(Copy::partition)
                             .toList());
             nowMs = tick(handover, DiskHealth.State.WELL, copies, well, nowMs, 4_000);
-            assertThat(handover.isAway()).isEqualTo(!well.isEmpty());
+            assertThat(verdict.isAway()).isEqualTo(!well.isEmpty());
             tick(handover, DiskHealth.State.WELL, copies, well, nowMs, 1_100);
-            assertThat(handover.isAway()).isFalse();
+            assertThat(verdict.isAway()).isFalse();
         }
     }
 
     @ParameterizedTest
     @EnumSource(names = {"HANGS", "CRAWLS"})
     void aSingleReplicaReturnsWhenItIsNeededUnlessItsDiskHangs(DiskHealth.State stalled) {
-        DiskHandover handover = new DiskHandover();
-        Copy alone = new Copy("alone", List.of(), 1, true);
+        BrokerHealth handover = new BrokerHealth(0, 9_000, 0);
+        Copy alone = copy("alone", List.of(), 1, true);
         long nowMs = tick(
-                handover, stalled, List.of(alone, new Copy("orders", List.of(1, 2), 2, true)), List.of(1, 2), 0, 2_000);
-        assertThat(handover.givenUp()).containsExactly("orders");
+                handover, stalled, List.of(alone, copy("orders", List.of(1, 2), 2, true)), List.of(1, 2), 0, 2_000);
+        assertThat(verdict.givenUp()).containsExactly("orders");
 
-        tick(handover, stalled, List.of(alone, new Copy("orders", List.of(1), 2, true)), List.of(1), nowMs, 100);
+        tick(handover, stalled, List.of(alone, copy("orders", List.of(1), 2, true)), List.of(1), nowMs, 100);
 
-        assertThat(handover.isAway()).isEqualTo(stalled == DiskHealth.State.HANGS);
+        assertThat(verdict.isAway()).isEqualTo(stalled == DiskHealth.State.HANGS);
     }
 
-    private static long tick(
-            DiskHandover handover,
+    /** For each copy: its role, whether its directory has room, and its other in-sync replicas. Two are needed. */
+    @ParameterizedTest
+    @CsvSource({
+        "LEADER false 12 / FOLLOWER false 1 / LEADER true 12 / FOLLOWER true 12, true, 0",
+        "LEADER false 12 / LEADER false 1, false, 1",
+        "LEADER false -, false, 0",
+        "FOLLOWER false 12 / FOLLOWER true 1 / LEADER true 12, false, 1",
+        "FOLLOWER false 12 / NO_LEADER false -, false, 1"
+    })
+    void aBrokerWithAFullDiskLeavesUnlessAPartitionNeedsIt(String described, boolean leaves, int givenUp) {
+        List<Copy> copies = new ArrayList<>();
+        for (String each : described.split(" / ", -1)) {
+            String[] words = each.split(" ", -1);
+            List<Integer> others = words[2].chars()
+                    .filter(Character::isDigit)
+                    .mapToObj(digit -> digit - '0')
+                    .toList();
+            copies.add(new Copy(each, Copy.Role.valueOf(words[0]), others, 2, 3, Boolean.parseBoolean(words[1]), true));
+        }
+        BrokerHealth handover = new BrokerHealth(0, 9_000, 0);
+        isFull = true;
+
+        long nowMs = tick(handover, DiskHealth.State.WELL, copies, List.of(), 0, 5_000);
+        assertThat(verdict.isAway()).as("while the others may be full too").isFalse();
+        nowMs = tick(handover, DiskHealth.State.WELL, copies, List.of(1, 2), nowMs, 2_000);
+
+        assertThat(verdict.wantsFence()).isEqualTo(leaves);
+        assertThat(verdict.givenUp()).hasSize(givenUp);
+        isFull = false;
+        tick(handover, DiskHealth.State.WELL, copies, List.of(1, 2), nowMs, Handover.FIRST_RETURN_MS);
+        assertThat(verdict.isAway()).isFalse();
+    }
+
+    private static Copy copy(String partition, List<Integer> othersInSync, int minInSync, boolean canGoAlone) {
+        return new Copy(partition, Copy.Role.FOLLOWER, othersInSync, minInSync, 3, true, canGoAlone);
+    }
+
+    private long tick(
+            BrokerHealth handover,
             DiskHealth.State state,
             List<Copy> copies,
             List<Integer> well,
@@ -187,9 +227,9 @@ class DiskHandoverTest {
             long ms) {
         for (long nowMs = fromMs; nowMs < fromMs + ms; nowMs += StalledDisks.TICK_MS) {
             for (int id : well) {
-                handover.onPeer(id, true, nowMs);
+                handover.onAnswer(id, true, nowMs);
             }
-            handover.onTick(state, () -> copies, nowMs);
+            verdict = handover.onTick(StalledDisks.signs(state, isFull), () -> copies, true, nowMs);
         }
         return fromMs + ms;
     }
@@ -198,12 +238,12 @@ class DiskHandoverTest {
     void aFlappingDiskReturnsLaterEachTime() {
         List<Long> awaySeconds = new ArrayList<>();
         for (int i = 0; i < 9; i++) {
-            cluster.run(i == 8 ? DiskHandover.FORGET_MS : 1_000);
+            cluster.run(i == 8 ? ReturnWait.FORGET_MS : 1_000);
             first.syncMs = HUNG;
             cluster.run(3_000);
             first.syncMs = FAST_MS;
             long wellAtMs = cluster.nowMs;
-            while (first.handover.hasHandedOver()) {
+            while (first.verdict.wantsFence()) {
                 cluster.run(StalledDisks.TICK_MS);
             }
             awaySeconds.add((cluster.nowMs - wellAtMs) / 1_000);
@@ -237,11 +277,11 @@ class DiskHandoverTest {
     void aCrawlingBrokerReturnsWhenAPartitionNeedsItButAHungOneDoesNot() {
         first.syncMs = SLOW_MS;
         cluster.run(12_000);
-        var needy = List.of(new Copy("orders-0", List.of(1), 2, true));
+        var needy = List.of(copy("orders-0", List.of(1), 2, true));
 
-        first.handover.onTick(DiskHealth.State.HANGS, () -> needy, cluster.nowMs);
-        assertThat(first.handover.hasHandedOver()).isTrue();
-        first.handover.onTick(DiskHealth.State.CRAWLS, () -> needy, cluster.nowMs);
-        assertThat(first.handover.hasHandedOver()).isFalse();
+        tick(first.decider, DiskHealth.State.HANGS, needy, List.of(), cluster.nowMs, 100);
+        assertThat(verdict.wantsFence()).isTrue();
+        tick(first.decider, DiskHealth.State.CRAWLS, needy, List.of(), cluster.nowMs, 100);
+        assertThat(verdict.wantsFence()).isFalse();
     }
 }

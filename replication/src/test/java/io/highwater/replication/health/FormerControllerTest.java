@@ -1,8 +1,8 @@
-package io.highwater.broker.cluster.fencing;
+package io.highwater.replication.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.cluster.fencing.FencingEffect.Fence;
+import io.highwater.replication.health.FencingEffect.Fence;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -13,10 +13,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FormerControllerTest {
     private static final Map<Integer, Long> UNFENCED = Map.of(2, 20L, 3, 30L);
 
-    private final FailureDetector detector = new FailureDetector(new FencingSettings(1, "BROKER", 200, 700, 9_000));
+    private final FailureDetector detector = new FailureDetector(new FencingSettings(1, 200, 700, 9_000));
 
     @ParameterizedTest
-    @CsvSource({"100, 3001", "2100, 3001", "2900, 3601", "60000, 60701"})
+    @CsvSource({"100, 3501", "2100, 3501", "2900, 3601", "60000, 60701"})
     void itsSilenceCountsFromItsLastResponseButItHasTimeForAHeartbeat(long takeoverMs, long fencedMs) {
         assertThat(fencedAt(takeoverMs)).isEmpty();
         assertThat(detector.nextFencingMs()).isEqualTo(fencedMs);
@@ -35,7 +35,7 @@ class FormerControllerTest {
 
     @Test
     void soDoesOneThatComesBeforeThisNodeKnowsThatItIsActive() {
-        detector.onLeaderContact(2, 0);
+        detector.onLeaderContact(2, 0, false);
         detector.onHeartbeat(2, 20, "connection", 2_050);
 
         assertThat(fencedAt(2_100)).isEmpty();
@@ -44,8 +44,8 @@ class FormerControllerTest {
 
     @Test
     void ifItsResponsesWereLateItMayBeSilentForLonger() {
-        detector.onCheck(false, UNFENCED, -1_500);
-        detector.onLeaderContact(2, -1_500);
+        detector.onCheck(false, UNFENCED, id -> true, -1_500);
+        detector.onLeaderContact(2, -1_500, false);
 
         fencedAt(2_100);
 
@@ -55,13 +55,13 @@ class FormerControllerTest {
 
     @Test
     void aLateHeartbeatOfLongAgoIsForgotten() {
-        detector.onCheck(true, UNFENCED, -600_000);
+        detector.onCheck(true, UNFENCED, id -> true, -600_000);
         detector.onHeartbeat(2, 20, "connection", -598_000);
-        detector.onCheck(false, UNFENCED, -597_900);
+        detector.onCheck(false, UNFENCED, id -> true, -597_900);
 
         fencedAt(2_100);
 
-        assertThat(fencedAt(3_001)).containsExactly(2);
+        assertThat(fencedAt(3_501)).containsExactly(2);
     }
 
     @Test
@@ -76,15 +76,15 @@ class FormerControllerTest {
     void anEarlierTermOfThisNodeDoesNotCount() {
         fencedAt(2_100);
 
-        detector.onCheck(false, UNFENCED, 60_000);
+        detector.onCheck(false, UNFENCED, id -> true, 60_000);
 
         assertThat(fencedAt(60_100)).isEmpty();
         assertThat(fencedAt(63_000)).isEmpty();
     }
 
     private List<Integer> fencedAt(long nowMs) {
-        detector.onLeaderContact(2, 0);
-        return detector.onCheck(true, UNFENCED, nowMs).stream()
+        detector.onLeaderContact(2, 0, false);
+        return detector.onCheck(true, UNFENCED, id -> true, nowMs).stream()
                 .filter(Fence.class::isInstance)
                 .map(effect -> ((Fence) effect).brokerId())
                 .toList();

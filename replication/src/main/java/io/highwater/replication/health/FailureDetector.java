@@ -1,36 +1,36 @@
-package io.highwater.broker.cluster.fencing;
+package io.highwater.replication.health;
 
-import io.highwater.broker.cluster.fencing.FencingEffect.ConnectTo;
-import io.highwater.broker.cluster.fencing.FencingEffect.Dismiss;
-import io.highwater.broker.cluster.fencing.FencingEffect.EndSession;
-import io.highwater.broker.cluster.fencing.FencingEffect.Fence;
-import io.highwater.broker.cluster.fencing.WatchedBroker.Suspicion;
-import io.highwater.broker.peer.ListenerProbe.Outcome;
+import io.highwater.replication.health.FencingEffect.ConnectTo;
+import io.highwater.replication.health.FencingEffect.Dismiss;
+import io.highwater.replication.health.FencingEffect.EndSession;
+import io.highwater.replication.health.FencingEffect.Fence;
+import io.highwater.replication.health.FencingEffect.Outcome;
+import io.highwater.replication.health.WatchedBroker.Suspicion;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 
 /**
- * Finds brokers that are dead although their sessions have not timed out. A broker is suspected when the connection of
- * its heartbeats closes, when a heartbeat is late, or when this controller has just become the active one. It is dead
- * if its listener, which has accepted a connection before, refuses {@value #REFUSALS} in a row and no heartbeat comes
- * in between. In all other cases the session timeout decides.
+ * Finds brokers that are dead or silent although their sessions have not timed out. A broker is suspected when it closes
+ * the connection of its heartbeats, or when this controller has just become the active one. It is dead if its listener,
+ * which has accepted a connection before, refuses {@value #REFUSALS} in a row and no heartbeat comes in between. Refusals
+ * alone prove nothing: a firewall sends them too.
  *
  * <p>A broker is also suspected when another process with the same log directories wants to register in its place. Then
  * its listener need not have accepted a connection before: after a power failure of the whole cluster, no controller
  * has ever connected to the registered process. But the connection of its heartbeats must be closed, and it must have
  * missed one, because the other process may have a copy of the directories.
  *
- * <p>A broker that has been silent for much longer than usual is fenced in any case, because the operating system still
- * accepts connections for a frozen process (ADR 14).
+ * <p>A broker that has been silent for much longer than usual may be alive. {@link ClusterHealth} decides about it.
  *
  * <p>The next heartbeat undoes a wrong fencing, but nothing undoes the registration of another process. So a session
  * ends early only under the same two conditions (ADR 12).
  *
- * <p>Pure: no clock, no thread, no I/O. For one thread.
+ * <p>For one thread.
  */
-final class FailureDetector {
+public final class FailureDetector {
     /** The number of refused connections in a row after which a broker is dead. */
     static final int REFUSALS = 2;
 
@@ -43,8 +43,8 @@ final class FailureDetector {
     /** More attempts have to wait. */
     static final int MAX_ATTEMPTS_AT_ONCE = 8;
 
-    /** After so many wrong decisions about a registration, only its session timeout counts. */
-    static final int MAX_MISTAKES = 3;
+    /** Time until the next question about a silent broker that was spared. */
+    private static final long WEIGH_AGAIN_MS = 200;
 
     /**
      * Time between two checks of a broker that another process wants to replace; that process asks several times a
@@ -62,7 +62,7 @@ final class FailureDetector {
     private static final long SEARCH_MS = 9_000;
 
     /** No deadline. */
-    static final long NEVER = Long.MAX_VALUE;
+    public static final long NEVER = Long.MAX_VALUE;
 
     private final FencingSettings settings;
     private final Map<Integer, WatchedBroker> brokers = new HashMap<>();
@@ -70,16 +70,17 @@ final class FailureDetector {
     private int runningAttempts;
     private long lastAttemptNumber;
     private int lastLeaderId = -1;
+    private boolean hasLeaderEnded;
 
     /** Since when this node has waited for {@link #lastLeaderId}, while it was neither paused nor active itself. */
     private long leaderSilentFromMs = Long.MIN_VALUE;
 
-    FailureDetector(FencingSettings settings) {
+    public FailureDetector(FencingSettings settings) {
         this.settings = settings;
     }
 
     /** A heartbeat came in, with the broker epoch of the latest metadata. */
-    List<FencingEffect> onHeartbeat(int brokerId, long brokerEpoch, String connectionId, long nowMs) {
+    public List<FencingEffect> onHeartbeat(int brokerId, long brokerEpoch, String connectionId, long nowMs) {
 
         WatchedBroker broker = watched(brokerId, brokerEpoch, nowMs);
         broker.connectionId = connectionId;
@@ -93,14 +94,12 @@ final class FailureDetector {
         broker.replacementRequestedMs = WatchedBroker.NONE;
         broker.sessionEndPending = false;
         broker.lastHeartbeatMs = nowMs;
-        broker.silenceCountsFromMs = nowMs;
         broker.connectionEndedMs = WatchedBroker.NONE;
         broker.becameActiveMs = WatchedBroker.NONE;
         if (broker.fencedMs != WatchedBroker.NONE) {
             // The broker is alive although its listener refused connections. So refusals mean nothing until it accepts
             // one again.
             broker.fencedMs = WatchedBroker.NONE;
-            broker.mistakes++;
             broker.reachable = false;
             broker.nextFirstContactMs = nowMs;
         }
@@ -108,13 +107,13 @@ final class FailureDetector {
     }
 
     /** Whether the last heartbeat of that broker came on this connection, and it is still open. */
-    boolean isLatestConnection(int brokerId, String connectionId) {
+    public boolean isLatestConnection(int brokerId, String connectionId) {
         WatchedBroker broker = brokers.get(brokerId);
         return broker != null && connectionId.equals(broker.connectionId);
     }
 
-    /** A connection with heartbeats has closed. Call {@link #onCheck} afterwards. */
-    void onConnectionEnded(int brokerId, String connectionId, long nowMs) {
+    /** A connection with heartbeats was closed, as at the end of a process. Call {@link #onCheck} afterwards. */
+    public void onConnectionEnded(int brokerId, String connectionId, long nowMs) {
         WatchedBroker broker = brokers.get(brokerId);
         if (broker != null && connectionId.equals(broker.connectionId)) {
             broker.connectionId = null;
@@ -122,16 +121,21 @@ final class FailureDetector {
         }
     }
 
+    /** A connection with heartbeats was reset. That is more often the network's doing than the end of a process. */
+    public void onConnectionBroke(int brokerId, String connectionId) {
+        WatchedBroker broker = brokers.get(brokerId);
+        if (broker != null && connectionId.equals(broker.connectionId)) {
+            broker.connectionId = null;
+        }
+    }
+
     /**
      * The controller refused to register another process that has the directories of this registration. Call
      * {@link #onCheck} afterwards.
      */
-    void onReplacementRefused(int brokerId, long brokerEpoch, long nowMs) {
+    public void onReplacementRefused(int brokerId, long brokerEpoch, long nowMs) {
         WatchedBroker broker = watched(brokerId, brokerEpoch, nowMs);
-        if (nowMs >= broker.nextReplacementMs
-                && broker.connectionId == null
-                && broker.mistakes < MAX_MISTAKES
-                && broker.fencedMs == WatchedBroker.NONE) {
+        if (nowMs >= broker.nextReplacementMs && broker.connectionId == null && broker.fencedMs == WatchedBroker.NONE) {
             broker.replacementRequestedMs = nowMs;
             broker.nextReplacementMs = nowMs + REPLACEMENT_CHECK_INTERVAL_MS;
         }
@@ -142,8 +146,10 @@ final class FailureDetector {
      *
      * @param isActive whether this node is the active controller
      * @param unfenced broker epochs by broker id, of the brokers that are neither fenced nor shutting down
+     * @param mayFenceSilent asked for each broker that has been silent for too long
      */
-    List<FencingEffect> onCheck(boolean isActive, Map<Integer, Long> unfenced, long nowMs) {
+    public List<FencingEffect> onCheck(
+            boolean isActive, Map<Integer, Long> unfenced, IntPredicate mayFenceSilent, long nowMs) {
         List<FencingEffect> effects = new ArrayList<>();
         updateBrokers(unfenced, nowMs);
         if (isActive != active) {
@@ -160,9 +166,12 @@ final class FailureDetector {
                 effects.add(new EndSession(broker.id, broker.epoch));
             }
             if (nowMs >= frozenAtMs(broker)) {
-                effects.add(
-                        fence(broker, SuspicionCause.FROZEN, broker.lastHeartbeatMs - broker.earlierSilenceMs, nowMs));
-                continue;
+                if (mayFenceSilent.test(broker.id)) {
+                    long sinceMs = broker.lastHeartbeatMs - broker.earlierSilenceMs;
+                    effects.add(fence(broker, SuspicionCause.FROZEN, sinceMs, nowMs));
+                    continue;
+                }
+                broker.sparedUntilMs = nowMs + WEIGH_AGAIN_MS;
             }
             if (active) {
                 suspect(broker, nowMs);
@@ -174,8 +183,13 @@ final class FailureDetector {
         return effects;
     }
 
-    /** The last response of another active controller came at this time. */
-    void onLeaderContact(int nodeId, long atMs) {
+    /**
+     * The last response of another active controller came at this time.
+     *
+     * @param hasEnded whether its connection ended after that, before any timeout
+     */
+    public void onLeaderContact(int nodeId, long atMs, boolean hasEnded) {
+        hasLeaderEnded = hasEnded;
         WatchedBroker leader = brokers.get(nodeId);
         if (leader != null && !active && nodeId == lastLeaderId && atMs > leaderSilentFromMs) {
             // Its heartbeats do not come here, but late responses tell as well that it is busy.
@@ -186,16 +200,15 @@ final class FailureDetector {
     }
 
     /** This process was paused for {@code pauseMs}, so missing heartbeats from that time do not count. */
-    void onOwnPause(long pauseMs, long nowMs) {
+    public void onOwnPause(long pauseMs, long nowMs) {
         leaderSilentFromMs = nowMs;
         for (WatchedBroker broker : brokers.values()) {
             broker.lastHeartbeatMs = Math.min(nowMs, broker.lastHeartbeatMs + pauseMs);
-            broker.silenceCountsFromMs = Math.min(nowMs, broker.silenceCountsFromMs + pauseMs);
         }
     }
 
     /** The result of a connection attempt. */
-    List<FencingEffect> onConnectResult(ConnectTo connectTo, Outcome outcome, long nowMs) {
+    public List<FencingEffect> onConnectResult(ConnectTo connectTo, Outcome outcome, long nowMs) {
         runningAttempts--;
         WatchedBroker broker = brokers.get(connectTo.brokerId());
         if (broker == null || broker.attemptNumber != connectTo.number()) {
@@ -217,7 +230,7 @@ final class FailureDetector {
     }
 
     /** The controller has fenced it. Call {@link #onCheck} afterwards. */
-    void onFenced(Fence fence) {
+    public void onFenced(Fence fence) {
         WatchedBroker broker = brokers.get(fence.brokerId());
         if (broker != null && broker.epoch == fence.brokerEpoch()) {
             broker.sessionEndPending = broker.fencedMs != WatchedBroker.NONE;
@@ -225,10 +238,11 @@ final class FailureDetector {
     }
 
     /** The controller did not fence it. */
-    void onFencingFailed(Fence fence) {
+    public void onFencingFailed(Fence fence, long nowMs) {
         WatchedBroker broker = brokers.get(fence.brokerId());
         if (broker != null && broker.epoch == fence.brokerEpoch()) {
             broker.fencedMs = WatchedBroker.NONE;
+            broker.sparedUntilMs = nowMs + WEIGH_AGAIN_MS;
         }
     }
 
@@ -236,7 +250,7 @@ final class FailureDetector {
      * When {@link #onCheck} must be called for the next connection attempt; {@link #NEVER} if none is planned, or if it
      * has to wait until another one has finished.
      */
-    long nextAttemptMs() {
+    public long nextAttemptMs() {
         if (runningAttempts >= MAX_ATTEMPTS_AT_ONCE) {
             return NEVER;
         }
@@ -250,7 +264,7 @@ final class FailureDetector {
     }
 
     /** When {@link #onCheck} must be called to fence the next broker that stays silent; {@link #NEVER} if none. */
-    long nextFencingMs() {
+    public long nextFencingMs() {
         return brokers.values().stream().mapToLong(this::frozenAtMs).min().orElse(NEVER);
     }
 
@@ -285,16 +299,16 @@ final class FailureDetector {
         broker.earlierSilenceMs = broker.id == lastLeaderId ? nowMs - leaderSilentFromMs : 0;
         boolean formerHangs = lastLeaderId >= 0 && nowMs - leaderSilentFromMs >= HANGS_FROM_MS;
         broker.searchEndsMs = formerHangs && broker.id != lastLeaderId ? nowMs + SEARCH_MS : WatchedBroker.NONE;
-        broker.becameActiveMs = active ? nowMs : WatchedBroker.NONE;
+        // If the former one only fell silent, the network may be at fault, and refusals may be a firewall's.
+        broker.becameActiveMs = active && (hasLeaderEnded || !formerHangs) ? nowMs : WatchedBroker.NONE;
         broker.sessionEndPending = false;
         broker.replacementRequestedMs = WatchedBroker.NONE;
         broker.fencedMs = WatchedBroker.NONE;
         broker.lastHeartbeatMs = nowMs;
-        broker.silenceCountsFromMs = nowMs;
     }
 
     private void suspect(WatchedBroker broker, long nowMs) {
-        suspectIfSilent(broker, nowMs); // first, because these causes do not wait for a missed heartbeat
+        suspectIfEnded(broker, nowMs); // first, because these causes do not wait for a missed heartbeat
         if (broker.suspicion == null && broker.replacementRequestedMs != WatchedBroker.NONE) {
             // A fenced broker counts too: one that was killed during its start has a session.
             broker.suspicion = new Suspicion(SuspicionCause.REPLACED, broker.replacementRequestedMs, nowMs);
@@ -302,27 +316,22 @@ final class FailureDetector {
         }
     }
 
-    private void suspectIfSilent(WatchedBroker broker, long nowMs) {
-
+    private void suspectIfEnded(WatchedBroker broker, long nowMs) {
         if (broker.suspicion != null
                 || !broker.unfenced
                 || !broker.reachable
-                || broker.fencedMs != WatchedBroker.NONE
-                || broker.mistakes >= MAX_MISTAKES) {
+                || broker.fencedMs != WatchedBroker.NONE) {
             return;
         }
         if (broker.connectionEndedMs != WatchedBroker.NONE) {
             broker.suspicion = new Suspicion(SuspicionCause.CONNECTION_ENDED, broker.connectionEndedMs, nowMs);
         } else if (broker.becameActiveMs != WatchedBroker.NONE) {
             broker.suspicion = new Suspicion(SuspicionCause.NEW_CONTROLLER, broker.becameActiveMs, nowMs);
-        } else if (nowMs - broker.silenceCountsFromMs > settings.silenceMs()) {
-            broker.suspicion = new Suspicion(SuspicionCause.SILENT, broker.lastHeartbeatMs, nowMs);
         } else {
             return;
         }
         broker.connectionEndedMs = WatchedBroker.NONE;
         broker.becameActiveMs = WatchedBroker.NONE;
-        broker.silenceCountsFromMs = nowMs;
     }
 
     private static boolean isAttemptDue(WatchedBroker broker, long nowMs) {
@@ -360,12 +369,12 @@ final class FailureDetector {
     }
 
     private long frozenAtMs(WatchedBroker broker) {
-        if (!active || !broker.unfenced || broker.fencedMs != WatchedBroker.NONE || broker.mistakes >= MAX_MISTAKES) {
+        if (!active || !broker.unfenced || broker.fencedMs != WatchedBroker.NONE) {
             return NEVER;
         }
         // A former controller needs time to find this one, however long it has been silent.
         long allowedMs = Math.max(settings.heartbeatIntervalMs(), broker.gaps.maxSilenceMs() - broker.earlierSilenceMs);
-        return Math.max(broker.searchEndsMs, broker.lastHeartbeatMs + allowedMs + 1);
+        return Math.max(Math.max(broker.searchEndsMs, broker.sparedUntilMs), broker.lastHeartbeatMs + allowedMs + 1);
     }
 
     private Fence fence(WatchedBroker broker, SuspicionCause cause, long sinceMs, long nowMs) {

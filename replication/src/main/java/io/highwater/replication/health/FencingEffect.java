@@ -1,7 +1,19 @@
-package io.highwater.broker.cluster.fencing;
+package io.highwater.replication.health;
 
 /** An action that {@link FailureDetector} asks for. */
-interface FencingEffect {
+public interface FencingEffect {
+    /** The result of an attempt to connect. */
+    enum Outcome {
+        /** A process listens. */
+        CONNECTED,
+
+        /** The machine runs, and no process listens. */
+        REFUSED,
+
+        /** No response, no route, an unknown host name, or an unknown error. */
+        UNCLEAR
+    }
+
     /** Calls the method of {@code performer} for this action. */
     void performBy(Performer performer);
 

@@ -1,9 +1,11 @@
-package io.highwater.replication;
+package io.highwater.replication.health;
 
-import io.highwater.replication.DiskHandover.Copy;
+import io.highwater.replication.DiskHealth;
 import io.highwater.replication.DiskHealth.State;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /** Three brokers with one partition, whose disks, probes and questions are simulated around the real decisions. */
 final class StalledDisks {
@@ -19,7 +21,8 @@ final class StalledDisks {
     final class Node {
         final int id;
         final DiskHealth health = new DiskHealth();
-        final DiskHandover handover = new DiskHandover();
+        final BrokerHealth decider;
+        Verdict verdict = Verdict.WELL;
         final List<Long> leftAtMs = new ArrayList<>();
         final List<Long> returnedAtMs = new ArrayList<>();
         long syncMs = FAST_MS;
@@ -28,6 +31,7 @@ final class StalledDisks {
 
         Node(int id) {
             this.id = id;
+            this.decider = new BrokerHealth(id, 9_000, 0);
             this.probeFromMs = 200L * id;
         }
 
@@ -39,12 +43,12 @@ final class StalledDisks {
             health.onTick(elapsedMs, nowMs > probeFromMs, bytesPerTick);
             for (Node other : nodes) {
                 if (health.state() != State.WELL && other.id != id && other.syncMs != HUNG) {
-                    handover.onPeer(other.id, other.health.state() == State.WELL, nowMs - TICK_MS);
+                    decider.onAnswer(other.id, other.health.state() == State.WELL, nowMs - TICK_MS);
                 }
             }
-            boolean before = handover.hasHandedOver();
-            handover.onTick(health.state(), this::copies, nowMs);
-            if (handover.hasHandedOver() != before) {
+            boolean before = verdict.wantsFence();
+            verdict = decider.onTick(signs(health.state(), false), this::copies, true, nowMs);
+            if (verdict.wantsFence() != before) {
                 (before ? returnedAtMs : leftAtMs).add(nowMs);
             }
         }
@@ -52,7 +56,9 @@ final class StalledDisks {
         private List<Copy> copies() {
             List<Integer> others =
                     inSync().stream().filter(other -> other != id).toList();
-            return id < replicas ? List.of(new Copy("orders-0", others, minInSync, true)) : List.of();
+            return id < replicas
+                    ? List.of(new Copy("orders-0", Copy.Role.FOLLOWER, others, minInSync, replicas, true, true))
+                    : List.of();
         }
     }
 
@@ -61,9 +67,13 @@ final class StalledDisks {
         this.minInSync = minInSync;
     }
 
+    static Signs signs(State disk, boolean isFull) {
+        return new Signs(disk, isFull, Map.of(), Set.of(), true, Reports.NONE);
+    }
+
     List<Integer> inSync() {
         return nodes.stream()
-                .filter(node -> node.id < replicas && !node.handover.hasHandedOver())
+                .filter(node -> node.id < replicas && !node.verdict.wantsFence())
                 .map(node -> node.id)
                 .toList();
     }

@@ -1,14 +1,14 @@
-package io.highwater.broker.cluster.fencing;
+package io.highwater.replication.health;
 
-import static io.highwater.broker.peer.ListenerProbe.Outcome.CONNECTED;
-import static io.highwater.broker.peer.ListenerProbe.Outcome.REFUSED;
-import static io.highwater.broker.peer.ListenerProbe.Outcome.UNCLEAR;
+import static io.highwater.replication.health.FencingEffect.Outcome.CONNECTED;
+import static io.highwater.replication.health.FencingEffect.Outcome.REFUSED;
+import static io.highwater.replication.health.FencingEffect.Outcome.UNCLEAR;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.cluster.fencing.FencingEffect.ConnectTo;
-import io.highwater.broker.cluster.fencing.FencingEffect.Dismiss;
-import io.highwater.broker.cluster.fencing.FencingEffect.Fence;
-import io.highwater.broker.peer.ListenerProbe.Outcome;
+import io.highwater.replication.health.FencingEffect.ConnectTo;
+import io.highwater.replication.health.FencingEffect.Dismiss;
+import io.highwater.replication.health.FencingEffect.Fence;
+import io.highwater.replication.health.FencingEffect.Outcome;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FailureDetectorTest {
     private static final int SELF = 1;
@@ -25,7 +25,7 @@ class FailureDetectorTest {
     private static final long EPOCH = 70;
     private static final long GRACE_MS = 200;
     private static final long OVERDUE_MS = 4_000;
-    private static final FencingSettings SETTINGS = new FencingSettings(SELF, "BROKER", GRACE_MS, 2_000, 9_000);
+    private static final FencingSettings SETTINGS = new FencingSettings(SELF, GRACE_MS, 2_000, 9_000);
 
     private final FailureDetector detector = new FailureDetector(SETTINGS);
     private final Map<Integer, Long> unfenced = new HashMap<>(Map.of(SELF, 60L, BROKER, EPOCH));
@@ -87,18 +87,6 @@ class FailureDetectorTest {
         assertThat(check()).isEmpty();
     }
 
-    @ParameterizedTest
-    @EnumSource(
-            value = Outcome.class,
-            names = {"CONNECTED", "UNCLEAR"})
-    void oneRefusalIsNotEnough(Outcome second) {
-        pass(3_001);
-
-        assertThat(connectResult(REFUSED)).isEmpty();
-        pass(GRACE_MS);
-        only(Dismiss.class, connectResult(second));
-    }
-
     @Test
     void onlyRefusalsInARowCount() {
         detector.onConnectionEnded(BROKER, "connection", nowMs);
@@ -133,27 +121,42 @@ class FailureDetectorTest {
         assertThat(check()).isEmpty();
     }
 
-    @Test
-    void aBrokerWithALateHeartbeatIsChecked() {
-        pass(3_000);
-        assertThat(check()).isEmpty();
-        pass(1);
+    /** A firewall that refuses connections lets those that are open fall silent, or resets them. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBrokerThatHasNotClosedItsConnectionIsNotChecked(boolean isReset) {
+        if (isReset) {
+            detector.onConnectionBroke(BROKER, "connection");
+        }
 
-        assertThat(connectResult(REFUSED)).isEmpty();
-        pass(GRACE_MS);
-        Fence fence = only(Fence.class, connectResult(REFUSED));
-        assertThat(fence.cause()).isEqualTo(SuspicionCause.SILENT);
-        assertThat(fence.sessionLeftMs()).isEqualTo(9_000 - 3_201);
+        for (int second = 0; second < 9; second++) {
+            pass(1_000);
+            assertThat(detector.onCheck(true, unfenced, id -> false, nowMs)).isEmpty();
+            assertThat(detector.nextFencingMs()).isGreaterThan(nowMs);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"300, false, 1", "2100, true, 1", "2100, false, 0"})
+    void aSuccessorChecksBrokersUnlessTheFormerControllerOnlyFellSilent(long silentMs, boolean hasEnded, int checks) {
+        active = false;
+        check();
+        detector.onLeaderContact(BROKER, nowMs, hasEnded);
+        pass(silentMs);
+        active = true;
+
+        assertThat(check()).hasSize(checks).hasOnlyElementsOfType(ConnectTo.class);
     }
 
     @Test
-    void aSilentBrokerThatAcceptsConnectionsIsCheckedAgainLater() {
-        pass(3_001);
-        only(Dismiss.class, connectResult(CONNECTED));
-        pass(3_000);
-        assertThat(check()).isEmpty();
-        pass(1);
-        only(ConnectTo.class, check());
+    void earlierMistakesDoNotDelayTheFencingOfADeadBroker() {
+        for (int i = 0; i < 10; i++) {
+            fence();
+            detector.onHeartbeat(BROKER, EPOCH, "connection", nowMs);
+            detector.onConnectResult(only(ConnectTo.class, check()), CONNECTED, nowMs);
+        }
+
+        assertThat(fence().causeAgeMs()).isEqualTo(GRACE_MS);
     }
 
     @Test
@@ -217,52 +220,40 @@ class FailureDetectorTest {
     }
 
     @Test
-    void afterThreeWrongDecisionsOnlyTheSessionTimeoutCounts() {
-        for (int i = 0; i < FailureDetector.MAX_MISTAKES; i++) {
-            fence();
-            detector.onHeartbeat(BROKER, EPOCH, "connection", nowMs);
-            detector.onConnectResult(only(ConnectTo.class, check()), CONNECTED, nowMs);
-        }
-
-        detector.onConnectionEnded(BROKER, "connection", nowMs);
-        assertThat(check()).isEmpty();
-    }
-
-    @Test
-    void failedFencingIsTriedAgainAfterTheNextLateHeartbeat() {
+    void failedFencingIsTriedAgainWhenTheBrokerStaysSilent() {
         Fence fence = fence();
-        detector.onFencingFailed(fence);
+        detector.onFencingFailed(fence, nowMs);
 
-        pass(3_001);
-        only(ConnectTo.class, check());
+        pass(8_001);
+        only(Fence.class, check());
     }
 
     @Test
     void aFrozenBrokerIsFencedAlthoughItsListenerAcceptsConnections() {
         FailureDetector withHeartbeats = heartbeatsEvery(700);
 
-        assertThat(withHeartbeats.onCheck(true, Map.of(BROKER, EPOCH), nowMs + 3_000))
+        assertThat(withHeartbeats.onCheck(true, Map.of(BROKER, EPOCH), id -> true, nowMs + 3_500))
                 .doesNotHaveAnyElementsOfTypes(Fence.class);
-        assertThat(withHeartbeats.onCheck(true, Map.of(BROKER, EPOCH), nowMs + 3_001))
-                .containsExactly(new Fence(BROKER, EPOCH, SuspicionCause.FROZEN, 3_001, 9_000 - 3_001));
+        assertThat(withHeartbeats.onCheck(true, Map.of(BROKER, EPOCH), id -> true, nowMs + 3_501))
+                .containsExactly(new Fence(BROKER, EPOCH, SuspicionCause.FROZEN, 3_501, 9_000 - 3_501));
     }
 
     @Test
     void aBrokerWhoseHeartbeatsAreUsuallyLateMayBeSilentForLonger() {
         FailureDetector withHeartbeats = heartbeatsEvery(1_500);
 
-        assertThat(withHeartbeats.onCheck(true, Map.of(BROKER, EPOCH), nowMs + 6_000))
+        assertThat(withHeartbeats.onCheck(true, Map.of(BROKER, EPOCH), id -> true, nowMs + 6_000))
                 .doesNotHaveAnyElementsOfTypes(Fence.class);
-        assertThat(withHeartbeats.onCheck(true, Map.of(BROKER, EPOCH), nowMs + 6_001))
+        assertThat(withHeartbeats.onCheck(true, Map.of(BROKER, EPOCH), id -> true, nowMs + 6_001))
                 .hasAtLeastOneElementOfType(Fence.class);
     }
 
     @ParameterizedTest(name = "the former controller was silent for {0} ms")
-    @CsvSource({"2100, 9000", "300, 3101"})
+    @CsvSource({"2100, 9000", "300, 3601"})
     void aBrokerHasTimeToLeaveAControllerThatHangs(long silentMs, long fencedAfterMs) {
-        FailureDetector successor = new FailureDetector(new FencingSettings(SELF, "BROKER", GRACE_MS, 700, 9_000));
-        successor.onLeaderContact(7, nowMs - silentMs);
-        successor.onCheck(true, unfenced, nowMs);
+        FailureDetector successor = new FailureDetector(new FencingSettings(SELF, GRACE_MS, 700, 9_000));
+        successor.onLeaderContact(7, nowMs - silentMs, false);
+        successor.onCheck(true, unfenced, id -> true, nowMs);
 
         successor.onHeartbeat(BROKER, EPOCH, "connection", nowMs + 100);
 
@@ -275,14 +266,14 @@ class FailureDetectorTest {
 
         withHeartbeats.onOwnPause(20_000, nowMs + 20_000);
 
-        assertThat(withHeartbeats.onCheck(true, Map.of(BROKER, EPOCH), nowMs + 20_000 + 3_000))
+        assertThat(withHeartbeats.onCheck(true, Map.of(BROKER, EPOCH), id -> true, nowMs + 20_000 + 3_000))
                 .doesNotHaveAnyElementsOfTypes(Fence.class);
     }
 
     /** A controller that has received heartbeats for some minutes, the last one just now. */
     private FailureDetector heartbeatsEvery(long intervalMs) {
-        FailureDetector withHeartbeats = new FailureDetector(new FencingSettings(SELF, "BROKER", GRACE_MS, 700, 9_000));
-        withHeartbeats.onCheck(true, Map.of(BROKER, EPOCH), nowMs);
+        FailureDetector withHeartbeats = new FailureDetector(new FencingSettings(SELF, GRACE_MS, 700, 9_000));
+        withHeartbeats.onCheck(true, Map.of(BROKER, EPOCH), id -> true, nowMs);
         for (int i = 0; i < 300; i++) {
             pass(intervalMs);
             withHeartbeats.onHeartbeat(BROKER, EPOCH, "connection", nowMs);
@@ -378,7 +369,7 @@ class FailureDetectorTest {
     }
 
     private List<FencingEffect> check() {
-        return new ArrayList<>(detector.onCheck(active, unfenced, nowMs));
+        return new ArrayList<>(detector.onCheck(active, unfenced, id -> true, nowMs));
     }
 
     private void pass(long ms) {

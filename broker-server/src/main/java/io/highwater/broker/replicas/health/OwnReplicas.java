@@ -1,16 +1,20 @@
-package io.highwater.broker.replicas.diskwatch;
+package io.highwater.broker.replicas.health;
 
 import io.highwater.broker.partition.Partition;
+import io.highwater.broker.peer.Copies;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.PartitionView;
-import io.highwater.replication.DiskHandover.Copy;
+import io.highwater.replication.health.Copy;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -21,14 +25,20 @@ final class OwnReplicas {
     /** Until the controller has taken a paused follower out, commits wait for it. */
     private static final long MAX_UNCONFIRMED_MS = 5_000;
 
+    /** With more, an idle partition waits for its next write: so many proposals would hold up the controller. */
+    private static final int MAX_IDLE_PROPOSALS = 100;
+
     private final int nodeId;
     private final Partitions partitions;
     private final ControlPlane controlPlane;
+    private final Executor workers;
+    private final AtomicBoolean isTelling = new AtomicBoolean();
     private final Set<Partition> paused = new HashSet<>();
     private CompletableFuture<?> confirmed = CompletableFuture.completedFuture(null);
     private long askedAtMs;
 
-    OwnReplicas(int nodeId, Partitions partitions, ControlPlane controlPlane) {
+    OwnReplicas(int nodeId, Partitions partitions, ControlPlane controlPlane, Executor workers) {
+        this.workers = workers;
         this.nodeId = nodeId;
         this.partitions = partitions;
         this.controlPlane = controlPlane;
@@ -45,16 +55,34 @@ final class OwnReplicas {
             if (view != null && !partition.isGone()) {
                 int minInSync = partition.log().settings().replication().minInSyncReplicas();
                 boolean knowsDirectories = !view.directoryOf(nodeId).equals(Uuid.ZERO_UUID);
-                copies.add(new Copy(
-                        partition.topicPartition().toString(),
-                        view.inSyncReplicas().stream()
-                                .filter(id -> id != nodeId)
-                                .toList(),
-                        Math.max(1, Math.min(minInSync, view.replicas().size())),
+                copies.add(Copies.of(
+                        nodeId,
+                        view,
+                        minInSync,
+                        !partition.leaderSide().isDiskFull(),
                         mayGoAlone && knowsDirectories && controllerAnswers));
             }
         }
         return copies;
+    }
+
+    /** Tells the leaders of these followers, on a worker. Does nothing while the last call is still at work. */
+    void tellLeaders(Set<Integer> silentFollowers) {
+        if (silentFollowers.isEmpty() || !isTelling.compareAndSet(false, true)) {
+            return;
+        }
+        workers.execute(() -> {
+            try {
+                List<Partition> led = partitions.hosted().stream()
+                        .filter(partition -> partition.role().leading())
+                        .toList();
+                boolean areMany = led.size() > MAX_IDLE_PROPOSALS;
+                led.forEach(
+                        each -> silentFollowers.forEach(id -> each.leaderSide().onFollowerDisconnected(id, areMany)));
+            } finally {
+                isTelling.set(false);
+            }
+        });
     }
 
     /** Gives up the replicas with these names, and takes back all others. */
@@ -62,20 +90,18 @@ final class OwnReplicas {
         if (names.isEmpty() && paused.isEmpty()) {
             return;
         }
-        Set<Partition> before = Set.copyOf(paused);
-        paused.clear();
+        Set<Partition> wanted = partitions.hosted().stream()
+                .filter(partition -> names.contains(partition.topicPartition().toString()))
+                .collect(Collectors.toSet());
+        // First, because a log that was opened again is another object for the same replica.
+        paused.stream().filter(each -> !wanted.contains(each)).forEach(this::takeBack);
+        paused.retainAll(wanted);
         List<CompletableFuture<?>> asked = new ArrayList<>();
-        for (Partition partition : partitions.hosted()) {
-            if (names.contains(partition.topicPartition().toString())) {
-                paused.add(partition);
-                if (!before.contains(partition)) {
-                    asked.add(handOver(partition));
-                }
+        for (Partition partition : wanted) {
+            if (paused.add(partition)) {
+                asked.add(handOver(partition));
             }
         }
-        before.stream()
-                .filter(each -> !paused.contains(each))
-                .forEach(each -> each.followerSide().setPaused(false));
         if (!asked.isEmpty()) {
             askedAtMs = confirmed.isDone() ? nowMs : askedAtMs;
             asked.add(confirmed);
@@ -91,8 +117,13 @@ final class OwnReplicas {
     private CompletableFuture<?> handOver(Partition partition) {
         partition.followerSide().setPaused(true);
         return controlPlane
-                .assignReplicaToDirectory(
-                        partition.topicId(), partition.topicPartition().partition(), PartitionView.LOST_DIRECTORY)
+                .holdReplica(partition.topicId(), partition.topicPartition().partition())
                 .toCompletableFuture();
+    }
+
+    private void takeBack(Partition partition) {
+        controlPlane.releaseReplica(
+                partition.topicId(), partition.topicPartition().partition());
+        partition.followerSide().setPaused(false);
     }
 }

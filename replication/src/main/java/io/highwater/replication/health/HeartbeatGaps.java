@@ -1,12 +1,15 @@
-package io.highwater.broker.cluster.fencing;
+package io.highwater.replication.health;
 
 /**
  * Remembers the longest time between two heartbeats of a broker in the last one to two minutes, and so knows how long
  * it may be silent. On a busy machine heartbeats come late, and longer gaps are normal.
  */
 final class HeartbeatGaps {
-    /** The broker may always be silent for this time. */
-    static final long MIN_SILENCE_MS = 3_000;
+    /** The broker may always be silent for this time: after two seconds without a network, it needs a new connection. */
+    static final long MIN_SILENCE_MS = 3_500;
+
+    /** After so long it has missed a heartbeat in any case. */
+    private static final long MAX_OVERDUE_MS = 3_000;
 
     /** The broker may be silent for this many times the longest gap. */
     static final int FACTOR = 4;
@@ -47,7 +50,7 @@ final class HeartbeatGaps {
 
     /** A broker that is silent for this time has missed a heartbeat. One long gap does not delay a restart much. */
     long overdueMs() {
-        return Math.min(2 * Math.max(longestMs, longestInPreviousPeriodMs), Math.max(MIN_SILENCE_MS, 2 * expectedMs));
+        return Math.min(2 * Math.max(longestMs, longestInPreviousPeriodMs), Math.max(MAX_OVERDUE_MS, 2 * expectedMs));
     }
 
     /** If the broker is silent for longer, it is frozen or disconnected. */

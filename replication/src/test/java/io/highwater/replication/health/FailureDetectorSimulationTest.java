@@ -1,11 +1,11 @@
-package io.highwater.broker.cluster.fencing;
+package io.highwater.replication.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.cluster.fencing.FencingEffect.ConnectTo;
-import io.highwater.broker.cluster.fencing.FencingEffect.Dismiss;
-import io.highwater.broker.cluster.fencing.FencingEffect.Fence;
-import io.highwater.broker.peer.ListenerProbe.Outcome;
+import io.highwater.replication.health.FencingEffect.ConnectTo;
+import io.highwater.replication.health.FencingEffect.Dismiss;
+import io.highwater.replication.health.FencingEffect.Fence;
+import io.highwater.replication.health.FencingEffect.Outcome;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,10 +25,10 @@ class FailureDetectorSimulationTest {
     private static final long STEP_MS = 50;
     private static final int STEPS = 12_000;
 
-    /** Allows for three failed checks in a row. */
-    private static final long FOUND_WITHIN_MS = 12_000;
+    /** Allows for a check that fails, and for eight at a time. */
+    private static final long FOUND_WITHIN_MS = 3_000;
 
-    private static final FencingSettings SETTINGS = new FencingSettings(0, "BROKER", 200, 2_000, 9_000);
+    private static final FencingSettings SETTINGS = new FencingSettings(0, 200, 2_000, 9_000);
 
     private final FailureDetector detector = new FailureDetector(SETTINGS);
     private final List<SimulatedBroker> brokers = new ArrayList<>();
@@ -47,6 +47,8 @@ class FailureDetectorSimulationTest {
         long diedMs;
         long nextHeartbeatMs;
         int connection;
+        boolean isConnected;
+        boolean hadConnection;
 
         SimulatedBroker(int id) {
             this.id = id;
@@ -74,7 +76,7 @@ class FailureDetectorSimulationTest {
             causeEvents(random);
             sendHeartbeats();
             finishAttempts();
-            perform(detector.onCheck(activeSinceMs >= 0, unfenced(), nowMs), random);
+            perform(detector.onCheck(activeSinceMs >= 0, unfenced(), id -> true, nowMs), random);
             checkThatDeadBrokersAreFound();
         }
         assertThat(found).as("brokers found dead").isGreaterThan(2);
@@ -89,6 +91,7 @@ class FailureDetectorSimulationTest {
         if (dice == 0 && broker.alive) {
             broker.alive = false;
             broker.diedMs = nowMs;
+            broker.hadConnection = broker.isConnected;
             closeConnection(broker);
         } else if (dice < 4 && broker.alive) {
             closeConnection(broker);
@@ -100,12 +103,11 @@ class FailureDetectorSimulationTest {
             broker.connectedBefore = false;
             broker.epoch = ++lastEpoch;
             broker.nextHeartbeatMs = nowMs;
-        } else if (dice < 11 && !broker.alive && nowMs - broker.diedMs > SETTINGS.sessionTimeoutMs()) {
-            broker.unfenced = false;
         }
     }
 
     private void closeConnection(SimulatedBroker broker) {
+        broker.isConnected = false;
         detector.onConnectionEnded(broker.id, broker.id + "-" + broker.connection++, nowMs);
     }
 
@@ -113,6 +115,7 @@ class FailureDetectorSimulationTest {
         for (SimulatedBroker broker : brokers) {
             if (broker.alive && nowMs >= broker.nextHeartbeatMs) {
                 broker.nextHeartbeatMs = nowMs + SETTINGS.heartbeatIntervalMs();
+                broker.isConnected = true;
                 detector.onHeartbeat(broker.id, broker.epoch, broker.id + "-" + broker.connection, nowMs)
                         .forEach(effect -> assertThat(effect).isInstanceOf(Dismiss.class));
             }
@@ -158,11 +161,19 @@ class FailureDetectorSimulationTest {
         found++;
     }
 
+    /** A new controller checks each broker once. If that is unclear, silence or the session timeout decide. */
     private void checkThatDeadBrokersAreFound() {
         for (SimulatedBroker broker : brokers) {
-            long knownMs = Math.max(broker.diedMs, activeSinceMs);
-            if (!broker.alive && broker.unfenced && broker.connectedBefore && activeSinceMs >= 0) {
-                assertThat(nowMs - knownMs).as("broker %d is dead", broker.id).isLessThan(FOUND_WITHIN_MS);
+            if (!broker.alive && broker.unfenced && activeSinceMs >= 0) {
+                long knownMs = Math.max(broker.diedMs, activeSinceMs);
+                if (broker.connectedBefore
+                        && broker.diedMs > activeSinceMs + SETTINGS.heartbeatIntervalMs()
+                        && broker.hadConnection) {
+                    assertThat(nowMs - knownMs)
+                            .as("broker %d is dead", broker.id)
+                            .isLessThan(FOUND_WITHIN_MS);
+                }
+                broker.unfenced = nowMs - knownMs <= SETTINGS.sessionTimeoutMs();
             }
         }
     }

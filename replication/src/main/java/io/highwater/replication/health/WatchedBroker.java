@@ -1,4 +1,4 @@
-package io.highwater.broker.cluster.fencing;
+package io.highwater.replication.health;
 
 import org.jspecify.annotations.Nullable;
 
@@ -50,16 +50,14 @@ final class WatchedBroker {
     /** Until then, more such requests are ignored. */
     long nextReplacementMs = NONE;
 
-    /** The time from which a missing heartbeat counts. */
-    long silenceCountsFromMs;
+    /** When its silence is weighed again, if that has not led to its fencing. */
+    long sparedUntilMs = NONE;
 
     /** When this class decided to fence it. A heartbeat after that means that the decision was wrong. */
     long fencedMs = NONE;
 
     /** Whether the controller has fenced it for this class, and its session has still to be ended. */
     boolean sessionEndPending;
-
-    int mistakes;
 
     /** The pending connection attempt, {@link #NONE} if there is none. */
     long attemptNumber = NONE;
@@ -73,7 +71,6 @@ final class WatchedBroker {
         this.epoch = epoch;
         this.lastHeartbeatMs = nowMs;
         this.gaps = new HeartbeatGaps(heartbeatIntervalMs, nowMs);
-        this.silenceCountsFromMs = nowMs;
         this.nextFirstContactMs = nowMs;
     }
 

@@ -1,0 +1,114 @@
+package io.highwater.broker.cluster.fencing;
+
+import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.peer.HealthFields;
+import io.highwater.broker.peer.Registrations;
+import io.highwater.broker.time.Clock;
+import io.highwater.controlplane.BrokerView;
+import io.highwater.controlplane.ControlPlane;
+import io.highwater.replication.health.ClusterHealth;
+import io.highwater.replication.health.HealthReport;
+import io.highwater.replication.health.Reports;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
+
+/** Tells {@link ClusterHealth} of heartbeats and metadata, and passes complaints on to the brokers that they concern. */
+public final class ControllerWatch implements AutoCloseable {
+    private static final long TICK_MS = 200;
+
+    private final Context context;
+    private final ControlPlane controlPlane;
+    private final Clock clock;
+    private final ClusterHealth health;
+
+    /** Each is null if it is turned off. */
+    private final @Nullable EarlyFencing fencing;
+
+    private final @Nullable LeaderReturns returns;
+    private volatile Reports reports = Reports.NONE;
+    private volatile boolean closed;
+
+    /** Starts at once. */
+    public ControllerWatch(Vertx vertx, ControlPlane controlPlane, BrokerConfig config, Clock clock) {
+        this.context = vertx.getOrCreateContext();
+        this.controlPlane = controlPlane;
+        this.clock = clock;
+        this.health =
+                new ClusterHealth(config.getInt("broker.heartbeat.interval.ms"), LeaderReturns.firstWaitMs(config));
+        this.fencing =
+                EarlyFencing.isOn(config) ? new EarlyFencing(context, controlPlane, health, config, clock) : null;
+        this.returns = config.getBoolean("auto.leader.rebalance.enable")
+                ? new LeaderReturns(context, controlPlane, health, config, clock.monotonicMs())
+                : null;
+        context.runOnContext(started -> onTick());
+    }
+
+    /**
+     * A BrokerHeartbeat request came in. Any thread; does not block.
+     *
+     * @return the controller's answer, with the reports of all brokers if one complains of the sender
+     */
+    public Future<@Nullable ApiMessage> onHeartbeat(ApiRequest request, Future<@Nullable ApiMessage> answer) {
+        BrokerHeartbeatRequestData heartbeat = (BrokerHeartbeatRequestData) request.body();
+        int brokerId = heartbeat.brokerId();
+        long brokerEpoch = heartbeat.brokerEpoch();
+        HealthReport report = HealthFields.read(heartbeat.unknownTaggedFields(), brokerId);
+        context.runOnContext(onLoop -> note(brokerId, brokerEpoch, report));
+        if (fencing != null) {
+            fencing.onHeartbeat(request, answer);
+        }
+        return answer.map(body -> {
+            Reports all = reports;
+            if (body != null && report != null && all.complainOf(brokerId)) {
+                body.unknownTaggedFields().add(HealthFields.write(all));
+            }
+            return body;
+        });
+    }
+
+    /** See {@link EarlyFencing#onRegistrationRefused}. */
+    public void onRegistrationRefused(ApiRequest request) {
+        if (fencing != null) {
+            fencing.onRegistrationRefused(request);
+        }
+    }
+
+    private void note(int brokerId, long brokerEpoch, @Nullable HealthReport report) {
+        BrokerView broker = controlPlane.image().broker(brokerId);
+        if (broker == null || broker.brokerEpoch() != brokerEpoch) {
+            return;
+        }
+        if (report == null) {
+            health.onHeartbeat(brokerId, brokerEpoch, clock.monotonicMs());
+        } else {
+            health.onHeartbeat(brokerId, brokerEpoch, report, clock.monotonicMs());
+        }
+    }
+
+    private void onTick() {
+        if (closed) {
+            return;
+        }
+        var unused = context.owner().setTimer(TICK_MS, passed -> onTick());
+        long nowMs = clock.monotonicMs();
+        health.onBrokers(Registrations.of(controlPlane.image()), nowMs);
+        reports = health.reports(nowMs);
+        if (returns != null) {
+            returns.onTick(nowMs);
+        }
+    }
+
+    /** Any thread; does not block. */
+    @Override
+    public void close() {
+        closed = true;
+        if (fencing != null) {
+            fencing.close();
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.highwater.replication.health;
+
+import io.highwater.replication.health.BrokerHistory.Presence;
+import io.highwater.replication.health.BrokerHistory.Registration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Decides, on a controller, whether a silent broker is fenced before its session times out, and which brokers get their
+ * leaderships back. For one thread.
+ */
+public final class ClusterHealth {
+    /** A broker that reports nothing may be one of Kafka, which sends a heartbeat every two seconds. */
+    private static final long UNREPORTED_HOLDS_MS = 2_500;
+
+    private final long heartbeatIntervalMs;
+    private final BrokerHistory history;
+    private final Map<Integer, Heard> heard = new HashMap<>();
+    private List<Integer> serving = List.of();
+
+    private record Heard(long epoch, HealthReport report, long holdsUntilMs) {}
+
+    /** @param firstReturnMs for how long a broker must serve before it leads again, if it does not flap */
+    public ClusterHealth(long heartbeatIntervalMs, long firstReturnMs) {
+        this.heartbeatIntervalMs = heartbeatIntervalMs;
+        this.history = new BrokerHistory(firstReturnMs);
+    }
+
+    /** A heartbeat with a report. */
+    public void onHeartbeat(int brokerId, long brokerEpoch, HealthReport report, long nowMs) {
+        heard.put(brokerId, new Heard(brokerEpoch, report, nowMs + 2 * heartbeatIntervalMs));
+    }
+
+    /** A heartbeat without one. */
+    public void onHeartbeat(int brokerId, long brokerEpoch, long nowMs) {
+        long holdsMs = Math.max(UNREPORTED_HOLDS_MS, 2 * heartbeatIntervalMs);
+        heard.put(brokerId, new Heard(brokerEpoch, HealthReport.NO_TROUBLE, nowMs + holdsMs));
+    }
+
+    /** All brokers of the latest metadata, by id. To be called several times a second. */
+    public void onBrokers(Map<Integer, Registration> registered, long nowMs) {
+        heard.entrySet().removeIf(each -> {
+            Registration now = registered.get(each.getKey());
+            return now == null || now.epoch() != each.getValue().epoch();
+        });
+        serving = registered.entrySet().stream()
+                .filter(each -> each.getValue().presence() == Presence.SERVES)
+                .map(Map.Entry::getKey)
+                .toList();
+        Map<Integer, Registration> withHandovers = new HashMap<>(registered);
+        for (int id : serving) {
+            Heard last = heard.get(id);
+            if (last != null && last.report().hasHandedOver() && nowMs <= last.holdsUntilMs()) {
+                withHandovers.put(id, new Registration(last.epoch(), Presence.AWAY));
+            }
+        }
+        history.onBrokers(withHandovers, nowMs);
+    }
+
+    /** Of the brokers that are not fenced. */
+    public Reports reports(long nowMs) {
+        Map<Integer, HealthReport> fresh = new HashMap<>();
+        for (int id : serving) {
+            Heard last = heard.get(id);
+            if (last != null && nowMs <= last.holdsUntilMs()) {
+                fresh.put(id, last.report());
+            }
+        }
+        return new Reports(fresh);
+    }
+
+    /**
+     * Whether a broker that has been silent for too long is fenced now. It may be alive, so this must help somebody, and
+     * harm no partition. A controller that misses most brokers is probably the one that is cut off.
+     *
+     * @param inSync the broker's replicas that are in sync
+     */
+    public boolean mayFenceSilent(int brokerId, Supplier<Stream<Copy>> inSync, long nowMs) {
+        Reports reports = reports(nowMs);
+        return 2 * reports.byBroker().size() >= serving.size()
+                && reports.complainOf(brokerId)
+                && inSync.get().allMatch(copy -> copy.isSparedWith(reports.countWorking(copy.othersInSync())));
+    }
+
+    /** The brokers that may lead again where they are the preferred leader: steady, well, and reached by the others. */
+    public List<Integer> mayLeadAgain(long nowMs) {
+        Reports reports = reports(nowMs);
+        return serving.stream()
+                .filter(id -> history.isSteady(id, nowMs))
+                .filter(id -> reports.countWorking(List.of(id)) == 1 && !reports.complainOf(id))
+                .toList();
+    }
+}

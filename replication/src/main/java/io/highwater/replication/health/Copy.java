@@ -1,0 +1,38 @@
+package io.highwater.replication.health;
+
+import io.highwater.replication.Sparing;
+import java.util.List;
+
+/**
+ * One broker's replica of a partition, by the latest metadata.
+ *
+ * @param othersInSync the other brokers in its ISR
+ * @param minInSync {@code min.insync.replicas} of the topic
+ * @param replicas how many the partition has
+ * @param hasRoom whether its log directory takes records
+ * @param canGoAlone whether the controller can take this replica out while the broker stays
+ */
+public record Copy(
+        String partition,
+        Role role,
+        List<Integer> othersInSync,
+        int minInSync,
+        int replicas,
+        boolean hasRoom,
+        boolean canGoAlone) {
+
+    /** Who leads the partition. */
+    public enum Role {
+        LEADER,
+        FOLLOWER,
+        NO_LEADER
+    }
+
+    boolean isSparedWith(long remaining) {
+        return Sparing.allows(remaining, minInSync, replicas);
+    }
+
+    boolean isSparedForLinkWith(long remaining) {
+        return Sparing.allowsForLink(remaining, minInSync, replicas);
+    }
+}

@@ -1,0 +1,122 @@
+package io.highwater.replication.health;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a broker has given up, for any {@link Trouble}, and when it takes it back. It gives up a replica only if the
+ * partition can spare it. If all can, the whole broker leaves. A part of {@link BrokerHealth}.
+ */
+final class Handover {
+    static final long FIRST_RETURN_MS = 5_000;
+
+    /** Single replicas go only after this: the answer that lets the whole broker go may be on its way. */
+    private static final long SINGLE_AFTER_MS = 500;
+
+    private final ReturnWait wait = new ReturnWait(FIRST_RETURN_MS);
+    private boolean wantsFence;
+    private Set<String> givenUp = Set.of();
+    private @Nullable String neededBy;
+    private long untroubledAtMs;
+    private long troubledAtMs;
+
+    /**
+     * A trouble as it concerns the replicas.
+     *
+     * @param isOfBroker whether the whole broker should go, if it can
+     * @param affects whether a replica should go, if the broker stays
+     * @param isSpared whether enough other in-sync replicas are known to work
+     */
+    record Case(Trouble trouble, boolean isOfBroker, Predicate<Copy> affects, Predicate<Copy> isSpared) {
+        static final Case NONE = new Case(Trouble.NONE, false, copy -> false, copy -> false);
+    }
+
+    /** @param mayReturn whether nothing is in doubt */
+    void onTick(Case now, boolean mayReturn, Supplier<List<Copy>> copies, long nowMs) {
+        boolean isTroubled = now.trouble() != Trouble.NONE;
+        if (isTroubled) {
+            troubledAtMs = nowMs;
+        } else {
+            untroubledAtMs = nowMs;
+        }
+        neededBy = null;
+        boolean wasAway = isAway();
+        if (!isTroubled && mayReturn && nowMs - troubledAtMs >= wait.waitMs(nowMs)) {
+            wantsFence = false;
+            givenUp = Set.of();
+        } else if (wantsFence) {
+            wantsFence = copies.get().stream().noneMatch(copy -> isWantedBack(copy, now));
+        } else if (wasAway || isTroubled) {
+            giveUp(now, copies.get(), nowMs);
+        }
+        if (wasAway && !isAway()) {
+            wait.onReturn(nowMs);
+        } else if (!wasAway && isAway()) {
+            wait.onSetback(nowMs);
+        }
+    }
+
+    private void giveUp(Case now, List<Copy> copies, long nowMs) {
+        neededBy = copies.stream()
+                .filter(copy -> now.isOfBroker() || now.affects().test(copy))
+                .filter(copy -> canServe(copy) && !now.isSpared().test(copy))
+                .map(Copy::partition)
+                .findFirst()
+                .orElse(null);
+        if (now.isOfBroker() && givenUp.isEmpty() && neededBy == null) {
+            wantsFence = !copies.isEmpty();
+            return;
+        }
+        boolean mayAdd = nowMs - untroubledAtMs > SINGLE_AFTER_MS;
+        Set<String> next = new HashSet<>();
+        for (Copy copy : copies) {
+            boolean isAway = givenUp.contains(copy.partition())
+                    ? now.trouble() == Trouble.DISK_HANGS || (copy.canGoAlone() && !isWantedBack(copy, now))
+                    : mayAdd
+                            && copy.canGoAlone()
+                            && now.affects().test(copy)
+                            && now.isSpared().test(copy);
+            if (isAway) {
+                next.add(copy.partition());
+            }
+        }
+        givenUp = Set.copyOf(next);
+    }
+
+    /** A slow replica is better than none; a hung one is not. */
+    private static boolean isWantedBack(Copy copy, Case now) {
+        return now.trouble() != Trouble.DISK_HANGS
+                && canServe(copy)
+                && !copy.isSparedWith(copy.othersInSync().size());
+    }
+
+    /** A follower without room helps nobody. A leader without room still serves readers. */
+    private static boolean canServe(Copy copy) {
+        return copy.hasRoom() || copy.role() != Copy.Role.FOLLOWER;
+    }
+
+    boolean wantsFence() {
+        return wantsFence;
+    }
+
+    Set<String> givenUp() {
+        return givenUp;
+    }
+
+    boolean isAway() {
+        return wantsFence || !givenUp.isEmpty();
+    }
+
+    @Nullable
+    String neededBy() {
+        return neededBy;
+    }
+
+    long returnAfterMs(long nowMs) {
+        return wait.waitMs(nowMs);
+    }
+}

@@ -1,0 +1,37 @@
+package io.highwater.replication.health;
+
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What {@link BrokerHealth} has decided.
+ *
+ * @param trouble the present one; a broker stays away for a while after it has ended
+ * @param wantsFence whether the whole broker is away
+ * @param givenUp the partitions whose replicas are away while the broker stays
+ * @param neededBy a partition for which the broker stays in spite of its trouble; null if there is none
+ * @param returnAfterMs for how long the trouble must be over before the broker returns
+ * @param silentFollowers those that its leaders take out of the ISR, where they can be spared
+ * @param isCutOff whether it has lost controller and followers. Others may lead by now, so it must acknowledge nothing
+ * @param sendsClientsAway whether its clients are to look for another broker
+ * @param report for the controller
+ */
+public record Verdict(
+        Trouble trouble,
+        boolean wantsFence,
+        Set<String> givenUp,
+        @Nullable String neededBy,
+        long returnAfterMs,
+        Set<Integer> silentFollowers,
+        boolean isCutOff,
+        boolean sendsClientsAway,
+        HealthReport report) {
+
+    public static final Verdict WELL =
+            new Verdict(Trouble.NONE, false, Set.of(), null, 0, Set.of(), false, false, HealthReport.NO_TROUBLE);
+
+    /** Whether anything is given up. */
+    public boolean isAway() {
+        return wantsFence || !givenUp.isEmpty();
+    }
+}
