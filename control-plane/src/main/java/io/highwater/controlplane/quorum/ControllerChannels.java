@@ -1,5 +1,6 @@
 package io.highwater.controlplane.quorum;
 
+import io.highwater.controlplane.quorum.NodeLink.Requests;
 import java.util.function.Supplier;
 
 /**
@@ -29,11 +30,20 @@ public record ControllerChannels(
         return new ControllerChannels(
                 // A heartbeat that is not answered is sent again while the session lasts.
                 new ControllerChannel(
-                        clients.client("lifecycle", 1, config.heartbeatTimeoutMs()), searched.get(), executor),
-                new ControllerChannel(clients.client("isr", 1, config.requestTimeoutMs()), known, executor),
-                new ControllerChannel(clients.client("ask", 1, config.requestTimeoutMs()), searched.get(), executor),
+                        clients.client("lifecycle", Requests.REPEATABLE, 1, config.heartbeatTimeoutMs()),
+                        searched.get(),
+                        executor),
                 new ControllerChannel(
-                        clients.client("forward", FORWARDED_IN_FLIGHT, config.requestTimeoutMs()), known, executor));
+                        clients.client("isr", Requests.REPEATABLE, 1, config.requestTimeoutMs()), known, executor),
+                new ControllerChannel(
+                        clients.client("ask", Requests.REPEATABLE, 1, config.requestTimeoutMs()),
+                        searched.get(),
+                        executor),
+                new ControllerChannel(
+                        clients.client(
+                                "forward", Requests.UNREPEATABLE, FORWARDED_IN_FLIGHT, config.requestTimeoutMs()),
+                        known,
+                        executor));
     }
 
     /** See {@link ControllerChannel#controllerMayHaveChanged}. */

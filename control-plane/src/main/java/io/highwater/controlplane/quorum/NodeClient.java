@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.kafka.clients.ClientRequest;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.clients.KafkaClient;
 import org.apache.kafka.common.Node;
@@ -36,13 +36,16 @@ public final class NodeClient implements AutoCloseable {
     /** The maximum number of unanswered requests. Further ones fail at once. */
     static final int MAX_OUTSTANDING = 10_000;
 
+    /** The network client does not wake up for its timeouts. */
+    private static final long CHECK_TIMEOUTS_MS = 200;
+
     private static final Logger LOG = LoggerFactory.getLogger(NodeClient.class);
 
     private final KafkaClient network;
     private final PeerAddresses peerAddresses;
     private final UnreachableControllers unreachable;
     private final FaultHandler fatal;
-    private final int requestTimeoutMs;
+    private final Supplier<NodeLink> newLink;
     private final Thread thread;
     private final AtomicBoolean started = new AtomicBoolean();
     private volatile boolean closing;
@@ -54,18 +57,21 @@ public final class NodeClient implements AutoCloseable {
     /** Requests that wait for a connection, by node. Owned by the thread. */
     private final Map<Node, Deque<Outgoing>> unsent = new HashMap<>();
 
+    /** By the id of the node, as in the network client. Owned by the thread. */
+    private final Map<Integer, NodeLink> links = new HashMap<>();
+
     /** @param fatal called if the thread fails */
     NodeClient(
             String threadName,
             KafkaClient network,
             PeerAddresses peerAddresses,
             UnreachableControllers unreachable,
-            int requestTimeoutMs,
+            Supplier<NodeLink> newLink,
             FaultHandler fatal) {
         this.network = network;
         this.peerAddresses = peerAddresses;
         this.unreachable = unreachable;
-        this.requestTimeoutMs = requestTimeoutMs;
+        this.newLink = newLink;
         this.fatal = fatal;
         this.thread = new Thread(this::run, threadName);
         thread.setDaemon(true);
@@ -128,20 +134,25 @@ public final class NodeClient implements AutoCloseable {
     }
 
     private long sendReady(long nowMs) {
-        long waitMs = Long.MAX_VALUE;
+        long waitMs = outstanding.isEmpty() ? Long.MAX_VALUE : CHECK_TIMEOUTS_MS;
         for (Map.Entry<Node, Deque<Outgoing>> queue : unsent.entrySet()) {
             Node node = queue.getKey();
             while (!queue.getValue().isEmpty()) {
-                if (!network.ready(node, nowMs)) {
+                if (!link(node).prepare(node, nowMs)) {
                     waitMs = Math.min(waitMs, network.connectionDelay(node, nowMs));
                     break;
                 }
                 unreachable.met(node);
-                network.send(queue.getValue().remove().toClientRequest(nowMs), nowMs);
+                Outgoing next = queue.getValue().remove();
+                link(node).send(node, next.request, nowMs, next::onResponse);
             }
         }
         unsent.values().removeIf(Deque::isEmpty);
         return waitMs;
+    }
+
+    private NodeLink link(Node node) {
+        return links.computeIfAbsent(node.id(), id -> newLink.get());
     }
 
     private void failUnreachable() {
@@ -150,6 +161,7 @@ public final class NodeClient implements AutoCloseable {
             Map.Entry<Node, Deque<Outgoing>> queue = queues.next();
             Node node = queue.getKey();
             if (network.connectionFailed(node)) {
+                link(node).onNoConnection();
                 AuthenticationException refused = network.authenticationException(node);
                 if (refused == null) {
                     unreachable.missed(node);
@@ -213,10 +225,6 @@ public final class NodeClient implements AutoCloseable {
         Outgoing(Node node, AbstractRequest.Builder<?> request) {
             this.node = node;
             this.request = request;
-        }
-
-        ClientRequest toClientRequest(long nowMs) {
-            return network.newClientRequest(node.idString(), request, nowMs, true, requestTimeoutMs, this::onResponse);
         }
 
         private void onResponse(ClientResponse response) {

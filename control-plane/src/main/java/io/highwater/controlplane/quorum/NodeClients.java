@@ -2,6 +2,7 @@ package io.highwater.controlplane.quorum;
 
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.PeerAddresses;
+import io.highwater.controlplane.quorum.NodeLink.Requests;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -15,7 +16,6 @@ import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ChannelBuilder;
 import org.apache.kafka.common.network.ChannelBuilders;
 import org.apache.kafka.common.network.ListenerName;
-import org.apache.kafka.common.network.NetworkReceive;
 import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.security.JaasContext;
@@ -55,19 +55,30 @@ public final class NodeClients {
      * @param inFlight how many requests may be on one connection at once; they are answered in order
      */
     public NodeClient client(String purpose, int inFlight, int requestTimeoutMs) {
-        return client(purpose, inFlight, requestTimeoutMs, unreachable);
+        return client(purpose, Requests.TIMED, inFlight, requestTimeoutMs);
+    }
+
+    NodeClient client(String purpose, Requests requests, int inFlight, int requestTimeoutMs) {
+        return client(purpose, requests, inFlight, requestTimeoutMs, config.connectionSetupTimeoutMs(), unreachable);
     }
 
     QuorumInquiry inquiry() {
         return new QuorumInquiry(settings, peerAddresses);
     }
 
-    /** A client for controllers that need not run. */
+    /** A client for controllers that need not run. They are asked once, so a connection may take as long as a response. */
     NodeClient quietClient(String purpose, int requestTimeoutMs) {
-        return client(purpose, 1, requestTimeoutMs, new UnreachableControllers(Level.DEBUG));
+        int connectMs = Math.max(config.connectionSetupTimeoutMs(), requestTimeoutMs);
+        return client(purpose, Requests.TIMED, 1, requestTimeoutMs, connectMs, new UnreachableControllers(Level.DEBUG));
     }
 
-    private NodeClient client(String purpose, int inFlight, int requestTimeoutMs, UnreachableControllers unreachable) {
+    private NodeClient client(
+            String purpose,
+            Requests requests,
+            int inFlight,
+            int requestTimeoutMs,
+            int connectMs,
+            UnreachableControllers unreachable) {
         String name = "highwater-" + settings.nodeId() + "-" + purpose;
         LogContext logContext = new LogContext("[" + name + "] ");
         ChannelBuilder channels = ChannelBuilders.clientChannelBuilder(
@@ -81,16 +92,8 @@ public final class NodeClients {
         if (channels instanceof Reconfigurable encrypts) {
             encrypted.add(encrypts);
         }
-        Selector selector = new Selector(
-                NetworkReceive.UNLIMITED,
-                MAX_IDLE_MS,
-                metrics,
-                Time.SYSTEM,
-                purpose + "-channel",
-                Map.of(),
-                false,
-                channels,
-                logContext);
+        Selector selector =
+                new ResettingSelector(MAX_IDLE_MS, metrics, Time.SYSTEM, purpose + "-channel", channels, logContext);
         NetworkClient network = new NetworkClient(
                 (Selectable) selector,
                 new ManualMetadataUpdater(),
@@ -101,8 +104,8 @@ public final class NodeClients {
                 Selectable.USE_DEFAULT_BUFFER_SIZE,
                 Selectable.USE_DEFAULT_BUFFER_SIZE,
                 requestTimeoutMs,
-                config.connectionSetupTimeoutMs(),
-                config.connectionSetupTimeoutMaxMs(),
+                connectMs,
+                Math.max(connectMs, config.connectionSetupTimeoutMaxMs()),
                 Time.SYSTEM,
                 true,
                 new ApiVersions(),
@@ -111,7 +114,12 @@ public final class NodeClients {
                 BootstrapConfiguration.DISABLED,
                 false);
         return new NodeClient(
-                name, network, peerAddresses, unreachable, requestTimeoutMs, faults.fatal("calls of controllers"));
+                name,
+                network,
+                peerAddresses,
+                unreachable,
+                () -> new NodeLink(network, requests, requestTimeoutMs),
+                faults.fatal("calls of controllers"));
     }
 
     /** See {@link io.highwater.controlplane.ControlPlane#renewCertificates}. */

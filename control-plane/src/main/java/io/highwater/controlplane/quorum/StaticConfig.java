@@ -97,8 +97,8 @@ public final class StaticConfig {
         positive(all, DEFAULT_REPLICATION_FACTOR, 1);
         positive(all, UNCLEAN_ELECTION_INTERVAL_MS, 300_000);
         positive(all, REQUEST_TIMEOUT_MS, 30_000);
-        positive(all, CONNECTION_SETUP_TIMEOUT_MS, 10_000);
-        positive(all, CONNECTION_SETUP_TIMEOUT_MAX_MS, 30_000);
+        positive(all, CONNECTION_SETUP_TIMEOUT_MS, 1_000); // Kafka: 10 s. The next attempt resolves the name again
+        positive(all, CONNECTION_SETUP_TIMEOUT_MAX_MS, 2_000);
         positive(all, MUTATION_QUOTA_WINDOWS, 11);
         positive(all, MUTATION_QUOTA_WINDOW_SECONDS, 1);
         all.define(DISCONNECT_GRACE_MS, ConfigDef.Type.LONG, 200, ConfigDef.Importance.MEDIUM, "");
@@ -199,7 +199,7 @@ public final class StaticConfig {
         return TimeUnit.MILLISECONDS.toNanos(values.getInt(KRaftConfigs.BROKER_SESSION_TIMEOUT_MS_CONFIG));
     }
 
-    /** How long a broker waits for the answer to a heartbeat, or to its registration: half a session, as in Kafka. */
+    /** The longest wait for the answer to a heartbeat or a registration: half a session, as in Kafka. */
     public int heartbeatTimeoutMs() {
         return Math.max(1, values.getInt(KRaftConfigs.BROKER_SESSION_TIMEOUT_MS_CONFIG) / 2);
     }

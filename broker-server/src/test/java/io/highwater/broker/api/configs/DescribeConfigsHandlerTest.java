@@ -49,8 +49,8 @@ class DescribeConfigsHandlerTest {
             "share.coordinator.state.topic.min.isr", "1"));
 
     /** The system does better than Kafka's defaults. */
-    private static final String OUR_DEFAULTS =
-            "(socket\\.(send|receive)\\.buffer\\.bytes|broker\\.heartbeat\\.interval\\.ms|leader\\.imbalance\\.check\\.interval\\.seconds)=.*";
+    private static final String OUR_DEFAULTS = "(socket\\.connection\\.setup\\.timeout(\\.max)?\\.ms|"
+            + "socket\\.(send|receive)\\.buffer\\.bytes|broker\\.heartbeat\\.interval\\.ms|leader\\.imbalance\\.check\\.interval\\.seconds)=.*";
 
     private final FakeControlPlane controlPlane = new FakeControlPlane(ClusterImage.builder()
             .topic(TestCluster.topic("t1", 1, 1))
@@ -120,8 +120,8 @@ class DescribeConfigsHandlerTest {
                 .containsExactlyElementsOf(ofKafka);
         assertThat(told)
                 .filteredOn(line -> line.matches(OUR_DEFAULTS))
-                .hasSize(4)
-                .allMatch(line -> line.contains("=-1 ") || line.contains("=700 ") || line.contains("seconds=5 "));
+                .extracting(line -> line.substring(line.indexOf('=') + 1, line.indexOf(' ')))
+                .containsExactly("700", "60", "2000", "1000", "-1", "-1");
     }
 
     @Test
