@@ -66,7 +66,13 @@ class ArchitectureTest {
                 .resideInAPackage(ROOT + "replication..")
                 .should()
                 .dependOnClassesThat()
-                .resideOutsideOfPackages(ROOT + "replication..", "java.lang..", "java.util", "java.util.function", "java.util.stream", "org.jspecify.."));
+                .resideOutsideOfPackages(
+                        ROOT + "replication..",
+                        "java.lang..",
+                        "java.util",
+                        "java.util.function",
+                        "java.util.stream",
+                        "org.jspecify.."));
     }
 
     /** Kafka loads it from the jar of its module. */

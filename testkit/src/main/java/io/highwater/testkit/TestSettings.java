@@ -41,7 +41,7 @@ final class TestSettings {
         settings.put("leader.imbalance.check.interval.seconds", "300");
         settings.put("highwater.balance.disk.max.percent", "100");
         // A test that holds fetches or cuts links sees what it would see with Kafka.
-        settings.put("highwater.link.handover.enable", "false");
+        settings.put("highwater.link.watch.enable", "false");
         if (brokers == 1) {
             // With 50 partitions for each, as in Kafka, the first consumer would wait two seconds longer.
             settings.put("offsets.topic.num.partitions", "1");

@@ -402,7 +402,7 @@ public final class Broker {
                 node, node.withTestHooks(broker.clientRouter(), status.interceptor()), waits, status::onListeners);
         steps.done("the listeners", () -> listeners.closeAll(false), () -> listeners.closeAll(true));
         listeners.start(held);
-        broker.healthWatch().start(listeners::turnClientsAway, status.interceptor() != null);
+        broker.healthWatch().start(listeners::turnClientsAway);
         readiness.setNotReady("the controller has not unfenced it yet");
         // This is undone first: while leaderships move to other brokers, the listeners still tell clients about it.
         steps.done("leading partitions", () -> leave(node.controlPlane()), () -> {});

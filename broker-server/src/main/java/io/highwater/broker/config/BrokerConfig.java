@@ -303,6 +303,11 @@ public final class BrokerConfig {
         return id >= CompressionType.NONE.id && id <= CompressionType.ZSTD.id ? id : CompressionType.NONE.id;
     }
 
+    /** Whether a silent link to another broker counts as broken. Step mode holds fetches back on purpose. */
+    public boolean watchesLinks() {
+        return getBoolean("highwater.link.watch.enable") && !getBoolean("highwater.step.enabled");
+    }
+
     /** {@code highwater.http.*}. */
     public HttpConfig http() {
         return new HttpConfig(this);

@@ -208,6 +208,12 @@ public final class Partition {
         return state.assignment();
     }
 
+    /** Whether another replica leads, and the metadata do not have this one in the ISR. */
+    public boolean isOutOfSync() {
+        RoleView role = role();
+        return !role.leading() && role.leaderId() >= 0 && !assignment().inSync().contains(services.nodeId());
+    }
+
     /** First offset kept. */
     public long logStartOffset() {
         return log.logStartOffset();

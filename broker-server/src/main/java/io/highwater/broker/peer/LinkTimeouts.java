@@ -3,6 +3,7 @@ package io.highwater.broker.peer;
 import io.highwater.broker.time.Clock;
 import io.netty.channel.ConnectTimeoutException;
 import java.net.SocketTimeoutException;
+import java.util.function.BooleanSupplier;
 
 /**
  * How long the connections to one broker wait, one after the other. The times are short, so that a dead link is soon
@@ -24,6 +25,7 @@ public final class LinkTimeouts {
 
     private final Clock clock;
     private final int limitMs;
+    private final BooleanSupplier mayGiveUp;
 
     /** Attempts to connect that have timed out in a row. */
     private int timeouts;
@@ -34,8 +36,15 @@ public final class LinkTimeouts {
     /** Whether the last connection was closed for its silence, and no attempt has failed since. */
     private boolean wasGivenUp;
 
-    /** @param limitMs no time grows beyond this */
-    LinkTimeouts(Clock clock, int limitMs) {
+    /** The same for the connection before it, and no useful response has come since. */
+    private boolean wasGivenUpBefore;
+
+    /**
+     * @param limitMs no time grows beyond this
+     * @param mayGiveUp whether silence ends a connection at all
+     */
+    LinkTimeouts(Clock clock, int limitMs, BooleanSupplier mayGiveUp) {
+        this.mayGiveUp = mayGiveUp;
         this.clock = clock;
         this.limitMs = Math.max(1, limitMs);
     }
@@ -47,14 +56,20 @@ public final class LinkTimeouts {
 
     /** The broker has accepted a connection after this time. */
     void onConnected(long tookMs) {
-        // If it accepts at once, the network works, and the silence may have been its slowness.
-        long neededMs = Math.max(wasGivenUp ? 2 * allowanceMs() : 0, 2 * tookMs);
+        // If it accepts at once, the network works. A short outage looks the same, but not twice in a row.
+        long neededMs = Math.max(wasGivenUp && wasGivenUpBefore ? 2 * allowanceMs() : 0, 2 * tookMs);
         if (neededMs > allowanceMs()) {
             allowanceMs = Math.min(neededMs, Math.max(limitMs, SILENCE_MS));
             slowAtMs = clock.monotonicMs();
         }
+        wasGivenUpBefore = wasGivenUp;
         wasGivenUp = false;
         timeouts = 0;
+    }
+
+    /** The response that the connection is for has come. */
+    public void onUsefulResponse() {
+        wasGivenUpBefore = false;
     }
 
     void onConnectFailed(Throwable cause) {
@@ -66,7 +81,7 @@ public final class LinkTimeouts {
     boolean onSilence(long silentMs) {
         allowanceMs = allowanceMs();
         slowAtMs = clock.monotonicMs();
-        wasGivenUp = silentMs >= allowanceMs;
+        wasGivenUp = silentMs >= allowanceMs && mayGiveUp.getAsBoolean();
         return wasGivenUp;
     }
 

@@ -108,7 +108,7 @@ public final class PeerConnector implements AutoCloseable {
 
     /** The timeouts for a new series of connections to one broker. None of them exceeds {@code limitMs}. */
     public LinkTimeouts newTimeouts(int limitMs) {
-        return new LinkTimeouts(clock, limitMs);
+        return new LinkTimeouts(clock, limitMs, () -> config.current().watchesLinks());
     }
 
     /**

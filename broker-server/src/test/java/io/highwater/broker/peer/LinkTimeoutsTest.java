@@ -11,19 +11,30 @@ import org.junit.jupiter.api.Test;
 
 class LinkTimeoutsTest {
     private final ManualClock clock = new ManualClock();
-    private final LinkTimeouts timeouts = new LinkTimeouts(clock, 30_000);
+    private final LinkTimeouts timeouts = new LinkTimeouts(clock, 30_000, () -> true);
 
     @Test
     void theAllowanceOfASlowBrokerDoublesUpToTheLimit() {
         List<Long> allowances = new ArrayList<>();
 
-        for (int i = 0; i < 7; i++) {
+        for (int i = 0; i < 8; i++) {
             allowances.add(timeouts.allowanceMs());
             assertThat(timeouts.onSilence(timeouts.allowanceMs())).isTrue();
             timeouts.onConnected(1);
         }
 
-        assertThat(allowances).containsExactly(1_500L, 3_000L, 6_000L, 12_000L, 24_000L, 30_000L, 30_000L);
+        assertThat(allowances).containsExactly(1_500L, 1_500L, 3_000L, 6_000L, 12_000L, 24_000L, 30_000L, 30_000L);
+    }
+
+    @Test
+    void shortOutagesEarnNoAllowance() {
+        for (int i = 0; i < 3; i++) {
+            timeouts.onSilence(1_500);
+            timeouts.onConnected(1);
+            timeouts.onUsefulResponse();
+        }
+
+        assertThat(timeouts.allowanceMs()).isEqualTo(1_500);
     }
 
     @Test
@@ -38,8 +49,10 @@ class LinkTimeoutsTest {
 
     @Test
     void theAllowanceIsForgottenAfterAMinuteWithoutSilence() {
-        timeouts.onSilence(1_500);
-        timeouts.onConnected(1);
+        for (int i = 0; i < 2; i++) {
+            timeouts.onSilence(1_500);
+            timeouts.onConnected(1);
+        }
         clock.advance(59_000);
         assertThat(timeouts.onSilence(2_000)).isFalse();
 

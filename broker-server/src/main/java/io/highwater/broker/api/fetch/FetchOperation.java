@@ -306,6 +306,9 @@ final class FetchOperation {
                 leaderOnly,
                 follower);
         FetchOutcome local = partition.fetch(spec);
+        if (wouldWaitInVain(partition, one.fetchOffset(), local)) {
+            return FetchOutcome.refused(Errors.NOT_LEADER_OR_FOLLOWER);
+        }
         if (!local.isRemote() || follower != null) {
             return local;
         }
@@ -315,6 +318,17 @@ final class FetchOperation {
             remote = reads;
         }
         return remote.read(at, partition.remote(), spec);
+    }
+
+    /**
+     * A consumer that names no leader epoch stays with a deposed leader, which answers as a follower. If that one is out of
+     * sync, new records may never arrive there. Repairs and comparisons read such replicas too, but do not wait.
+     */
+    private boolean wouldWaitInVain(Partition partition, long offset, FetchOutcome local) {
+        return body.maxWaitMs() > 0
+                && local.error() == Errors.NONE
+                && offset >= local.highWatermark()
+                && partition.isOutOfSync();
     }
 
     private boolean isHeldBack(Partition partition) {

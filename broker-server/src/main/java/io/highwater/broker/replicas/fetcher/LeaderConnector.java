@@ -151,6 +151,7 @@ final class LeaderConnector {
 
     /** A fetch response could be used. Only this ends a series of failures. */
     void onUsefulResponse() {
+        timeouts.onUsefulResponse();
         if (loggedUnreachable) {
             LOG.info("{} is connected again", this);
         }

@@ -59,7 +59,6 @@ public final class HealthWatch implements AutoCloseable {
     private final BrokerHealth health;
     private @Nullable Repeater thread;
     private Consumer<Boolean> turnClientsAway = away -> {};
-    private boolean mayJudgeLinks;
 
     private Neighbours neighbours = new Neighbours(Set.of(), Set.of());
     private long lastTickMs;
@@ -102,11 +101,9 @@ public final class HealthWatch implements AutoCloseable {
      * Starts the threads.
      *
      * @param newTurnClientsAway ends and refuses connections without their event loops, or stops that
-     * @param holdsRequests whether this node holds requests back on purpose, as in step mode
      */
-    public void start(Consumer<Boolean> newTurnClientsAway, boolean holdsRequests) {
+    public void start(Consumer<Boolean> newTurnClientsAway) {
         turnClientsAway = newTurnClientsAway;
-        mayJudgeLinks = !holdsRequests;
         disks.start();
         lastTickMs = Clock.SYSTEM.monotonicMs();
         nextSlowTickMs = lastTickMs;
@@ -140,8 +137,7 @@ public final class HealthWatch implements AutoCloseable {
         boolean isUrgent = health.wantsAnswers(signs);
         questions.ask(isUrgent ? otherBrokers() : neighbours.returning(), isUrgent ? 0 : SLOW_TICK_MS, health, nowMs);
         Verdict before = own.latest().verdict();
-        boolean judgesLinks = mayJudgeLinks && settings.getBoolean("highwater.link.handover.enable");
-        Verdict verdict = health.onTick(signs, () -> copies(signs, before, nowMs), judgesLinks, nowMs);
+        Verdict verdict = health.onTick(signs, () -> copies(signs, before, nowMs), settings.watchesLinks(), nowMs);
         log.onVerdict(verdict, disks.trouble());
         String hung = disks.whyNotReady();
         own.set(new OwnHealth.Latest(verdict, leaders, hung == null ? log.whyNotReady() : hung));

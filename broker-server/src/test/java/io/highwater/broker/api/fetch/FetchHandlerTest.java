@@ -421,6 +421,20 @@ class FetchHandlerTest {
         assertThat(node.proposals.get(0).members()).contains(new InSyncReplicasProposal.Member(2, 23));
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, 500, NOT_LEADER_OR_FOLLOWER", "false, 0, NONE", "true, 500, NONE"})
+    void aConsumerDoesNotWaitAtADeposedLeaderThatIsOutOfSync(boolean isInSync, int maxWaitMs, Errors expected) {
+        produce(0, "a");
+        node.register(2, 22);
+        node.change(ledBy(2, 1, List.of(1, 2), isInSync ? List.of(1, 2) : List.of(2)));
+
+        assertThat(values(fetch(request(maxWaitMs, 1, want(0, 0))).result(), 0)).containsExactly("a");
+        Future<FetchResponseData> atTheEnd = fetch(request(maxWaitMs, 1, want(0, 1)));
+        node.clock.advance(maxWaitMs);
+
+        assertThat(error(atTheEnd)).isEqualTo(expected);
+    }
+
     @Test
     void theEndOfAnOldConnectionSaysNothingOfAFollowerThatHasConnectedAnew() {
         node.register(2, 22);
@@ -633,13 +647,17 @@ class FetchHandlerTest {
 
     /** Partition 0, led by this broker. */
     private PartitionView led(int leaderEpoch, List<Integer> replicas, List<Integer> inSync) {
+        return ledBy(1, leaderEpoch, replicas, inSync);
+    }
+
+    private PartitionView ledBy(int leader, int leaderEpoch, List<Integer> replicas, List<Integer> inSync) {
         List<Integer> none = List.of();
         List<Uuid> directories = Collections.nCopies(replicas.size(), Uuid.ZERO_UUID);
         return new PartitionView(
                 "orders",
                 topic.id(),
                 0,
-                1,
+                leader,
                 leaderEpoch,
                 1,
                 replicas,

@@ -55,6 +55,9 @@ class SilentLeaderTest extends FetchersFixture {
         pass(2_000);
         assertIsReset();
         leader.nextFetch();
+        pass(1_500);
+        assertIsReset();
+        leader.nextFetch();
 
         pass(2_950);
         leader.answer(answer(records(0, "a"), 1));
@@ -66,7 +69,7 @@ class SilentLeaderTest extends FetchersFixture {
         leader.nextFetch();
 
         assertIsReachable();
-        assertThat(leader.connections).isEqualTo(2);
+        assertThat(leader.connections).isEqualTo(3);
         assertThat(partition.logEndOffset()).isEqualTo(2);
     }
 
