@@ -262,6 +262,27 @@ class QuorumTest {
                         assertThat(view.directoryOf(node.settings.nodeId())).isEqualTo(own)));
     }
 
+    @Test
+    void aHeldReplicaGetsItsDirectoryOnlyWhenItIsReleased() {
+        createOn(active(), "orders");
+        createOn(active(), "other");
+        ControlPlane plane = active().controlPlane;
+        int id = active().settings.nodeId();
+        Uuid own = active().identity.directories().get(0).id();
+        Uuid orders = await().until(() -> plane.image().topic("orders"), topic -> topic != null).id();
+        Uuid other = await().until(() -> plane.image().topic("other"), topic -> topic != null).id();
+        TestNode.await(plane.holdReplica(orders, 0));
+
+        var reported = plane.assignReplicaToDirectory(orders, 0, own);
+        TestNode.await(plane.assignReplicaToDirectory(other, 0, PartitionView.LOST_DIRECTORY));
+
+        await().until(() -> plane.image().partition("other", 0).isHandedOver(id));
+        assertThat(plane.image().partition("orders", 0).isHandedOver(id)).isTrue();
+        plane.releaseReplica(orders, 0);
+        TestNode.await(reported);
+        await().until(() -> plane.image().partition("orders", 0).directoryOf(id).equals(own));
+    }
+
     private TestNode active() {
         return await().atMost(Duration.ofSeconds(30)) // less than the timeouts that must not count
                 .until(
