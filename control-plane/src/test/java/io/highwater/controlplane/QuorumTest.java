@@ -269,8 +269,10 @@ class QuorumTest {
         ControlPlane plane = active().controlPlane;
         int id = active().settings.nodeId();
         Uuid own = active().identity.directories().get(0).id();
-        Uuid orders = await().until(() -> plane.image().topic("orders"), topic -> topic != null).id();
-        Uuid other = await().until(() -> plane.image().topic("other"), topic -> topic != null).id();
+        Uuid orders = await().until(() -> plane.image().topic("orders"), topic -> topic != null)
+                .id();
+        Uuid other = await().until(() -> plane.image().topic("other"), topic -> topic != null)
+                .id();
         TestNode.await(plane.holdReplica(orders, 0));
 
         var reported = plane.assignReplicaToDirectory(orders, 0, own);

@@ -4,6 +4,7 @@ import io.highwater.replication.health.FencingEffect.ConnectTo;
 import io.highwater.replication.health.FencingEffect.Dismiss;
 import io.highwater.replication.health.FencingEffect.EndSession;
 import io.highwater.replication.health.FencingEffect.Fence;
+import io.highwater.replication.health.FencingEffect.Knock;
 import io.highwater.replication.health.FencingEffect.Outcome;
 import io.highwater.replication.health.WatchedBroker.Suspicion;
 import java.util.ArrayList;
@@ -23,7 +24,8 @@ import java.util.function.IntPredicate;
  * has ever connected to the registered process. But the connection of its heartbeats must be closed, and it must have
  * missed one, because the other process may have a copy of the directories.
  *
- * <p>A broker that has been silent for much longer than usual may be alive. {@link ClusterHealth} decides about it.
+ * <p>A broker that has been silent for much longer than usual may be alive. {@link ClusterHealth} decides about it, a
+ * little sooner if its machine accepts a connection that its process does not notice: then the network is not at fault.
  *
  * <p>The next heartbeat undoes a wrong fencing, but nothing undoes the registration of another process. So a session
  * ends early only under the same two conditions (ADR 12).
@@ -84,6 +86,8 @@ public final class FailureDetector {
 
         WatchedBroker broker = watched(brokerId, brokerEpoch, nowMs);
         broker.connectionId = connectionId;
+        broker.wasKnockedAt = false;
+        broker.isFrozen = false;
         broker.earlierSilenceMs = 0;
         if (brokerId == lastLeaderId) {
             leaderSilentFromMs = nowMs; // it may come before the check that finds this controller active
@@ -165,6 +169,12 @@ public final class FailureDetector {
                 broker.sessionEndPending = false;
                 effects.add(new EndSession(broker.id, broker.epoch));
             }
+            if (nowMs >= knockAtMs(broker)) {
+                broker.wasKnockedAt = true;
+                if (nowMs < frozenAtMs(broker)) {
+                    effects.add(new Knock(broker.id, broker.epoch, broker.lastHeartbeatMs));
+                }
+            }
             if (nowMs >= frozenAtMs(broker)) {
                 if (mayFenceSilent.test(broker.id)) {
                     long sinceMs = broker.lastHeartbeatMs - broker.earlierSilenceMs;
@@ -229,6 +239,14 @@ public final class FailureDetector {
         };
     }
 
+    /** See {@link Knock}. Call {@link #onCheck} afterwards. */
+    public void onFrozen(Knock knock) {
+        WatchedBroker broker = brokers.get(knock.brokerId());
+        if (broker != null && broker.epoch == knock.brokerEpoch() && broker.lastHeartbeatMs == knock.heardAtMs()) {
+            broker.isFrozen = true;
+        }
+    }
+
     /** The controller has fenced it. Call {@link #onCheck} afterwards. */
     public void onFenced(Fence fence) {
         WatchedBroker broker = brokers.get(fence.brokerId());
@@ -256,6 +274,7 @@ public final class FailureDetector {
         }
         long next = NEVER;
         for (WatchedBroker broker : brokers.values()) {
+            next = Math.min(next, knockAtMs(broker));
             if (broker.suspicion != null && broker.attemptNumber == WatchedBroker.NONE) {
                 next = Math.min(next, broker.suspicion.nextAttemptMs);
             }
@@ -294,6 +313,8 @@ public final class FailureDetector {
     /** A new active controller starts a new session for every broker. */
     private void onControllerChange(WatchedBroker broker, long nowMs) {
         broker.suspicion = null;
+        broker.wasKnockedAt = false;
+        broker.isFrozen = false;
         broker.gaps.forgetOld(nowMs);
         broker.connectionEndedMs = WatchedBroker.NONE;
         broker.earlierSilenceMs = broker.id == lastLeaderId ? nowMs - leaderSilentFromMs : 0;
@@ -368,12 +389,22 @@ public final class FailureDetector {
         return broker.connectionId == null ? Math.min(timeoutMs, broker.overdueAtMs()) : timeoutMs;
     }
 
+    private long knockAtMs(WatchedBroker broker) {
+        long soonerMs = silentAtMs(broker, true);
+        return broker.wasKnockedAt || soonerMs >= frozenAtMs(broker) ? NEVER : soonerMs - Knock.WAIT_MS;
+    }
+
     private long frozenAtMs(WatchedBroker broker) {
+        return silentAtMs(broker, broker.isFrozen);
+    }
+
+    private long silentAtMs(WatchedBroker broker, boolean networkWorks) {
         if (!active || !broker.unfenced || broker.fencedMs != WatchedBroker.NONE) {
             return NEVER;
         }
         // A former controller needs time to find this one, however long it has been silent.
-        long allowedMs = Math.max(settings.heartbeatIntervalMs(), broker.gaps.maxSilenceMs() - broker.earlierSilenceMs);
+        long allowedMs = Math.max(
+                settings.heartbeatIntervalMs(), broker.gaps.maxSilenceMs(networkWorks) - broker.earlierSilenceMs);
         return Math.max(Math.max(broker.searchEndsMs, broker.sparedUntilMs), broker.lastHeartbeatMs + allowedMs + 1);
     }
 

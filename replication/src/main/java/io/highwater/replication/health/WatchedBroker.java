@@ -50,6 +50,12 @@ final class WatchedBroker {
     /** Until then, more such requests are ignored. */
     long nextReplacementMs = NONE;
 
+    /** Whether this node has knocked since its last heartbeat. */
+    boolean wasKnockedAt;
+
+    /** Whether its machine has accepted that connection, and its process has not noticed. */
+    boolean isFrozen;
+
     /** When its silence is weighed again, if that has not led to its fencing. */
     long sparedUntilMs = NONE;
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.replication.health.FencingEffect.ConnectTo;
 import io.highwater.replication.health.FencingEffect.Dismiss;
 import io.highwater.replication.health.FencingEffect.Fence;
+import io.highwater.replication.health.FencingEffect.Knock;
 import io.highwater.replication.health.FencingEffect.Outcome;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -236,6 +237,22 @@ class FailureDetectorTest {
                 .doesNotHaveAnyElementsOfTypes(Fence.class);
         assertThat(withHeartbeats.onCheck(true, Map.of(BROKER, EPOCH), id -> true, nowMs + 3_501))
                 .containsExactly(new Fence(BROKER, EPOCH, SuspicionCause.FROZEN, 3_501, 9_000 - 3_501));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 3001", "true, 3601"})
+    void aBrokerThatDoesNotNoticeAKnockIsFencedSoonerUnlessAHeartbeatFollows(boolean hasHeartbeat, long afterMs) {
+        FailureDetector withHeartbeats = heartbeatsEvery(700);
+        long knockMs = nowMs + 3_001 - Knock.WAIT_MS;
+        assertThat(withHeartbeats.nextAttemptMs()).isEqualTo(knockMs);
+        Knock knock = only(Knock.class, withHeartbeats.onCheck(true, Map.of(BROKER, EPOCH), id -> true, knockMs));
+        if (hasHeartbeat) {
+            withHeartbeats.onHeartbeat(BROKER, EPOCH, "connection", nowMs + 100);
+        }
+
+        withHeartbeats.onFrozen(knock);
+
+        assertThat(withHeartbeats.nextFencingMs()).isEqualTo(nowMs + afterMs);
     }
 
     @Test

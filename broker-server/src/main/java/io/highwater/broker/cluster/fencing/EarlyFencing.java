@@ -19,6 +19,7 @@ import io.highwater.replication.health.FencingEffect.ConnectTo;
 import io.highwater.replication.health.FencingEffect.Dismiss;
 import io.highwater.replication.health.FencingEffect.EndSession;
 import io.highwater.replication.health.FencingEffect.Fence;
+import io.highwater.replication.health.FencingEffect.Knock;
 import io.highwater.replication.health.FencingEffect.Outcome;
 import io.highwater.replication.health.FencingSettings;
 import io.highwater.replication.health.SuspicionCause;
@@ -202,6 +203,20 @@ final class EarlyFencing implements AutoCloseable, FencingEffect.Performer {
                     clock.monotonicMs()));
             check();
         }));
+    }
+
+    @Override
+    public void perform(Knock knock) {
+        Endpoint endpoint = endpoint(knock.brokerId());
+        if (endpoint != null) {
+            probe.isFrozen(endpoint.host(), endpoint.port(), Knock.WAIT_MS)
+                    .onSuccess(isFrozen -> context.runOnContext(onLoop -> {
+                        if (isFrozen) {
+                            detector.onFrozen(knock);
+                            check();
+                        }
+                    }));
+        }
     }
 
     @Override
