@@ -703,6 +703,7 @@ class PartitionTest {
         partition.fetch(PartitionRoom.replica(3, 0)).slice().release();
 
         partition.leaderSide().onFollowerDisconnected(3, true);
+        partition.fetch(PartitionRoom.replica(2, 0)).slice().release();
         room.clock.advance(PartitionRoom.GRACE_MS);
         assertThat(room.proposals).isEmpty();
         var unused = produce(partition, (short) 1, "a");
@@ -719,6 +720,7 @@ class PartitionTest {
         partition.fetch(PartitionRoom.replica(3, 0)).slice().release();
 
         partition.leaderSide().onFollowerDisconnected(3, false);
+        partition.fetch(PartitionRoom.replica(2, 0)).slice().release();
         room.clock.advance(PartitionRoom.GRACE_MS - 1);
         assertThat(room.proposals).isEmpty();
         room.clock.advance(1);
@@ -738,6 +740,7 @@ class PartitionTest {
         assertThat(room.proposals).as("never to be alone").isEmpty();
 
         partition.lead(new Leadership(0, 1, List.of(1, 2, 3), List.of(1, 2, 3)));
+        partition.fetch(PartitionRoom.replica(2, 0)).slice().release();
         room.clock.advance(1);
 
         assertThat(room.proposals).hasSize(1);
