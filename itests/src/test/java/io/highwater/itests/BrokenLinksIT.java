@@ -3,7 +3,6 @@ package io.highwater.itests;
 import static io.highwater.testkit.PartitionCondition.fullyReplicated;
 import static io.highwater.testkit.PartitionCondition.inSyncReplicas;
 import static io.highwater.testkit.PartitionCondition.leader;
-import static io.highwater.testkit.PartitionCondition.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
@@ -74,7 +73,7 @@ class BrokenLinksIT {
         if (isNeeded) {
             assertThat(cluster.state("scratch", 0).leaderEpoch()).isZero();
         }
-        cluster.await(TOPIC, 0, whole());
+        cluster.await(TOPIC, 0, fullyReplicated());
         assertThat(Clients.readValues(cluster.broker(other).address(), TOPIC)).containsExactly("a", "b");
     }
 
@@ -88,7 +87,7 @@ class BrokenLinksIT {
         assertThat(readiness(cluster.broker(first)).body()).contains("lost the controller and all its followers");
         assertThat(catchThrowable(() -> fetchError(first, 0))).isNotNull();
         cluster.heal();
-        cluster.await(TOPIC, 0, whole());
+        cluster.await(TOPIC, 0, fullyReplicated());
         await().until(() -> readiness(cluster.broker(first)).statusCode() == 200);
         assertThat(fetchError(first, 0)).isEqualTo(Errors.NONE);
     }

@@ -86,6 +86,7 @@ public final class FailureDetector {
 
         WatchedBroker broker = watched(brokerId, brokerEpoch, nowMs);
         broker.connectionId = connectionId;
+        broker.hasClosed = false;
         broker.wasKnockedAt = false;
         broker.isFrozen = false;
         broker.earlierSilenceMs = 0;
@@ -122,6 +123,7 @@ public final class FailureDetector {
         if (broker != null && connectionId.equals(broker.connectionId)) {
             broker.connectionId = null;
             broker.connectionEndedMs = nowMs;
+            broker.hasClosed = true;
         }
     }
 
@@ -176,7 +178,8 @@ public final class FailureDetector {
                 }
             }
             if (nowMs >= frozenAtMs(broker)) {
-                if (mayFenceSilent.test(broker.id)) {
+                // A proxy accepts connections for a process that has ended.
+                if (broker.hasClosed || mayFenceSilent.test(broker.id)) {
                     long sinceMs = broker.lastHeartbeatMs - broker.earlierSilenceMs;
                     effects.add(fence(broker, SuspicionCause.FROZEN, sinceMs, nowMs));
                     continue;
@@ -313,6 +316,7 @@ public final class FailureDetector {
     /** A new active controller starts a new session for every broker. */
     private void onControllerChange(WatchedBroker broker, long nowMs) {
         broker.suspicion = null;
+        broker.hasClosed = false;
         broker.wasKnockedAt = false;
         broker.isFrozen = false;
         broker.gaps.forgetOld(nowMs);

@@ -50,6 +50,9 @@ final class WatchedBroker {
     /** Until then, more such requests are ignored. */
     long nextReplacementMs = NONE;
 
+    /** Whether it has closed the connection of its last heartbeat in order. */
+    boolean hasClosed;
+
     /** Whether this node has knocked since its last heartbeat. */
     boolean wasKnockedAt;
 

@@ -23,6 +23,7 @@ class BrokerReplacementTest {
     private long fencedMs = -1;
     private long sessionEndedMs = -1;
     private boolean replacementAsks = true;
+    private boolean isComplainedOf;
     private Outcome outcome = Outcome.REFUSED;
 
     @ParameterizedTest
@@ -51,6 +52,7 @@ class BrokerReplacementTest {
 
     @Test
     void aFrozenBrokerIsFencedButKeepsItsSessionUntilTheTimeout() {
+        isComplainedOf = true;
         heartbeat();
 
         pass(10_000);
@@ -124,7 +126,7 @@ class BrokerReplacementTest {
             if (replacementAsks) {
                 detector.onReplacementRefused(brokerId, EPOCH, nowMs);
             }
-            perform(detector.onCheck(true, fencedMs < 0 ? Map.of(brokerId, EPOCH) : Map.of(), id -> true, nowMs));
+            perform(detector.onCheck(true, fencedMs < 0 ? Map.of(brokerId, EPOCH) : Map.of(), id -> isComplainedOf, nowMs));
         }
     }
 
