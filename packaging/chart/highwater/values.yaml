@@ -7,6 +7,8 @@ clusterId: ""
 clusterDomain: cluster.local
 # A pod that is to stop waits for at most so long while "highwater can-stop" says no. With 0 it does not ask.
 stopWaitSeconds: 60
+# An update stops the next pod only when the last one has been ready for so long, so that all know its new address.
+minReadySeconds: 60
 
 image:
   repository: highwater/highwater

@@ -11,6 +11,8 @@ spec:
   serviceName: {{ include "highwater.name" . | quote }}
   # No pod is ready without a quorum, so all must start together. An update still takes one pod at a time.
   podManagementPolicy: Parallel
+  {{- /* With --reuse-values, a release of an older chart has no such value. */}}
+  minReadySeconds: {{ ternary .Values.minReadySeconds 60 (hasKey .Values "minReadySeconds") | int }}
   selector:
     matchLabels:
       {{- include "highwater.labels" . | nindent 6 }}
