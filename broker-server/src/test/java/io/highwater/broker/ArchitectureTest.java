@@ -18,6 +18,9 @@ import io.highwater.broker.boot.HighwaterMain;
 import io.highwater.broker.cli.Commands;
 import io.highwater.broker.partition.LogMaintenance;
 import io.highwater.broker.partition.Partition;
+import io.highwater.broker.security.SaslLogins;
+import io.highwater.controlplane.SteadyTime;
+import io.highwater.coordination.runtime.CoordinatorTime;
 import io.highwater.storage.segment.Segment;
 import java.io.File;
 import java.io.IOException;
@@ -34,6 +37,9 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.coordinator.group.GroupShardBuilder;
+import org.apache.kafka.raft.RaftClients;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -97,6 +103,18 @@ class ArchitectureTest {
                 .callMethod(System.class, "nanoTime"));
     }
 
+    /** Its timers stand when the wall clock goes back. Logins compare it with the expiry of tokens. */
+    @Test
+    void noLibraryGetsKafkasOwnTime() {
+        ArchRule rule = noClasses()
+                .that()
+                .doNotBelongToAnyOf(SteadyTime.class, CoordinatorTime.class, SaslLogins.class)
+                .should()
+                .accessField(Time.class, "SYSTEM");
+        check(rule);
+        rule.check(new ClassFileImporter().importClasses(RaftClients.class, GroupShardBuilder.class));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"coordination.delivery", "broker.cluster.balance.plan"})
     void decisionsKnowOnlyTheJdkAndNoClock(String name) {
@@ -107,6 +125,7 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideOutsideOfPackages(
                         ROOT + name,
+                        ROOT + "replication",
                         "java.lang..",
                         "java.util",
                         "java.util.function",

@@ -2,10 +2,10 @@ package io.highwater.controlplane.boot;
 
 import io.highwater.controlplane.Measurement;
 import io.highwater.controlplane.Measurement.Kind;
+import io.highwater.controlplane.SteadyTime;
 import io.highwater.controlplane.image.ImagePublisher;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.utils.Time;
 
 /** How far this node is in the metadata log, under the names of Kafka's {@code BrokerMetadataMetrics}. */
 final class MetadataMeasurements {
@@ -33,7 +33,7 @@ final class MetadataMeasurements {
         all.add(
                 gauge(
                         "last_applied_record_lag_ms",
-                        appliedMs < 0 ? 0 : Math.max(0, Time.SYSTEM.milliseconds() - appliedMs),
+                        appliedMs < 0 ? 0 : Math.max(0, SteadyTime.INSTANCE.milliseconds() - appliedMs),
                         "Age of the last applied record; the controller writes one every metadata.max.idle.interval.ms at least"));
         all.add(gauge(
                 "last_applied_record_offset",

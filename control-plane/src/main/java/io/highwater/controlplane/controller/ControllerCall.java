@@ -1,5 +1,6 @@
 package io.highwater.controlplane.controller;
 
+import io.highwater.controlplane.SteadyTime;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
 import io.highwater.controlplane.access.ClientRequest;
@@ -8,7 +9,6 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.RequestHeader;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.controller.ControllerRequestContext;
 
 /**
@@ -56,7 +56,7 @@ public record ControllerCall(
 
     /** For operations with a timeout from the client. */
     ControllerRequestContext context(int timeoutMs) {
-        return context(ControllerRequestContext.requestTimeoutMsToDeadlineNs(Time.SYSTEM, timeoutMs));
+        return context(ControllerRequestContext.requestTimeoutMsToDeadlineNs(SteadyTime.INSTANCE, timeoutMs));
     }
 
     private ControllerRequestContext context(OptionalLong deadlineNs) {
@@ -68,7 +68,7 @@ public record ControllerCall(
         return new ControllerRequestContext(
                 header.data(),
                 caller.principal(),
-                ControllerRequestContext.requestTimeoutMsToDeadlineNs(Time.SYSTEM, timeoutMs),
+                ControllerRequestContext.requestTimeoutMsToDeadlineNs(SteadyTime.INSTANCE, timeoutMs),
                 quota);
     }
 }

@@ -4,6 +4,7 @@ import com.yammer.metrics.core.MetricsRegistry;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.NodeSettings;
+import io.highwater.controlplane.SteadyTime;
 import io.highwater.controlplane.SupportedFeatures;
 import io.highwater.controlplane.TopicDefinition;
 import io.highwater.controlplane.access.Authorizer;
@@ -37,7 +38,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.RequestHeader;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.controller.BrokerSessions;
 import org.apache.kafka.controller.QuorumController;
@@ -81,8 +81,8 @@ public final class ControllerNode {
             @Nullable QuotaCallback quotaCallback,
             Faults faults,
             MetricsRegistry metrics) {
-        QuorumControllerMetrics measured = new QuorumControllerMetrics(
-                Optional.of(metrics), Time.SYSTEM, (int) TimeUnit.NANOSECONDS.toMillis(config.sessionTimeoutNs()));
+        QuorumControllerMetrics measured = new QuorumControllerMetrics(Optional.of(metrics), SteadyTime.INSTANCE, (int)
+                TimeUnit.NANOSECONDS.toMillis(config.sessionTimeoutNs()));
         Optional<CreateTopicPolicy> createTopic = config.createTopicPolicy();
         Optional<AlterConfigPolicy> alterConfig = config.alterConfigPolicy();
         this.policies = Stream.<Optional<? extends AutoCloseable>>of(createTopic, alterConfig)
@@ -125,7 +125,7 @@ public final class ControllerNode {
         DelegationTokenManagerConfigs tokens = config.delegationTokens();
         try {
             return new QuorumController.Builder(settings.nodeId(), identity.clusterId())
-                    .setTime(Time.SYSTEM)
+                    .setTime(SteadyTime.INSTANCE)
                     .setMetrics(metrics)
                     .setThreadNamePrefix("highwater-" + settings.nodeId() + "-controller-")
                     .setConfigSchema(schema(settings))

@@ -4,6 +4,7 @@ import com.yammer.metrics.core.MetricsRegistry;
 import io.highwater.controlplane.ImageListener;
 import io.highwater.controlplane.MetadataProgress;
 import io.highwater.controlplane.NodeSettings;
+import io.highwater.controlplane.SteadyTime;
 import io.highwater.controlplane.quorum.Faults;
 import io.highwater.controlplane.quorum.QuorumNode;
 import io.highwater.controlplane.quorum.StaticConfig;
@@ -14,7 +15,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.image.MetadataProvenance;
 import org.apache.kafka.image.loader.MetadataLoader;
 import org.apache.kafka.image.loader.metrics.MetadataLoaderMetrics;
@@ -62,6 +62,7 @@ public final class MetadataFeed {
         this.images = images;
         this.quorum = quorum;
         loader = new MetadataLoader.Builder()
+                .setTime(SteadyTime.INSTANCE)
                 .setNodeId(settings.nodeId())
                 .setThreadNamePrefix(prefix)
                 .setFaultHandler(
@@ -77,12 +78,14 @@ public final class MetadataFeed {
                         new AtomicReference<>(MetadataProvenance.EMPTY)))
                 .build();
         SnapshotEmitter emitter = new SnapshotEmitter.Builder()
+                .setTime(SteadyTime.INSTANCE)
                 .setNodeId(settings.nodeId())
                 .setRaftClient(quorum.client())
                 .setBatchSize(SNAPSHOT_BATCH_RECORDS)
-                .setMetrics(new SnapshotEmitterMetrics(Optional.of(metrics), Time.SYSTEM))
+                .setMetrics(new SnapshotEmitterMetrics(Optional.of(metrics), SteadyTime.INSTANCE))
                 .build();
         snapshots = new SnapshotGenerator.Builder(emitter)
+                .setTime(SteadyTime.INSTANCE)
                 .setNodeId(settings.nodeId())
                 .setFaultHandler(faults.survivable("metadata snapshots"))
                 .setMaxBytesSinceLastSnapshot(config.snapshotMaxNewBytes())

@@ -3,12 +3,12 @@ package io.highwater.controlplane.quorum;
 import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.controlplane.ControlPlaneException.Reason;
 import io.highwater.controlplane.NodeSettings;
+import io.highwater.controlplane.SteadyTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.raft.MetadataLogConfig;
 import org.apache.kafka.raft.RaftLog;
 import org.apache.kafka.raft.internals.KafkaRaftLog;
@@ -35,7 +35,7 @@ final class MetadataLog {
                     Topic.CLUSTER_METADATA_TOPIC_PARTITION,
                     Uuid.METADATA_TOPIC_ID,
                     directory.toFile(),
-                    Time.SYSTEM,
+                    SteadyTime.INSTANCE,
                     scheduler,
                     new MetadataLogConfig(config.values()),
                     nodeId);

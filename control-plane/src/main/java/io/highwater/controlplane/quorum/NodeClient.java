@@ -1,6 +1,7 @@
 package io.highwater.controlplane.quorum;
 
 import io.highwater.controlplane.PeerAddresses;
+import io.highwater.controlplane.SteadyTime;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -21,7 +22,6 @@ import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.fault.FaultHandler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -127,7 +127,7 @@ public final class NodeClient implements AutoCloseable {
         for (Outgoing outgoing = handedIn.poll(); outgoing != null; outgoing = handedIn.poll()) {
             unsent.computeIfAbsent(outgoing.node, node -> new ArrayDeque<>()).add(outgoing);
         }
-        long nowMs = Time.SYSTEM.milliseconds();
+        long nowMs = SteadyTime.INSTANCE.milliseconds();
         long waitMs = sendReady(nowMs);
         network.poll(waitMs, nowMs);
         failUnreachable();

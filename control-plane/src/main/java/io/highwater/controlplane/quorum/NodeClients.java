@@ -2,6 +2,7 @@ package io.highwater.controlplane.quorum;
 
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.PeerAddresses;
+import io.highwater.controlplane.SteadyTime;
 import io.highwater.controlplane.quorum.NodeLink.Requests;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,6 @@ import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.security.JaasContext;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.slf4j.event.Level;
 
@@ -87,13 +87,13 @@ public final class NodeClients {
                 config.values(),
                 new ListenerName(settings.controllerListenerNames().get(0)),
                 config.saslMechanism(),
-                Time.SYSTEM,
+                SteadyTime.INSTANCE,
                 logContext);
         if (channels instanceof Reconfigurable encrypts) {
             encrypted.add(encrypts);
         }
-        Selector selector =
-                new ResettingSelector(MAX_IDLE_MS, metrics, Time.SYSTEM, purpose + "-channel", channels, logContext);
+        Selector selector = new ResettingSelector(
+                MAX_IDLE_MS, metrics, SteadyTime.INSTANCE, purpose + "-channel", channels, logContext);
         NetworkClient network = new NetworkClient(
                 (Selectable) selector,
                 new ManualMetadataUpdater(),
@@ -106,7 +106,7 @@ public final class NodeClients {
                 requestTimeoutMs,
                 connectMs,
                 Math.max(connectMs, config.connectionSetupTimeoutMaxMs()),
-                Time.SYSTEM,
+                SteadyTime.INSTANCE,
                 true,
                 new ApiVersions(),
                 logContext,

@@ -3,6 +3,7 @@ package io.highwater.controlplane.quorum;
 import io.highwater.controlplane.Hosts;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.PeerAddresses;
+import io.highwater.controlplane.SteadyTime;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,6 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.raft.RaftUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -92,7 +92,7 @@ public final class QuorumInquiry {
         return withClient(ANSWER_MS, client -> {
             Optional<Leader> leader = findLeader(client, clusterId);
             while (leader.isEmpty() && System.nanoTime() - endNanos < 0) {
-                Time.SYSTEM.sleep(PAUSE_MS);
+                SteadyTime.INSTANCE.sleep(PAUSE_MS);
                 leader = findLeader(client, clusterId);
             }
             return leader;

@@ -7,6 +7,7 @@ import io.highwater.controlplane.LogDirectoryIdentity;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.QuorumState;
+import io.highwater.controlplane.SteadyTime;
 import io.highwater.controlplane.UnlistedControllers;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -39,7 +40,6 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.EndQuorumEpochRequest;
 import org.apache.kafka.common.requests.RequestHeader;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.metadata.MetadataRecordSerde;
 import org.apache.kafka.raft.Endpoints;
@@ -412,7 +412,7 @@ public final class QuorumNode {
                         header.correlationId(),
                         header.apiVersion(),
                         request,
-                        Time.SYSTEM.milliseconds()))
+                        SteadyTime.INSTANCE.milliseconds()))
                 .thenApply(RaftMessage::data);
     }
 

@@ -1,5 +1,6 @@
 package org.apache.kafka.raft;
 
+import io.highwater.controlplane.SteadyTime;
 import java.lang.reflect.Field;
 import java.net.InetSocketAddress;
 import java.util.Collection;
@@ -9,7 +10,6 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.feature.SupportedVersionRange;
 import org.apache.kafka.common.memory.MemoryPool;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.raft.internals.BlockingMessageQueue;
 import org.apache.kafka.raft.internals.KRaftControlRecordStateMachine;
@@ -71,7 +71,7 @@ public final class RaftClients {
                 new BlockingMessageQueue(),
                 log,
                 batches,
-                Time.SYSTEM,
+                SteadyTime.INSTANCE,
                 expiration,
                 FETCH_MAX_WAIT_MS,
                 canBecomeVoter,

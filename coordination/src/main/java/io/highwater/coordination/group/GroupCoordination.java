@@ -6,6 +6,7 @@ import io.highwater.coordination.history.GroupHistory;
 import io.highwater.coordination.pattern.PatternLimits;
 import io.highwater.coordination.runtime.Coordinator;
 import io.highwater.coordination.runtime.CoordinatorMetric;
+import io.highwater.coordination.runtime.CoordinatorTime;
 import io.highwater.coordination.runtime.RecordWeight;
 import io.highwater.coordination.runtime.StateAccount;
 import io.highwater.coordination.runtime.StateTopic;
@@ -65,7 +66,6 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest.TxnMarkerEntry;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
@@ -104,7 +104,7 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
             new LatestRequests<>(() -> new JoinGroupResponseData().setErrorCode(Errors.REBALANCE_IN_PROGRESS.code()));
     private final LatestRequests<SyncGroupResponseData> syncs =
             new LatestRequests<>(() -> new SyncGroupResponseData().setErrorCode(Errors.REBALANCE_IN_PROGRESS.code()));
-    private final UnrecordedState unrecorded = new UnrecordedState(Time.SYSTEM::hiResClockMs);
+    private final UnrecordedState unrecorded = new UnrecordedState(CoordinatorTime.INSTANCE::hiResClockMs);
 
     /** Of {@code __consumer_offsets}. */
     private volatile int statePartitions = 1;

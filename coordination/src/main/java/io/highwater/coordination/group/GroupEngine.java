@@ -1,8 +1,8 @@
 package io.highwater.coordination.group;
 
+import io.highwater.coordination.runtime.CoordinatorTime;
 import java.time.Duration;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorBackgroundThreadPoolExecutor;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
@@ -42,13 +42,20 @@ record GroupEngine(int nodeId, GroupShardBuilder.Shared shared, Timer timer, Coo
                 .withWriteTimeout(Duration.ofMillis(config.offsetCommitTimeoutMs()))
                 .withCachedBufferMaxBytesSupplier(config::cachedBufferMaxBytes)
                 .withEventProcessor(new MultiThreadedEventProcessor(
-                        log, "group-coordinator-event-processor-", config.numThreads(), Time.SYSTEM, metrics))
+                        log,
+                        "group-coordinator-event-processor-",
+                        config.numThreads(),
+                        CoordinatorTime.INSTANCE,
+                        metrics))
                 .withExecutorService(new CoordinatorBackgroundThreadPoolExecutor(
-                        "group-coordinator-background-", config.numBackgroundThreads(), Time.SYSTEM, metrics))
+                        "group-coordinator-background-",
+                        config.numBackgroundThreads(),
+                        CoordinatorTime.INSTANCE,
+                        metrics))
                 .withCoordinatorRuntimeMetrics(metrics)
                 .withCoordinatorMetrics(shared.metrics())
                 .withTimer(timer)
-                .withTime(Time.SYSTEM)
+                .withTime(CoordinatorTime.INSTANCE)
                 .withLogPrefix(name)
                 .withLogContext(log)
                 .build();

@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -118,7 +117,12 @@ public abstract class ShardCoordinator<S extends CoordinatorShard<CoordinatorRec
                 .withLogPrefix(name)
                 .withLogContext(logContext)
                 .withEventProcessor(new MultiThreadedEventProcessor(
-                        logContext, name + "-event-processor-", settings.threads(), Time.SYSTEM, runtimeMetrics))
+                        logContext,
+                        name + "-event-processor-",
+                        settings.threads(),
+                        CoordinatorTime.INSTANCE,
+                        runtimeMetrics))
+                .withTime(CoordinatorTime.INSTANCE)
                 .withTimer(newTimer())
                 .withPartitionWriter(newWriter())
                 .withLoader(newLoader(serde, settings.loadBytes()))

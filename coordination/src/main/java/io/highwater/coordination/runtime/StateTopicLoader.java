@@ -74,7 +74,7 @@ final class StateTopicLoader implements CoordinatorLoader<CoordinatorRecord> {
     public CompletableFuture<LoadSummary> load(TopicPartition partition, CoordinatorPlayback<CoordinatorRecord> state) {
         LeaderTerms.Load load = terms.onLoadStarted(partition.partition());
         PartitionLedger counted = ledger.onLoadStarted(partition.partition(), scale);
-        long queuedAtMs = System.currentTimeMillis();
+        long queuedAtMs = CoordinatorTime.INSTANCE.milliseconds();
         return new Loading(loading -> {
             try {
                 if (isEmpty(partition.partition(), load)) {
@@ -192,7 +192,7 @@ final class StateTopicLoader implements CoordinatorLoader<CoordinatorRecord> {
 
         LoadSummary run() {
             int index = partition.partition();
-            long startedAtMs = System.currentTimeMillis();
+            long startedAtMs = CoordinatorTime.INSTANCE.milliseconds();
             StateTopic.Extent extent = topic.extent(index, epoch());
             offset = extent.logStartOffset();
             while (offset < extent.logEndOffset()) {
@@ -214,7 +214,8 @@ final class StateTopicLoader implements CoordinatorLoader<CoordinatorRecord> {
                 offset = extent.logEndOffset();
                 publish(extent.highWatermark());
             }
-            return new LoadSummary(queuedAtMs, System.currentTimeMillis(), startedAtMs - queuedAtMs, records, bytes);
+            return new LoadSummary(
+                    queuedAtMs, CoordinatorTime.INSTANCE.milliseconds(), startedAtMs - queuedAtMs, records, bytes);
         }
 
         private int epoch() {

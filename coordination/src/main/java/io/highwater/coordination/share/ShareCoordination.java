@@ -2,6 +2,7 @@ package io.highwater.coordination.share;
 
 import io.highwater.coordination.delivery.InFlightRecords;
 import io.highwater.coordination.runtime.Coordinator;
+import io.highwater.coordination.runtime.CoordinatorTime;
 import io.highwater.coordination.runtime.RecordWeight;
 import io.highwater.coordination.runtime.StateAccount;
 import io.highwater.coordination.runtime.StateRoom;
@@ -28,7 +29,6 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.InitializeShareGroupStateResponse;
 import org.apache.kafka.common.requests.WriteShareGroupStateResponse;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.share.ShareCoordinatorConfig;
 import org.apache.kafka.coordinator.share.ShareCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.share.ShareCoordinatorService;
@@ -227,7 +227,7 @@ public final class ShareCoordination extends Coordinator<ShareCoordinatorService
         statePartitions = partitionCount;
         ShareCoordinatorConfig config = new Config(settings, cachedBufferBytes);
         ShareCoordinatorService service = new ShareCoordinatorService.Builder(nodeId, config)
-                .withTime(Time.SYSTEM)
+                .withTime(CoordinatorTime.INSTANCE)
                 .withTimer(newTimer())
                 .withLoader(newLoader(new ShareCoordinatorRecordSerde(), config.shareCoordinatorLoadBufferSize()))
                 .withWriter(newWriter())

@@ -1,5 +1,6 @@
 package io.highwater.coordination.txn;
 
+import io.highwater.coordination.runtime.CoordinatorTime;
 import io.highwater.coordination.runtime.RecordWeight;
 import io.highwater.coordination.runtime.ShardContext;
 import io.highwater.coordination.runtime.ShardCoordinator;
@@ -324,7 +325,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
 
     /** The transactional ids coordinated here that pass the filters of the request. */
     public CompletableFuture<ListTransactionsResponseData> list(ListTransactionsRequestData request) {
-        long nowMs = System.currentTimeMillis();
+        long nowMs = CoordinatorTime.INSTANCE.milliseconds();
         CompletableFuture<ListTransactionsResponseData> listed = TransactionListing.hasPattern(request)
                 ? searches.run(() -> new TransactionListing(request, nowMs).answer(allIds().join()))
                 : allIds().thenApply(new TransactionListing(request, nowMs)::answer);

@@ -161,6 +161,7 @@ final class LogFlush {
     /** Whether records have been unflushed for longer than {@code flush.ms}. */
     boolean isDue(long nowMs) {
         return state.logEndOffset > state.recoveryPoint()
-                && nowMs - state.lastFlushMs() >= state.settings.flush().ms();
+                && Math.abs(nowMs - state.lastFlushMs())
+                        >= state.settings.flush().ms(); // the clock can go back
     }
 }

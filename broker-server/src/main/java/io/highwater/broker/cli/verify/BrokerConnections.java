@@ -1,5 +1,6 @@
 package io.highwater.broker.cli.verify;
 
+import io.highwater.controlplane.SteadyTime;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +21,6 @@ import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.LogContext;
 
@@ -42,9 +42,9 @@ public final class BrokerConnections implements AutoCloseable {
         Selector selector = new Selector(
                 Selector.NO_IDLE_TIMEOUT_MS,
                 metrics,
-                Time.SYSTEM,
+                SteadyTime.INSTANCE,
                 clientId,
-                ClientUtils.createChannelBuilder(config, Time.SYSTEM, context),
+                ClientUtils.createChannelBuilder(config, SteadyTime.INSTANCE, context),
                 context);
         client = new NetworkClient(
                 selector,
@@ -58,7 +58,7 @@ public final class BrokerConnections implements AutoCloseable {
                 timeoutMs,
                 timeoutMs,
                 timeoutMs,
-                Time.SYSTEM,
+                SteadyTime.INSTANCE,
                 true,
                 new ApiVersions(),
                 context,
@@ -96,12 +96,13 @@ public final class BrokerConnections implements AutoCloseable {
 
     /** Waits at most {@code request.timeout.ms} for the connection, and as long for the response. */
     public ApiMessage sendOnce(Node broker, AbstractRequest.Builder<?> request) throws IOException {
-        Utils.sleep(client.throttleDelayMs(broker, Time.SYSTEM.milliseconds()));
-        if (!NetworkClientUtils.awaitReady(client, broker, Time.SYSTEM, timeoutMs)) {
+        Utils.sleep(client.throttleDelayMs(broker, SteadyTime.INSTANCE.milliseconds()));
+        if (!NetworkClientUtils.awaitReady(client, broker, SteadyTime.INSTANCE, timeoutMs)) {
             throw new IOException("no connection within " + timeoutMs + " ms");
         }
-        ClientRequest sent = client.newClientRequest(broker.idString(), request, Time.SYSTEM.milliseconds(), true);
-        return NetworkClientUtils.sendAndReceive(client, sent, Time.SYSTEM)
+        ClientRequest sent =
+                client.newClientRequest(broker.idString(), request, SteadyTime.INSTANCE.milliseconds(), true);
+        return NetworkClientUtils.sendAndReceive(client, sent, SteadyTime.INSTANCE)
                 .responseBody()
                 .data();
     }

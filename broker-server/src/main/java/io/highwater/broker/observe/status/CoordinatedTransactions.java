@@ -2,6 +2,7 @@ package io.highwater.broker.observe.status;
 
 import io.highwater.broker.inspection.CoordinatedTransaction;
 import io.highwater.broker.inspection.PartitionName;
+import io.highwater.coordination.runtime.CoordinatorTime;
 import io.highwater.coordination.txn.TransactionCoordination;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -21,7 +22,7 @@ public record CoordinatedTransactions(TransactionCoordination coordinator) {
         return coordinator
                 .open(MOST)
                 .thenApply(open -> {
-                    long nowMs = System.currentTimeMillis();
+                    long nowMs = CoordinatorTime.INSTANCE.milliseconds();
                     return open.stream().map(each -> report(each, nowMs)).toList();
                 })
                 .exceptionally(failure -> List.of());

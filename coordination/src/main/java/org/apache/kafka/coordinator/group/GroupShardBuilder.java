@@ -2,6 +2,7 @@ package org.apache.kafka.coordinator.group;
 
 import static java.util.Objects.requireNonNull;
 
+import io.highwater.coordination.runtime.CoordinatorTime;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
@@ -38,7 +39,7 @@ public final class GroupShardBuilder implements CoordinatorShardBuilder<GroupCoo
 
     private final Shared shared;
     private LogContext log = new LogContext();
-    private Time time = Time.SYSTEM;
+    private Time time = CoordinatorTime.INSTANCE;
     private @Nullable TopicPartition partition;
     private @Nullable SnapshotRegistry snapshots;
     private @Nullable CoordinatorTimer<CoordinatorRecord> timer;
@@ -66,7 +67,7 @@ public final class GroupShardBuilder implements CoordinatorShardBuilder<GroupCoo
                 timer,
                 logEnds,
                 Optional.ofNullable(shared.config().streamsGroupTopologyDescriptionPlugin(Map.of())),
-                Time.SYSTEM);
+                CoordinatorTime.INSTANCE);
     }
 
     @Override
