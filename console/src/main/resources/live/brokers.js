@@ -47,15 +47,20 @@ class Item {
   #facts = h('span');
   #address = h('span');
   #space = h('p', { class: 'soft' }, '\u00a0');
-  element = h('li', {}, h('p', {}, this.#shape, this.#name, ' ', this.#state), h('p', { class: 'soft' }, this.#facts, ' · ', this.#address), this.#space);
+  #trouble = h('p', { class: 'broker-trouble' });
+  element = h('li', {}, h('p', {}, this.#shape, this.#name, ' ', this.#state), h('p', { class: 'soft' }, this.#facts, ' · ', this.#address), this.#space, this.#trouble);
 
   update(broker, report) {
     mark(this.element, 'data-state', broker.state);
     mark(this.element, 'data-broker', broker.id);
     mark(this.#space, 'data-space', broker.id);
+    mark(this.#trouble, 'data-trouble-of', broker.id);
     say(this.#shape, SHAPES[broker.state] ?? '?');
     say(this.#name, `Broker ${broker.id}`);
     const roles = [brokerState(broker.state)];
+    if (broker.late && broker.state === 'RUNNING') {
+      roles.push('answers late');
+    }
     if (broker.id === report.controller) {
       roles.push('controller');
     }

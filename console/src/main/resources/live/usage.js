@@ -10,10 +10,13 @@ const PERIOD_MS = 3000;
  * @typedef {{recordsIn: number, bytesIn: number, bytesOut: number}} Rates
  * @typedef {{name: string, bytes: number, replicatedBytes: number, rates: Rates | null}} Topic
  * @typedef {{path: string, online: boolean, freeBytes: number, totalBytes: number}} Directory
- * @typedef {{complete: boolean, brokers: {id: number, directories: Directory[]}[], topics: Topic[]}} Usage
+ * @typedef {{complete: boolean, brokers: {id: number, directories: Directory[], trouble: string | null}[], topics: Topic[]}} Usage
  */
 
-/** Fills the elements with data-usage or data-space, for as long as the page is open. */
+/** @type {Map<string | null, string>} The last free space that each broker has told. */
+const lastSpace = new Map();
+
+/** Fills the elements with data-usage, data-space or data-trouble-of, for as long as the page is open. */
 export async function followUsage() {
   if (!document.hidden) {
     show(await ask('/api/usage').catch(() => ({ complete: false, brokers: [], topics: [] })));
@@ -24,13 +27,22 @@ export async function followUsage() {
 /** @param {Usage} usage */
 function show(usage) {
   const topics = new Map(usage.topics.map((topic) => [topic.name, topic]));
+  const brokers = new Map(usage.brokers.map((broker) => [`${broker.id}`, broker]));
   for (const element of document.querySelectorAll('[data-usage]')) {
     const topic = topics.get(element.getAttribute('data-usage') ?? '');
     say(element, topic === undefined ? 'size not known' : topicLine(topic, usage.complete));
   }
   for (const element of document.querySelectorAll('[data-space]')) {
-    const broker = usage.brokers.find((each) => `${each.id}` === element.getAttribute('data-space'));
-    say(element, broker === undefined ? 'free space not known' : broker.directories.map(space).join(' · '));
+    const id = element.getAttribute('data-space');
+    const now = brokers.get(id ?? '')?.directories.map(space).join(' · ');
+    if (now !== undefined) {
+      lastSpace.set(id, now);
+    }
+    say(element, now ?? (lastSpace.has(id) ? `old: ${lastSpace.get(id)}` : 'free space not known'));
+  }
+  for (const element of document.querySelectorAll('[data-trouble-of]')) {
+    const trouble = brokers.get(element.getAttribute('data-trouble-of') ?? '')?.trouble;
+    say(element, trouble ? `▲ ${trouble}` : '');
   }
 }
 

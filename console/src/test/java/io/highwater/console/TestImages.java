@@ -26,7 +26,11 @@ public final class TestImages {
 
     /** The same with an HTTP side, where other brokers ask it. */
     public static BrokerView brokerWithHttp(int id) {
-        return broker(id, false, "PLAINTEXT", BrokerConfig.HTTP_LISTENER);
+        return brokerWithHttp(id, false);
+    }
+
+    static BrokerView brokerWithHttp(int id, boolean fenced) {
+        return broker(id, fenced, "PLAINTEXT", BrokerConfig.HTTP_LISTENER);
     }
 
     private static BrokerView broker(int id, boolean fenced, String... listeners) {

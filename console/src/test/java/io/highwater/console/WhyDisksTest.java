@@ -133,7 +133,8 @@ class WhyDisksTest {
                                 List.of(),
                                 List.of(),
                                 false,
-                                List.of())));
+                                List.of(),
+                                null)));
         return new Inquiry(
                 new BrokerStatus(1, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5)),
                 (broker, request) -> answer,

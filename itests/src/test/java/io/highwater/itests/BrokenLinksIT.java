@@ -7,12 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.cli.CommandRun;
 import io.highwater.testkit.HighwaterTestCluster;
 import io.highwater.testkit.TestBroker;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +53,7 @@ class BrokenLinksIT {
         write(first, "b");
 
         cluster.await(TOPIC, 0, leader(first).and(inSyncReplicas(first, controller)));
+        awaitWhy("Broker " + other + " cannot fetch from broker " + first);
         cluster.endFaults();
         cluster.await(TOPIC, 0, fullyReplicated());
     }
@@ -86,6 +89,7 @@ class BrokenLinksIT {
         await().until(() -> readiness(cluster.broker(first)).statusCode() == 503);
         assertThat(readiness(cluster.broker(first)).body()).contains("lost the controller and all its followers");
         assertThat(catchThrowable(() -> fetchError(first, 0))).isNotNull();
+        awaitWhy("Broker " + first + " is cut off");
         cluster.heal();
         cluster.await(TOPIC, 0, fullyReplicated());
         await().until(() -> readiness(cluster.broker(first)).statusCode() == 200);
@@ -134,6 +138,13 @@ class BrokenLinksIT {
                         .map(value -> new ProducerRecord<String, String>(TOPIC, value))
                         .toList(),
                 Map.of());
+    }
+
+    private void awaitWhy(String sentence) {
+        String url = "http://127.0.0.1:" + cluster.broker(controller).httpPort();
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() ->
+                        assertThat(CommandRun.of("why", "--url", url).out()).contains(sentence));
     }
 
     private Errors fetchError(int brokerId, long offset) {

@@ -284,7 +284,7 @@ final class BrokerAssembly {
         node.metrics().add(new GroupMetrics(status.groupWatch(groups, partitions)));
         node.metrics()
                 .add(new BrokerStateMetrics(
-                        () -> controlPlane.lifecycle().state().code()));
+                        () -> controlPlane.lifecycle().state().code(), health::answer));
 
         longAnswers = new LongAnswers();
         steps.done("long answers", longAnswers::close);
@@ -301,9 +301,9 @@ final class BrokerAssembly {
         stateTopics = stateTopics();
         PeerRequests sizes = peerRequests("balancer");
         steps.done("questions about the sizes of logs", sizes::close);
-        PeerRequests pings = peerRequests("can-stop");
-        steps.done("questions whether brokers answer", pings::close);
-        balancer = new Balancer(controlPlane, config, moves, sizes, pings, Clock.SYSTEM);
+        PeerRequests pings = peerRequests("can-stop-" + DescribeLogDirsHandler.DISK_WATCH);
+        steps.done("questions whether brokers are well", pings::close);
+        balancer = new Balancer(controlPlane, config, moves, sizes, pings, health::flaps, Clock.SYSTEM);
         steps.done("the balancer", balancer::close);
         balanceApi = balancer.api();
         steps.done("commands for the balancer", balanceApi::close);
@@ -322,7 +322,15 @@ final class BrokerAssembly {
                 node.network()::follow,
                 telemetry);
         steps.done("following the metadata", feed::stop);
-        status.serves(partitions, groups, transactions, shares.partitions(), limits.limit(), stateTopics, disk);
+        status.serves(
+                partitions,
+                groups,
+                transactions,
+                shares.partitions(),
+                limits.limit(),
+                stateTopics,
+                health::facts,
+                disk);
         status.showRecords(peers, disk, steps);
     }
 
@@ -464,7 +472,8 @@ final class BrokerAssembly {
                 new RecordsApis.TransactionServices(
                         transactions,
                         verifier,
-                        () -> config.current().getBoolean("transaction.partition.verification.enable")));
+                        () -> config.current().getBoolean("transaction.partition.verification.enable")),
+                health::answer);
         TransactionApis.addTo(routes, transactions, markers, controlPlane::image);
         routes.handle(ApiKeys.FETCH, FetchRequestData.class, new FetchAccess(), fetchHandler());
         PartitionAdmission admission = new PartitionAdmission(limits.limit(), controlPlane::image, config);

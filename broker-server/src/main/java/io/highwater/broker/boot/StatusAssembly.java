@@ -8,6 +8,7 @@ import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.coordinator.share.SharePartitions;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.inspection.NodeFacts;
+import io.highwater.broker.inspection.NodeHealth;
 import io.highwater.broker.inspection.journal.IsrHistory;
 import io.highwater.broker.inspection.journal.Journal;
 import io.highwater.broker.inspection.journal.ReaderWatch;
@@ -191,6 +192,7 @@ final class StatusAssembly {
             SharePartitions shares,
             StateLimit limit,
             StateTopics stateTopics,
+            Supplier<NodeHealth> health,
             DiskWorkers workers) {
         CommitMarks marks = new CommitMarks(Clock.SYSTEM::monotonicMs);
         ReaderWatch readers = node.metrics().traffic().readers();
@@ -208,6 +210,7 @@ final class StatusAssembly {
                         () -> new NodeFacts.Refusals(
                                 stateTopics.refusals(node.controlPlane().image()),
                                 node.network().connections().reached()),
+                        health,
                         task -> workers.run(task::run)));
         var unused = thread.every(LintWatch.PERIOD_MS, lint::look);
         node.metrics().add(new RebalanceSeries(groups));

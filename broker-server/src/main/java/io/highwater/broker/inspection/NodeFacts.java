@@ -2,6 +2,7 @@ package io.highwater.broker.inspection;
 
 import io.highwater.broker.inspection.journal.PartitionReaders;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one broker. What a {@link NodeQuery} has not asked for is empty.
@@ -10,6 +11,7 @@ import java.util.List;
  * @param refused the kinds of new state that it has no room for, in words
  * @param troubled the partitions that it leads and that are in trouble
  * @param more whether {@code troubled} or {@code topics} is cut
+ * @param health null from release 0.4
  */
 public record NodeFacts(
         List<Directory> directories,
@@ -19,7 +21,8 @@ public record NodeFacts(
         List<InspectionResponse.ReplicaAnswer> troubled,
         List<TopicUsage> topics,
         boolean more,
-        List<PartitionReaders> readers) {
+        List<PartitionReaders> readers,
+        @Nullable NodeHealth health) {
     /**
      * Why clients are turned away before they reach a partition or a group.
      *

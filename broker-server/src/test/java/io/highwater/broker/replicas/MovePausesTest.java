@@ -10,6 +10,7 @@ import io.highwater.broker.api.fetch.FetchServices;
 import io.highwater.broker.api.fetch.FetchSessions;
 import io.highwater.broker.api.fetch.ReadReplicas;
 import io.highwater.broker.api.records.RecordsApis;
+import io.highwater.broker.inspection.HealthAnswer;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.limits.quota.ReplicationThrottle;
 import io.highwater.broker.metrics.Dialects;
@@ -81,7 +82,8 @@ class MovePausesTest {
                 Runnable::run,
                 null,
                 new StateLimit(1, () -> 0),
-                new RecordsApis.TransactionServices(null, null, () -> true));
+                new RecordsApis.TransactionServices(null, null, () -> true),
+                () -> HealthAnswer.WELL);
         FetchServices fetches = new FetchServices(
                 node.partitions,
                 node::image,

@@ -31,7 +31,9 @@ public record ClusterReport(
      * One broker.
      *
      * @param id its node id
-     * @param state RUNNING, FENCED, SHUTTING_DOWN, or UNREACHABLE if it does not answer the broker that answers here
+     * @param state RUNNING, FENCED or SHUTTING_DOWN, as the controller says. Without an active one, UNREACHABLE if it is
+     *     late
+     * @param late whether it has not answered in time, so that its numbers are old or missing
      * @param host of its address for clients
      * @param port of its address for clients
      * @param rack its {@code broker.rack}; null if that is not set
@@ -42,6 +44,7 @@ public record ClusterReport(
     public record BrokerState(
             int id,
             String state,
+            boolean late,
             String host,
             int port,
             @Nullable String rack,

@@ -41,7 +41,7 @@ final class ClusterSummary {
         boolean more = topics.size() > ClusterReport.MOST_TOPICS;
         List<BrokerState> brokers = image.brokers().stream()
                 .sorted(Comparator.comparingInt(BrokerView::id))
-                .map(broker -> broker(broker, silent.contains(broker.id())))
+                .map(broker -> broker(broker, silent.contains(broker.id()), controller >= 0))
                 .toList();
         return new ClusterReport(
                 clusterId,
@@ -53,7 +53,7 @@ final class ClusterSummary {
                 List.copyOf(more ? topics.subList(0, ClusterReport.MOST_TOPICS) : topics));
     }
 
-    private BrokerState broker(BrokerView broker, boolean isSilent) {
+    private BrokerState broker(BrokerView broker, boolean isSilent, boolean hasController) {
         Endpoint clients = broker.firstEndpointBut(BrokerConfig.HTTP_LISTENER);
         Endpoint http = broker.endpoints().get(BrokerConfig.HTTP_LISTENER);
         int[] counted = counts.getOrDefault(broker.id(), new int[2]);
@@ -61,7 +61,10 @@ final class ClusterSummary {
                 broker.id(),
                 broker.fenced()
                         ? "FENCED"
-                        : broker.inControlledShutdown() ? "SHUTTING_DOWN" : isSilent ? "UNREACHABLE" : "RUNNING",
+                        : broker.inControlledShutdown()
+                                ? "SHUTTING_DOWN"
+                                : isSilent && !hasController ? "UNREACHABLE" : "RUNNING",
+                isSilent,
                 clients == null ? "" : clients.host(),
                 clients == null ? -1 : clients.port(),
                 broker.rack(),

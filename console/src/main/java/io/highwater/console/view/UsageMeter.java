@@ -1,7 +1,10 @@
 package io.highwater.console.view;
 
+import io.highwater.broker.inspection.BrokerCondition;
 import io.highwater.broker.inspection.NodeFacts;
+import io.highwater.broker.inspection.NodeHealth;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -45,9 +48,25 @@ final class UsageMeter {
                 isComplete && brokers.values().stream().noneMatch(NodeFacts::more),
                 brokers.entrySet().stream()
                         .map(each -> new UsageReport.BrokerSpace(
-                                each.getKey(), each.getValue().directories()))
+                                each.getKey(),
+                                each.getValue().directories(),
+                                trouble(each.getValue().health())))
                         .toList(),
                 topics.values().stream().limit(ClusterReport.MOST_TOPICS).toList());
+    }
+
+    private static @Nullable String trouble(@Nullable NodeHealth health) {
+        if (health == null) {
+            return null;
+        }
+        if (!health.has(BrokerCondition.WELL)) {
+            return BrokerCondition.named(health.condition()).clause();
+        }
+        List<String> leaders =
+                health.cannotFetchFrom().stream().map(String::valueOf).toList();
+        return leaders.isEmpty()
+                ? null
+                : "it cannot fetch from " + (leaders.size() == 1 ? "broker " : "brokers ") + String.join(", ", leaders);
     }
 
     /** Null if the counters are new, or have begun again. */

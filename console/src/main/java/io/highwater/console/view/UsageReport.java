@@ -12,8 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param topics by name
  */
 public record UsageReport(boolean complete, List<BrokerSpace> brokers, List<TopicUsage> topics) {
-    /** The log directories of one broker. */
-    public record BrokerSpace(int id, List<NodeFacts.Directory> directories) {}
+    /**
+     * The log directories of one broker.
+     *
+     * @param trouble what it says is wrong with it, as a clause; null if nothing is
+     */
+    public record BrokerSpace(
+            int id,
+            List<NodeFacts.Directory> directories,
+            @Nullable String trouble) {}
 
     /**
      * One topic.

@@ -64,6 +64,20 @@ class ClusterViewTest {
     }
 
     @Test
+    void theControllerSaysWhoRunsAndOnlyWithoutOneDoesSilenceCount() {
+        silent.add(3);
+
+        assertThat(view.cluster().toCompletableFuture().join().brokers())
+                .extracting(broker -> broker.state() + " " + broker.late())
+                .containsExactly("RUNNING false", "RUNNING false", "RUNNING true");
+        assertThat(new ClusterSummary(image, new TopicSettings(name -> null))
+                        .report("cluster", 1, -1, silent)
+                        .brokers())
+                .extracting(ClusterReport.BrokerState::state)
+                .containsExactly("RUNNING", "RUNNING", "UNREACHABLE");
+    }
+
+    @Test
     void aPartitionThatDoesNotExistSaysSo() {
         assertThat(partitions(new PartitionName("orders", 7)).get(0).error())
                 .isEqualTo("there is no partition orders-7");

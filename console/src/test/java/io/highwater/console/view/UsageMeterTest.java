@@ -3,6 +3,7 @@ package io.highwater.console.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.inspection.NodeFacts;
+import io.highwater.broker.inspection.NodeHealth;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +37,24 @@ class UsageMeterTest {
                 .rates();
     }
 
+    @Test
+    void aBrokersTroubleIsShown() {
+        var full = new NodeHealth("DISK_FULL", false, true, List.of(), List.of(), List.of());
+        var apart = new NodeHealth("WELL", false, true, List.of(1), List.of(1), List.of());
+
+        assertThat(meter.report(Map.of(1, facts(0), 2, facts(0, full), 3, facts(0, apart)), true, 0)
+                        .brokers())
+                .extracting(UsageReport.BrokerSpace::trouble)
+                .containsExactlyInAnyOrder(null, "a disk is full", "it cannot fetch from broker 1");
+    }
+
     private static NodeFacts facts(long records) {
+        return facts(records, null);
+    }
+
+    private static NodeFacts facts(long records, @Nullable NodeHealth health) {
         var topic = new NodeFacts.TopicUsage("t", 10, 3, records, 10 * records, 20 * records);
         return new NodeFacts(
-                List.of(), 0, List.of(), NodeFacts.Refusals.NONE, List.of(), List.of(topic), false, List.of());
+                List.of(), 0, List.of(), NodeFacts.Refusals.NONE, List.of(), List.of(topic), false, List.of(), health);
     }
 }

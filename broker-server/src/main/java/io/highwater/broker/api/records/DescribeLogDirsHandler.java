@@ -4,6 +4,7 @@ import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.inspection.HealthAnswer;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.ArrivingReplica;
 import io.highwater.broker.replicas.DirectoryView;
@@ -30,18 +31,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Returns the replicas in each log directory, and their sizes. Runs on a disk worker. v4: total and free space of the
- * disks.
+ * disks. Other brokers also get a {@link HealthAnswer}.
  */
 public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsRequestData> {
-    /** The end of the client id with which brokers ask each other whether their disks are well. */
+    /** The end of the client id with which brokers ask each other whether they are well. */
     public static final String DISK_WATCH = "disk-watch";
+
+    private static final short TAGGED_FROM = 2;
 
     private final Partitions partitions;
     private final DiskWorkers disk;
     private final Supplier<ClusterImage> image;
+    private final Supplier<HealthAnswer> health;
 
     /** Describes the directories of {@code partitions}. */
-    public DescribeLogDirsHandler(Partitions partitions, DiskWorkers disk, Supplier<ClusterImage> image) {
+    public DescribeLogDirsHandler(
+            Partitions partitions, DiskWorkers disk, Supplier<ClusterImage> image, Supplier<HealthAnswer> health) {
+        this.health = health;
         this.image = image;
         this.partitions = partitions;
         this.disk = disk;
@@ -49,7 +55,8 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
 
     @Override
     public Future<@Nullable ApiMessage> handle(ApiRequest request, DescribeLogDirsRequestData body) {
-        if (request.clientId().startsWith("broker-") && request.clientId().endsWith(DISK_WATCH)) {
+        boolean isBroker = request.clientId().startsWith("broker-") && request.version() >= TAGGED_FROM;
+        if (isBroker && request.clientId().endsWith(DISK_WATCH)) {
             return Future.succeededFuture(health());
         }
         return disk.submit(() -> {
@@ -57,22 +64,26 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
             for (DirectoryView directory : partitions.directories()) {
                 response.results().add(describe(directory, body.topics()));
             }
-            return response;
+            return isBroker ? health.get().addTo(response) : response;
         });
     }
 
-    /** Only for brokers: tools would take a directory with an error for a broken one. */
+    /**
+     * Only for brokers: tools would take a directory with an error for a broken one. The error says that it cannot take
+     * over work at this moment, which also holds for a disk that is only doubtful.
+     */
     private DescribeLogDirsResponseData health() {
         DescribeLogDirsResponseData response = new DescribeLogDirsResponseData();
-        boolean hasRoom = !partitions.isAnyDirectoryFull();
+        HealthAnswer own = health.get();
+        boolean isWell = own.isWell() && !partitions.isAnyDirectoryFull();
         for (DirectoryDisk each : partitions.disks()) {
-            Errors error = hasRoom && each.state() == DiskHealth.State.WELL ? Errors.NONE : Errors.REQUEST_TIMED_OUT;
+            Errors error = isWell && each.state() == DiskHealth.State.WELL ? Errors.NONE : Errors.REQUEST_TIMED_OUT;
             response.results()
                     .add(new DescribeLogDirsResult()
                             .setLogDir(each.path().toString())
                             .setErrorCode(error.code()));
         }
-        return response;
+        return own.addTo(response);
     }
 
     private DescribeLogDirsResult describe(

@@ -4,6 +4,7 @@ import io.highwater.broker.api.PartitionsPerRequest;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.coordinator.txn.TransactionVerifier;
 import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.inspection.HealthAnswer;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.replicas.MovePauses;
 import io.highwater.broker.replicas.Partitions;
@@ -66,7 +67,8 @@ public final class RecordsApis {
             Executor batchWorkers,
             ProducerIds producerIds,
             StateLimit limit,
-            TransactionServices transactions) {
+            TransactionServices transactions,
+            Supplier<HealthAnswer> health) {
         PartitionsPerRequest named = new PartitionsPerRequest(image);
         ProducerAdmission admission = new ProducerAdmission(limit, partitions::hosted, Clock.SYSTEM::monotonicMs);
         MovePauses pauses = partitions.movePauses();
@@ -144,7 +146,7 @@ public final class RecordsApis {
                         ApiKeys.DESCRIBE_LOG_DIRS,
                         DescribeLogDirsRequestData.class,
                         AccessRule.cluster(AclOperation.DESCRIBE),
-                        new DescribeLogDirsHandler(partitions, disk, image))
+                        new DescribeLogDirsHandler(partitions, disk, image, health))
                 .handle(
                         ApiKeys.ALTER_REPLICA_LOG_DIRS,
                         AlterReplicaLogDirsRequestData.class,

@@ -241,7 +241,7 @@ public final class BalanceApi implements AutoCloseable {
 
     private Answer canStop(int node) throws InterruptedException {
         CompletableFuture<QuorumState> asked = controlPlane.quorumState().toCompletableFuture();
-        Set<Integer> answering = reader.answering();
+        Map<Integer, StopCheck.Said> brokers = reader.health();
         QuorumState quorum = asked.join();
         Set<Integer> voters =
                 quorum.voters().stream().map(QuorumState.Voter::id).collect(Collectors.toSet());
@@ -256,7 +256,7 @@ public final class BalanceApi implements AutoCloseable {
         return json(StopCheck.of(
                 node,
                 reader.partitions(image, Map.of()),
-                answering,
+                brokers,
                 new StopCheck.Quorum(quorum.hasActiveController(), voters, answeringVoters)));
     }
 

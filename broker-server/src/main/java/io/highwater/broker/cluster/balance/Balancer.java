@@ -31,6 +31,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -81,19 +82,24 @@ public final class Balancer implements ImageListener, AutoCloseable {
     private List<Object> lastOrders = List.of();
     private @Nullable String lastFailure;
 
-    /** Does nothing before {@link #start}. */
+    /**
+     * Does nothing before {@link #start}.
+     *
+     * @param flaps whether a broker drops out again and again
+     */
     public Balancer(
             ControlPlane controlPlane,
             LiveConfig config,
             CurrentMoves moves,
             PeerRequests surveys,
             PeerRequests pings,
+            IntPredicate flaps,
             Clock clock) {
         this.nodeId = config.current().nodeId();
         this.controlPlane = controlPlane;
         this.moves = moves;
         this.clock = clock;
-        this.reader = new ClusterReader(controlPlane::image, config, surveys, pings, clock);
+        this.reader = new ClusterReader(controlPlane::image, config, surveys, pings, flaps, clock);
         this.controller = new ControllerCalls(controlPlane, clock);
     }
 

@@ -6,9 +6,11 @@ import io.highwater.broker.cluster.balance.plan.BrokerFacts.Health;
 import io.highwater.broker.cluster.balance.plan.BrokerUptimes;
 import io.highwater.broker.cluster.balance.plan.ClusterState;
 import io.highwater.broker.cluster.balance.plan.PartitionFacts;
+import io.highwater.broker.cluster.balance.plan.StopCheck;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.config.TopicSettings;
+import io.highwater.broker.inspection.HealthAnswer;
 import io.highwater.broker.peer.PeerRequests;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.BrokerView;
@@ -27,6 +29,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
@@ -51,12 +54,19 @@ final class ClusterReader {
     private final LiveConfig config;
     private final PeerRequests surveys;
     private final PeerRequests pings;
+    private final IntPredicate flaps;
     private final BrokerUptimes uptimes;
     private final Clock clock;
 
     /** @param pings do not wait behind the long responses of {@code surveys} */
     ClusterReader(
-            Supplier<ClusterImage> image, LiveConfig config, PeerRequests surveys, PeerRequests pings, Clock clock) {
+            Supplier<ClusterImage> image,
+            LiveConfig config,
+            PeerRequests surveys,
+            PeerRequests pings,
+            IntPredicate flaps,
+            Clock clock) {
+        this.flaps = flaps;
         this.image = image;
         this.config = config;
         this.surveys = surveys;
@@ -65,12 +75,12 @@ final class ClusterReader {
         this.uptimes = new BrokerUptimes(clock.monotonicMs());
     }
 
-    /** Notes which brokers are up. To be called at each change. */
+    /** Notes which brokers are up. One that flaps has been down all the time. To be called at each change. */
     void onBrokers(ClusterImage now) {
         long nowMs = clock.monotonicMs();
         uptimes.onBrokers(
                 now.brokers().stream()
-                        .filter(BrokerView::active)
+                        .filter(broker -> broker.active() && !flaps.test(broker.id()))
                         .collect(Collectors.toMap(BrokerView::id, BrokerView::brokerEpoch)),
                 nowMs);
         now.brokers().forEach(broker -> uptimes.downMs(broker.id(), nowMs));
@@ -98,6 +108,7 @@ final class ClusterReader {
         Map<TopicPartition, Map<Integer, Long>> sizes = new HashMap<>();
         directories.forEach((id, response) -> addSizes(id, response, sizes));
         ClusterImage now = image.get();
+        onBrokers(now); // the end of flapping is no change of the metadata
         List<PartitionFacts> partitions = partitions(now, sizes);
         long nowMs = clock.monotonicMs();
         SortedMap<Integer, BrokerFacts> brokers = new TreeMap<>();
@@ -112,10 +123,20 @@ final class ClusterReader {
         return new ClusterState(brokers, partitions, uptimes.steadyMs(nowMs));
     }
 
-    /** The brokers that can lead, and answer now. */
-    Set<Integer> answering() throws InterruptedException {
-        return ask(pings, new DescribeLogDirsRequestData().setTopics(new DescribableLogDirTopicCollection()))
-                .keySet();
+    /** What the brokers that can lead say of themselves now. Those that do not answer are missing. */
+    Map<Integer, StopCheck.Said> health() throws InterruptedException {
+        Map<Integer, StopCheck.Said> said = new HashMap<>();
+        ask(pings, new DescribeLogDirsRequestData().setTopics(new DescribableLogDirTopicCollection()))
+                .forEach((id, response) -> said.put(id, said(response)));
+        return said;
+    }
+
+    static StopCheck.Said said(DescribeLogDirsResponseData response) {
+        if (response.errorCode() != Errors.NONE.code()) {
+            return new StopCheck.Said("it refuses the question with " + Errors.forCode(response.errorCode()), Set.of());
+        }
+        HealthAnswer answer = HealthAnswer.of(response);
+        return new StopCheck.Said(answer.isWell() ? null : answer.condition().clause(), answer.unreachable());
     }
 
     /** All partitions, by topic and index. */
@@ -158,14 +179,26 @@ final class ClusterReader {
     private BrokerFacts facts(
             BrokerView broker, ClusterImage now, @Nullable DescribeLogDirsResponseData response, long nowMs) {
         int id = broker.id();
-        if (!broker.active()) {
-            return new BrokerFacts(id, broker.rack(), Health.DOWN, uptimes.downMs(id, nowMs), now.isCordoned(id), 0, 0);
+        long downMs = uptimes.downMs(id, nowMs);
+        BalanceSettings settings = settings();
+        if (!broker.active() || (settings.automatic() && flaps.test(id) && downMs >= settings.deadAfterMs())) {
+            return new BrokerFacts(id, broker.rack(), Health.DOWN, downMs, now.isCordoned(id), 0, 0);
         }
         if (response == null || response.errorCode() != Errors.NONE.code()) {
             return new BrokerFacts(id, broker.rack(), Health.SILENT, 0, now.isCordoned(id), 0, 0);
         }
         int maxPercent = config.current().getInt("highwater.balance.disk.max.percent");
-        return up(id, broker.rack(), now.isCordoned(id), response.results(), maxPercent);
+        return described(id, broker.rack(), now.isCordoned(id), response, maxPercent);
+    }
+
+    /** A full broker counts as up, because to balance the cluster is the remedy. */
+    static BrokerFacts described(
+            int id, @Nullable String rack, boolean cordoned, DescribeLogDirsResponseData response, int maxPercent) {
+        return switch (HealthAnswer.of(response).condition()) {
+            case WELL -> up(id, rack, cordoned, response.results(), maxPercent);
+            case DISK_FULL -> new BrokerFacts(id, rack, Health.UP, 0, cordoned, -1, -1);
+            default -> new BrokerFacts(id, rack, Health.UNWELL, 0, cordoned, 0, 0);
+        };
     }
 
     /** A broker that has described these log directories. */

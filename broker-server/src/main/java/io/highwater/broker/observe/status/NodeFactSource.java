@@ -6,6 +6,7 @@ import io.highwater.broker.inspection.InspectionRequest;
 import io.highwater.broker.inspection.InspectionResponse.ReplicaAnswer;
 import io.highwater.broker.inspection.LeaderState;
 import io.highwater.broker.inspection.NodeFacts;
+import io.highwater.broker.inspection.NodeHealth;
 import io.highwater.broker.inspection.NodeQuery;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.RemoteState;
@@ -48,6 +49,7 @@ public final class NodeFactSource {
     private final ReaderWatch readers;
     private final StateLimit limit;
     private final Supplier<NodeFacts.Refusals> refusals;
+    private final Supplier<NodeHealth> health;
 
     /** A worker reads each disk's space, one read at a time, because that can hang. */
     private final AsyncLoadingCache<Path, DiskSpace> spaces;
@@ -58,6 +60,7 @@ public final class NodeFactSource {
             ReaderWatch readers,
             StateLimit limit,
             Supplier<NodeFacts.Refusals> refusals,
+            Supplier<NodeHealth> health,
             Executor diskWorkers) {
         this.spaces = Caffeine.newBuilder()
                 .executor(diskWorkers)
@@ -67,6 +70,7 @@ public final class NodeFactSource {
         this.readers = readers;
         this.limit = limit;
         this.refusals = refusals;
+        this.health = health;
     }
 
     /** @param inspection the state of one replica */
@@ -92,7 +96,8 @@ public final class NodeFactSource {
                 troubled,
                 topics,
                 troubled.size() == InspectionRequest.MOST_REPLICAS || topics.size() == MAX_TOPICS,
-                readers(query.readers()));
+                readers(query.readers()),
+                health.get());
     }
 
     /** Replicas that are only out of sync are left out, because the metadata show them. */

@@ -7,6 +7,7 @@ import io.highwater.broker.inspection.GroupFacts.GroupDetails;
 import io.highwater.broker.inspection.LeaderState;
 import io.highwater.broker.inspection.LeaderState.BlockingTransaction;
 import io.highwater.broker.inspection.NodeFacts;
+import io.highwater.broker.inspection.NodeHealth;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.inspection.UnfinishedRecord;
@@ -27,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +70,42 @@ record Evidence(
             Set<Integer> silent,
             Map<Integer, NodeFacts> facts,
             Map<Integer, List<String>> stalled,
-            Map<Integer, String> gaps) {}
+            Map<Integer, String> gaps) {
+        /** By broker, ascending, of those that have said. */
+        Map<Integer, NodeHealth> health() {
+            Map<Integer, NodeHealth> all = new TreeMap<>();
+            facts.forEach((id, each) -> {
+                if (each.health() != null) {
+                    all.put(id, each.health());
+                }
+            });
+            return all;
+        }
+
+        /** The brokers that say so of themselves, ascending. */
+        List<Integer> saying(Predicate<NodeHealth> what) {
+            return health().entrySet().stream()
+                    .filter(each -> what.test(each.getValue()))
+                    .map(Map.Entry::getKey)
+                    .toList();
+        }
+
+        /** Those that have an active controller although the node that asks has none. */
+        List<Integer> betterConnected() {
+            return quorum.hasActiveController()
+                    ? List.of()
+                    : saying(NodeHealth::hasController).stream()
+                            .filter(id -> id != self)
+                            .toList();
+        }
+
+        /** Those that run, and have no active controller although there is one. */
+        List<Integer> withoutController() {
+            return quorum.hasActiveController() || !betterConnected().isEmpty()
+                    ? saying(each -> !each.hasController())
+                    : List.of();
+        }
+    }
 
     record Coordinated(int coordinator, GroupDetails details) {
         String id() {

@@ -3,6 +3,7 @@ package io.highwater.broker.observe.why;
 import static io.highwater.broker.observe.why.Sentences.count;
 
 import io.highwater.broker.inspection.NodeFacts;
+import io.highwater.broker.inspection.NodeHealth;
 import io.highwater.broker.observe.why.WhyReport.Finding;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
@@ -35,6 +36,7 @@ final class NodeFindings {
         found.addQuorum();
         found.addUnlistedControllers(evidence.image());
         found.addFenced();
+        found.findings.addAll(HealthFindings.of(evidence, partitions));
         found.nodes.stalled().forEach(found::addStalledDisks);
         found.nodes.facts().forEach(found::addFailures);
         found.addRefusals();
@@ -71,6 +73,14 @@ final class NodeFindings {
                         Sentences.of(
                                 controllers + (silent.size() == 1 ? " does" : " do") + " not answer: " + rollCall));
             }
+        } else if (!nodes.betterConnected().isEmpty()) {
+            List<Integer> others = nodes.betterConnected();
+            add(
+                    "NO_ACTIVE_CONTROLLER",
+                    true,
+                    "No active controller answers node " + nodes.self() + ", but " + Sentences.brokers(others)
+                            + (others.size() == 1 ? " has" : " have") + " one. Check the network of node "
+                            + nodes.self() + ", and ask another node: the metadata here may be out of date.");
         } else if (!silent.isEmpty() && answering < quorum.majority()) {
             add(
                     "NO_ACTIVE_CONTROLLER",
@@ -101,17 +111,23 @@ final class NodeFindings {
                 brokers.stream().sorted(Comparator.comparingInt(BrokerView::id)).toList()) {
             int id = broker.id();
             if (broker.fenced()) {
-                add(
-                        "BROKER_FENCED",
-                        hasReplica(id),
-                        nodes.silent().contains(id)
-                                ? "Broker " + id + " does not answer, and the controller has fenced it."
-                                : "Broker " + id
-                                        + " is fenced, so it leads nothing. It may be stopped or starting; its log says more.");
+                add("BROKER_FENCED", hasReplica(id), "Broker " + id + whyFenced(id));
             } else if (broker.inControlledShutdown()) {
                 add("BROKER_STOPPING", false, "Broker " + id + " is shutting down.");
             }
         }
+    }
+
+    private String whyFenced(int id) {
+        if (nodes.silent().contains(id)) {
+            return " does not answer, and the controller has fenced it.";
+        }
+        if (nodes.withoutController().contains(id)) {
+            return " runs, but is fenced, because it does not reach the active controller.";
+        }
+        return nodes.saying(NodeHealth::handedOver).contains(id)
+                ? " is fenced at its own request, so it leads nothing."
+                : " is fenced, so it leads nothing. It may be stopped or starting; its log says more.";
     }
 
     /** A broker whose disk hangs holds back all partitions in whose ISR it is, on whichever disk. */

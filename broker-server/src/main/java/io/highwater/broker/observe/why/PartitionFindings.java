@@ -1,6 +1,9 @@
 package io.highwater.broker.observe.why;
 
+import io.highwater.broker.inspection.BrokerCondition;
 import io.highwater.broker.inspection.LeaderState;
+import io.highwater.broker.inspection.NodeFacts;
+import io.highwater.broker.inspection.NodeHealth;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.RemoteState;
 import io.highwater.broker.inspection.ReplicaState;
@@ -70,13 +73,18 @@ final class PartitionFindings {
                         + " cannot be read or written: the leader's replica on " + leaders(lost)
                         + " is offline. The broker's log has the cause.");
         // With a controller, a leader that is still registered has only a problem with HTTP, or is replaced in seconds.
+        boolean hasController = hasController();
         List<PartitionView> stranded =
-                where(partition -> !hasController() && evidence.nodes().silent().contains(partition.leader()));
+                where(partition -> !hasController && evidence.nodes().silent().contains(partition.leader()));
         add(
                 "LEADER_SILENT",
                 stranded,
                 names -> Sentences.partitions(names) + " " + Sentences.be(names) + " led by " + leaders(stranded)
-                        + ", from which no answer comes, and no other leader can be elected.");
+                        + ", from which no answer comes"
+                        + (isAskerCutOff()
+                                ? ". Node " + evidence.nodes().self() + " is cut off, so others may still use "
+                                        + (names.size() == 1 ? "it." : "them.")
+                                : ", and no other leader can be elected."));
     }
 
     private void addRefusedWrites() {
@@ -91,17 +99,39 @@ final class PartitionFindings {
                 "UNDER_MIN_ISR",
                 below,
                 names -> "In " + Sentences.names(names) + " the replicas on " + brokers(below, this::outOfSync)
-                        + " are out of sync; writes with acks=all are refused.");
+                        + " are out of sync; writes with acks=all are refused." + brokenLinks(below, this::outOfSync));
     }
 
     private void addWaitingWrites() {
-        List<PartitionView> waiting = where(partition -> !awaited(partition).isEmpty());
+        List<PartitionView> unreached = where(partition -> !awaited(partition).isEmpty()
+                && awaited(partition).stream().allMatch(id -> cannotFetch(id, partition)));
+        add(
+                "WRITES_WAIT",
+                unreached,
+                names -> "In " + Sentences.names(names) + ", writes with acks=all wait for replicas that cannot fetch"
+                        + " from their leader on " + leaders(unreached) + ".");
+        List<PartitionView> waiting =
+                where(partition -> awaited(partition).stream().anyMatch(id -> !cannotFetch(id, partition)));
         add(
                 "WRITES_WAIT",
                 waiting,
                 names -> "In " + Sentences.names(names) + ", writes with acks=all wait for the replicas on "
                         + brokers(waiting, this::awaited) + ", which are in the ISR but do not keep up."
                         + (hasController() ? "" : " They cannot be removed from it without an active controller."));
+    }
+
+    /** A sentence, after a space, if any of those replicas is missing because it does not reach its leader. */
+    private String brokenLinks(List<PartitionView> found, Function<PartitionView, List<Integer>> missing) {
+        List<PartitionView> unreached = found.stream()
+                .filter(partition -> missing.apply(partition).stream().anyMatch(id -> cannotFetch(id, partition)))
+                .toList();
+        return unreached.isEmpty() ? "" : " Followers cannot fetch from the leader on " + leaders(unreached) + ".";
+    }
+
+    private boolean cannotFetch(int follower, PartitionView partition) {
+        NodeFacts facts = evidence.nodes().facts().get(follower);
+        NodeHealth health = facts == null ? null : facts.health();
+        return health != null && health.cannotFetchFrom().contains(partition.leader());
     }
 
     /** A follower without new records may be in a long fetch, so its silence alone proves nothing. */
@@ -192,7 +222,14 @@ final class PartitionFindings {
     }
 
     private boolean hasController() {
-        return evidence.nodes().quorum().hasActiveController();
+        return evidence.nodes().quorum().hasActiveController()
+                || !evidence.nodes().betterConnected().isEmpty();
+    }
+
+    private boolean isAskerCutOff() {
+        return evidence.nodes()
+                .saying(each -> each.has(BrokerCondition.CUT_OFF))
+                .contains(evidence.nodes().self());
     }
 
     private List<PartitionView> where(Predicate<PartitionView> concerns) {

@@ -10,6 +10,7 @@ import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.inspection.journal.PartitionReaders;
 import io.highwater.broker.observe.status.CommitMarks;
 import io.highwater.broker.observe.why.WhyReport.Finding;
+import io.highwater.controlplane.PartitionView;
 import io.highwater.coordination.history.GroupCause;
 import io.highwater.coordination.history.Phrases;
 import java.util.ArrayList;
@@ -278,7 +279,7 @@ final class ProgressFindings {
                     true,
                     owner,
                     Sentences.of(who + " has not fetched " + place.name + " for at least " + Phrases.duration(silentMs))
-                            + " It may have stopped polling, paused the partition, or still work on earlier records. "
+                            + whyNoFetch(place)
                             + standing);
         }
         if (!isStalledBehindRecords(place)) {
@@ -296,6 +297,16 @@ final class ProgressFindings {
                                 ? ", and a client of that name has fetched on to offset "
                                         + readers.get(0).offset() + "."
                                 : "."));
+    }
+
+    private String whyNoFetch(Place place) {
+        PartitionView partition = evidence.image().partition(place.name.topic(), place.name.partition());
+        List<Integer> stale = evidence.nodes().withoutController().stream()
+                .filter(id -> partition != null && partition.assignedTo(id))
+                .toList();
+        return stale.isEmpty()
+                ? " It may have stopped polling, paused the partition, or still work on earlier records. "
+                : " It may still ask " + Sentences.brokers(stale) + ", where no news of the controller arrives. ";
     }
 
     /** For how long no replica has had a fetch of this client; 0 if one of them cannot say. */

@@ -1,8 +1,13 @@
 package io.highwater.broker.replicas.health;
 
+import io.highwater.broker.inspection.BrokerCondition;
+import io.highwater.broker.inspection.HealthAnswer;
+import io.highwater.broker.inspection.NodeHealth;
 import io.highwater.broker.replicas.ImageMembership;
 import io.highwater.broker.time.Clock;
+import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ControlPlane;
+import io.highwater.controlplane.QuorumState;
 import io.highwater.replication.Membership;
 import io.highwater.replication.health.BrokerHistory;
 import io.highwater.replication.health.FollowerLinks;
@@ -12,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** This broker's health, for all that act on it or show it. Only {@link HealthWatch} changes it. Any thread. */
 public final class OwnHealth implements Membership {
+    /** So many recent setbacks are no chance. */
+    private static final int FLAPS_FROM = 3;
+
     private final ControlPlane controlPlane;
     private final Membership registered;
     private final FollowerLinks links = new FollowerLinks();
@@ -50,6 +58,52 @@ public final class OwnHealth implements Membership {
     /** How often the brokers have dropped out, as far as this one has seen. */
     public BrokerHistory history() {
         return history;
+    }
+
+    /** What it tells other brokers. */
+    public HealthAnswer answer() {
+        Latest now = latest;
+        return new HealthAnswer(conditionOf(now), now.verdict().report().unreachable());
+    }
+
+    /** What it shows to people. */
+    public NodeHealth facts() {
+        Latest now = latest;
+        return new NodeHealth(
+                conditionOf(now).name(),
+                now.verdict().isAway(),
+                controlPlane.activeController() != QuorumState.NONE,
+                now.unreachableLeaders().stream().sorted().toList(),
+                now.verdict().report().unreachable().stream().sorted().toList(),
+                controlPlane.image().brokers().stream()
+                        .map(BrokerView::id)
+                        .filter(this::flaps)
+                        .sorted()
+                        .toList());
+    }
+
+    private static BrokerCondition conditionOf(Latest now) {
+        if (now.verdict().isCutOff()) {
+            return BrokerCondition.CUT_OFF;
+        }
+        return switch (now.verdict().trouble()) {
+            case DISK_HANGS -> BrokerCondition.DISK_HANGS;
+            case DISK_CRAWLS -> BrokerCondition.DISK_CRAWLS;
+            case DISK_FULL -> BrokerCondition.DISK_FULL;
+            case UNREACHED, NONE -> {
+                if (now.verdict().isAway()) {
+                    yield BrokerCondition.HANDED_OVER;
+                }
+                // The verdict leaves the disks out if they are not to be handed over.
+                yield now.whyNotReady() == null ? BrokerCondition.WELL : BrokerCondition.DISK_HANGS;
+            }
+        };
+    }
+
+    /** Whether that broker drops out again and again, and has not yet served for long enough since. */
+    public boolean flaps(int brokerId) {
+        long nowMs = Clock.SYSTEM.monotonicMs();
+        return history.setbacks(brokerId, nowMs) >= FLAPS_FROM && !history.isSteady(brokerId, nowMs);
     }
 
     /** Why a client's request is to close its connection; null if it is served. Hot. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.UnanswerableException;
+import io.highwater.broker.inspection.HealthAnswer;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.partition.AppendOutcome;
 import io.highwater.broker.partition.Batches;
@@ -540,7 +541,7 @@ class RecordHandlersTest {
         produce(13, produce(ALL, topic.id(), part(0, "a"))).result();
 
         DescribeLogDirsResponseData response = handle(
-                new DescribeLogDirsHandler(node.partitions, node.disk, node::image),
+                new DescribeLogDirsHandler(node.partitions, node.disk, node::image, () -> HealthAnswer.WELL),
                 ApiKeys.DESCRIBE_LOG_DIRS,
                 5,
                 new DescribeLogDirsRequestData().setTopics(null),
@@ -567,7 +568,7 @@ class RecordHandlersTest {
                 .feature("metadata.version", version.featureLevel())
                 .build();
         return handle(
-                        new DescribeLogDirsHandler(node.partitions, node.disk, () -> image),
+                        new DescribeLogDirsHandler(node.partitions, node.disk, () -> image, () -> HealthAnswer.WELL),
                         ApiKeys.DESCRIBE_LOG_DIRS,
                         5,
                         new DescribeLogDirsRequestData().setTopics(null),

@@ -3,10 +3,18 @@ package io.highwater.broker.cluster.balance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.cluster.balance.plan.BrokerFacts;
+import io.highwater.broker.cluster.balance.plan.BrokerFacts.Health;
+import io.highwater.broker.cluster.balance.plan.StopCheck.Said;
+import io.highwater.broker.inspection.BrokerCondition;
+import io.highwater.broker.inspection.HealthAnswer;
 import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ClusterReaderTest {
     private static final long GB = 1_000_000_000;
@@ -31,6 +39,31 @@ class ClusterReaderTest {
 
         assertThat(up(cordoned, failed, disk(1_000, 900)).roomBytes()).isEqualTo(800 * GB);
         assertThat(up(cordoned, failed).cordoned()).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void onlyABrokerThatSaysThatItIsWellCountsAndGetsReplicas(BrokerCondition condition) {
+        var response = new DescribeLogDirsResponseData().setResults(List.of(disk(1_000, 900)));
+        new HealthAnswer(condition, Set.of(2, 3)).addTo(response);
+
+        BrokerFacts broker = ClusterReader.described(1, null, false, response, 90);
+
+        boolean isWell = condition == BrokerCondition.WELL;
+        assertThat(broker.health() == Health.UP && broker.roomBytes() >= 0).isEqualTo(isWell);
+        assertThat(ClusterReader.said(response)).isEqualTo(new Said(isWell ? null : condition.clause(), Set.of(2, 3)));
+    }
+
+    @Test
+    void aDiskThatIsOnlyDoubtfulCountsUnlessAnOlderReleaseSaysNoMore() {
+        var doubtful = new DescribeLogDirsResponseData()
+                .setResults(List.of(disk(1, 1).setErrorCode(Errors.REQUEST_TIMED_OUT.code())));
+
+        assertThat(ClusterReader.said(doubtful).trouble()).isNotNull();
+        assertThat(ClusterReader.said(HealthAnswer.WELL.addTo(doubtful)).trouble())
+                .isNull();
+        assertThat(ClusterReader.said(new DescribeLogDirsResponseData()).trouble())
+                .isNull();
     }
 
     private static BrokerFacts up(DescribeLogDirsResult... directories) {

@@ -49,7 +49,7 @@ class VerdictPageIT {
             cluster.broker(3).kill();
             assertThat(page.locator("#verdict-lines li").first())
                     .containsText("Broker 3 does not answer, and the controller has fenced it");
-            assertThat(page.locator("[data-space='3']")).hasText("free space not known");
+            assertThat(page.locator("[data-space='3']")).containsText("old: ");
             assertThat(page.locator("[data-usage=orders]")).containsText("at least");
             Writer.await(writer.send("orders", 0, 12));
             live.awaitMarks(live.card("orders", 0), 52, 52);

@@ -23,6 +23,8 @@ public record BrokerFacts(
         UP,
         /** It is not fenced, but has not told the size of its logs. */
         SILENT,
+        /** It is not fenced, but says that it cannot do its job. */
+        UNWELL,
         /** Fenced, shutting down, or not registered. */
         DOWN
     }
@@ -37,6 +39,11 @@ public record BrokerFacts(
 
     /** Why it is not up, as a clause. */
     String trouble() {
-        return "broker " + id + (health == Health.SILENT ? " does not describe its log directories" : " is down");
+        return "broker " + id
+                + switch (health) {
+                    case SILENT -> " does not describe its log directories";
+                    case UNWELL -> " says that it is not well";
+                    case UP, DOWN -> " is down";
+                };
     }
 }

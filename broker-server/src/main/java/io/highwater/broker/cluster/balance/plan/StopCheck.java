@@ -1,8 +1,13 @@
 package io.highwater.broker.cluster.balance.plan;
 
+import io.highwater.replication.Sparing;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Whether a node may stop now.
@@ -29,21 +34,39 @@ public record StopCheck(
     public record Quorum(boolean hasLeader, Set<Integer> voters, Set<Integer> answering) {}
 
     /**
-     * Only in-sync replicas on brokers that have answered just now count: one that has died a moment ago is still listed.
+     * What a broker has said of itself just now.
      *
-     * @param answering those brokers
+     * @param trouble a clause about "it"; null if it is well
+     * @param unreachable the brokers that it should replicate with, and cannot
      */
-    public static StopCheck of(int node, List<PartitionFacts> partitions, Set<Integer> answering, Quorum quorum) {
+    public record Said(@Nullable String trouble, Set<Integer> unreachable) {}
+
+    /**
+     * Only in-sync replicas count whose brokers are well and reach each other: one that has died a moment ago is still
+     * listed. Whatever the minimum, two of three or more replicas must stay.
+     *
+     * @param brokers those that have answered
+     */
+    public static StopCheck of(int node, List<PartitionFacts> partitions, Map<Integer, Said> brokers, Quorum quorum) {
         List<String> offline = new ArrayList<>();
         List<String> under = new ArrayList<>();
+        List<String> alone = new ArrayList<>();
+        Map<Integer, String> uncounted = new TreeMap<>();
         for (PartitionFacts partition : partitions) {
-            if (partition.inSync().contains(node)) {
-                long others = partition.inSync().stream()
-                        .filter(id -> id != node && answering.contains(id))
-                        .count();
-                if (others < partition.minInSync()) {
-                    (others == 0 ? offline : under).add(partition.name());
-                }
+            if (!partition.inSync().contains(node)) {
+                continue;
+            }
+            List<Integer> others = Move.without(partition.inSync(), List.of(node));
+            Map<Integer, String> troubles = troubles(others, brokers);
+            int left = others.size() - troubles.size();
+            if (!Sparing.allows(
+                    left, partition.minInSyncSetting(), partition.replicas().size())) {
+                (left == 0 ? offline : under).add(partition.name());
+                uncounted.putAll(troubles);
+            } else if (left == 1
+                    && partition.replicas().size() - partition.adding().size() > 2) {
+                alone.add(partition.name());
+                uncounted.putAll(troubles);
             }
         }
         List<String> reasons = new ArrayList<>();
@@ -58,8 +81,28 @@ public record StopCheck(
         boolean quorumHolds = reasons.isEmpty();
         describe(offline, "would go offline", reasons);
         describe(under, "would fall below min.insync.replicas", reasons);
+        describe(alone, "would have only one copy in sync", reasons);
+        uncounted.forEach((id, trouble) -> reasons.add("Broker " + id + " does not count: " + trouble + "."));
         return new StopCheck(
                 node, reasons.isEmpty(), reasons, first(offline, MAX_LISTED), first(under, MAX_LISTED), quorumHolds);
+    }
+
+    /** Why some of these brokers do not count. Of a broken link, the end that is not reached is left out. */
+    private static Map<Integer, String> troubles(List<Integer> others, Map<Integer, Said> brokers) {
+        Map<Integer, String> troubles = new HashMap<>();
+        for (int id : others) {
+            Said said = brokers.get(id);
+            if (said == null) {
+                troubles.put(id, "it does not answer");
+            } else if (said.trouble != null) {
+                troubles.put(id, said.trouble);
+            } else {
+                said.unreachable.stream()
+                        .filter(others::contains)
+                        .forEach(other -> troubles.putIfAbsent(other, "broker " + id + " cannot reach it"));
+            }
+        }
+        return troubles;
     }
 
     private static void describe(List<String> names, String effect, List<String> reasons) {

@@ -1,0 +1,156 @@
+package io.highwater.console;
+
+import static io.highwater.broker.inspection.BrokerCondition.CUT_OFF;
+import static io.highwater.broker.inspection.BrokerCondition.DISK_FULL;
+import static io.highwater.broker.inspection.BrokerCondition.WELL;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.highwater.broker.inspection.BrokerCondition;
+import io.highwater.broker.inspection.GroupFacts;
+import io.highwater.broker.inspection.InspectionResponse;
+import io.highwater.broker.inspection.InspectionResponse.ReplicaAnswer;
+import io.highwater.broker.inspection.LeaderState;
+import io.highwater.broker.inspection.NodeFacts;
+import io.highwater.broker.inspection.NodeHealth;
+import io.highwater.broker.inspection.ReplicaState;
+import io.highwater.broker.inspection.journal.IsrHistory;
+import io.highwater.broker.inspection.journal.Journal;
+import io.highwater.broker.observe.status.BrokerStatus;
+import io.highwater.broker.observe.why.Inquiry;
+import io.highwater.broker.observe.why.WhyReport;
+import io.highwater.controlplane.BrokerView;
+import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.QuorumState;
+import io.highwater.replication.FollowerView;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Asked at node 9. Broker 2 leads a partition that brokers 1 and 3 follow. A broker without a health runs release 0.4. */
+class WhyHealthTest {
+    private final Map<Integer, NodeHealth> health = new HashMap<>();
+    private final Set<Integer> fenced = new HashSet<>();
+    private final Set<Integer> silent = new HashSet<>();
+    private List<ReplicaAnswer> troubled = List.of();
+    private int controller = 1;
+
+    @Test
+    void aBrokenLinkIsNamedOnce() {
+        health.put(3, cannotFetchFrom(2));
+        health.put(2, new NodeHealth("WELL", false, true, List.of(), List.of(3), List.of()));
+
+        assertThat(why()).containsExactly("! Broker 3 cannot fetch from broker 2. Check the network between them.");
+    }
+
+    @Test
+    void aFollowerOfAnOlderReleaseIsNamedByItsLeader() {
+        health.put(2, new NodeHealth("WELL", false, true, List.of(), List.of(3), List.of()));
+
+        assertThat(why()).containsExactly("- Broker 2 hears nothing from broker 3.");
+    }
+
+    @Test
+    void aLeaderThatNoFollowerReachesIsBlamed() {
+        health.put(1, cannotFetchFrom(2));
+        health.put(3, cannotFetchFrom(2));
+        var followers = List.of(new FollowerView(1, 0, 0, 9_000, 9_000), new FollowerView(3, 0, 0, 9_000, 9_000));
+        var leader = new LeaderState(0, List.of(2, 1, 3), 2, followers, true, 0, false, null, null, List.of());
+        var size = new ReplicaState.LogSize(0, 0, 1, 0);
+        troubled = List.of(new ReplicaAnswer(new ReplicaState("orders", 0, 2, 0, 0, 0, 0, 1, -1, size, leader), null));
+
+        assertThat(why())
+                .containsExactly(
+                        "! Brokers 1 and 3 cannot fetch from broker 2. Check broker 2, its network and its address.",
+                        "! In orders-0, writes with acks=all wait for replicas that cannot fetch from their leader on broker 2.");
+    }
+
+    @Test
+    void aBrokerThatIsCutOffIsNotCalledStopped() {
+        fenced.add(3);
+        health.put(3, own(CUT_OFF, false, false));
+
+        assertThat(why())
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("Broker 3 runs", "does not reach the active controller"),
+                        line -> assertThat(line).startsWith("! Broker 3 is cut off"));
+    }
+
+    @Test
+    void aBrokerThatHasHandedOverSaysWhy() {
+        fenced.add(3);
+        health.put(3, own(DISK_FULL, true, true));
+
+        assertThat(why())
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("Broker 3 is fenced at its own request"),
+                        line -> assertThat(line).contains("Broker 3 has handed over", "because a disk is full"));
+    }
+
+    @Test
+    void aNodeThatAloneLacksTheControllerBlamesItself() {
+        controller = QuorumState.NONE;
+        silent.add(2);
+        assertThat(why()).anyMatch(line -> line.contains("no other leader can be elected"));
+
+        health.put(3, own(WELL, false, true));
+
+        assertThat(why()).singleElement().asString().contains("but broker 3 has one. Check the network of node 9");
+    }
+
+    @Test
+    void aBrokerThatFlapsIsNamedOnce() {
+        List.of(1, 2)
+                .forEach(id -> health.put(id, new NodeHealth("WELL", false, true, List.of(), List.of(), List.of(3))));
+
+        assertThat(why()).singleElement().asString().startsWith("- Broker 3 drops out again and again");
+    }
+
+    private static NodeHealth cannotFetchFrom(int leader) {
+        return new NodeHealth("WELL", false, true, List.of(leader), List.of(leader), List.of());
+    }
+
+    private static NodeHealth own(BrokerCondition condition, boolean handedOver, boolean hasController) {
+        return new NodeHealth(condition.name(), handedOver, hasController, List.of(), List.of(), List.of());
+    }
+
+    private List<String> why() {
+        var image = ClusterImage.builder().topic(TestImages.topic("orders", 1, 2, 1, 3));
+        List.of(1, 2, 3).forEach(id -> image.broker(TestImages.brokerWithHttp(id, fenced.contains(id))));
+        WhyReport report = new Inquiry(
+                        new BrokerStatus(9, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5)),
+                        (broker, request) -> CompletableFuture.completedFuture(answerOf(broker)),
+                        image::build,
+                        () -> CompletableFuture.completedFuture(new QuorumState(controller, List.of())),
+                        () -> 5,
+                        Runnable::run)
+                .cluster()
+                .toCompletableFuture()
+                .join();
+        return report.findings().stream()
+                .map(finding -> (finding.trouble() ? "! " : "- ") + finding.text())
+                .toList();
+    }
+
+    private @Nullable InspectionResponse answerOf(BrokerView broker) {
+        NodeFacts facts = new NodeFacts(
+                List.of(),
+                0,
+                List.of(),
+                NodeFacts.Refusals.NONE,
+                broker.id() == 2 ? troubled : List.of(),
+                List.of(),
+                false,
+                List.of(),
+                health.get(broker.id()));
+        return silent.contains(broker.id())
+                ? null
+                : new InspectionResponse(List.of(), List.of(), null, List.of(), List.of(), List.of(), List.of())
+                        .with(new GroupFacts(true, false, List.of(), List.of(), List.of(), List.of()))
+                        .withNode(facts);
+    }
+}
