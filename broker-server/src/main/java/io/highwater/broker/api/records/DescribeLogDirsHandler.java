@@ -1,5 +1,8 @@
 package io.highwater.broker.api.records;
 
+import org.apache.kafka.common.acl.AclOperation;
+import io.highwater.controlplane.access.ClientRequest;
+import io.highwater.controlplane.access.AccessRule;
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.disk.DirectoryDisk;
@@ -53,10 +56,24 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
         this.disk = disk;
     }
 
+    /** Brokers need no further right to ask each other whether they are well. */
+    static AccessRule<DescribeLogDirsRequestData> access() {
+        AccessRule<DescribeLogDirsRequestData> describe = AccessRule.cluster(AclOperation.DESCRIBE);
+        AccessRule<DescribeLogDirsRequestData> ofBrokers = describe.unlessOnCluster(AclOperation.CLUSTER_ACTION);
+        return (request, body) -> (asksForHealth(request) ? ofBrokers : describe).check(request, body);
+    }
+
+    private static boolean isOfBroker(ClientRequest request) {
+        return request.clientId().startsWith("broker-") && request.version() >= TAGGED_FROM;
+    }
+
+    private static boolean asksForHealth(ClientRequest request) {
+        return isOfBroker(request) && request.clientId().endsWith(DISK_WATCH);
+    }
+
     @Override
     public Future<@Nullable ApiMessage> handle(ApiRequest request, DescribeLogDirsRequestData body) {
-        boolean isBroker = request.clientId().startsWith("broker-") && request.version() >= TAGGED_FROM;
-        if (isBroker && request.clientId().endsWith(DISK_WATCH)) {
+        if (asksForHealth(request)) {
             return Future.succeededFuture(health());
         }
         return disk.submit(() -> {
@@ -64,7 +81,7 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
             for (DirectoryView directory : partitions.directories()) {
                 response.results().add(describe(directory, body.topics()));
             }
-            return isBroker ? health.get().addTo(response) : response;
+            return isOfBroker(request) ? health.get().addTo(response) : response;
         });
     }
 

@@ -145,7 +145,7 @@ public final class RecordsApis {
                 .handle(
                         ApiKeys.DESCRIBE_LOG_DIRS,
                         DescribeLogDirsRequestData.class,
-                        AccessRule.cluster(AclOperation.DESCRIBE),
+                        DescribeLogDirsHandler.access(),
                         new DescribeLogDirsHandler(partitions, disk, image, health))
                 .handle(
                         ApiKeys.ALTER_REPLICA_LOG_DIRS,
