@@ -2,6 +2,8 @@ package io.highwater.benchmark;
 
 import io.highwater.benchmark.load.ScrubLoad;
 import io.highwater.benchmark.measure.ProcFiles;
+import io.highwater.benchmark.network.IsolatedRun;
+import io.highwater.benchmark.network.Results;
 import io.highwater.benchmark.nodes.ClusterPlan;
 import io.highwater.benchmark.nodes.Product;
 import io.highwater.benchmark.nodes.S3Server;
@@ -14,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.utils.Utils;
 
@@ -40,6 +44,7 @@ public final class BenchmarkMain {
                 options.sections()
                         .forEach(section -> section.scenarios()
                                 .forEach(scenario -> System.out.println(section.name() + "/" + scenario.name())));
+                options.network().faults().forEach(fault -> System.out.println(NetworkOptions.scenario(fault)));
                 return;
             }
             System.exit(new BenchmarkMain(Path.of(System.getProperty("benchmark.home", ".")), options).run() ? 0 : 1);
@@ -62,8 +67,15 @@ public final class BenchmarkMain {
     private boolean run() throws Exception {
         Path target = home.resolve("benchmark/target");
         Path place = Workspace.place(options.data(), target);
+        NetworkOptions network = options.network();
+        Optional<String> obstacle = IsolatedRun.obstacle(
+                System.getProperty("user.name"), System.getenv().getOrDefault("PATH", ""));
+        if (network.isChosen() && obstacle.isPresent()) {
+            throw new IOException(NetworkSection.NAME + " cannot run: " + obstacle.get());
+        }
         if (options.whyPrintOnly() == null) {
             page.checkMarkers(options.sections().stream().map(Section::name).toList());
+            page.checkMarkers(network.isChosen() ? List.of(NetworkSection.NAME) : List.of());
         } else {
             progress.print("no document is changed, because " + options.whyPrintOnly());
         }
@@ -101,9 +113,16 @@ public final class BenchmarkMain {
                 Files.writeString(workspace.log(section.name() + "-failure"), Utils.stackTrace(e));
             }
         }
+        if (network.isChosen()) {
+            failed.addAll(measureAndReportNetwork(baseline, highwater, logs.toAbsolutePath()));
+        }
         if (!failed.isEmpty()) {
             progress.print("FAILED: " + String.join(" ", failed) + "; the logs are in " + logs);
             return false;
+        }
+        if (network.isChosen() && !network.isWhole()) {
+            progress.print("done; the logs of single faults stay in " + logs);
+            return true;
         }
         Utils.delete(logs.toFile());
         progress.print("done");
@@ -116,8 +135,7 @@ public final class BenchmarkMain {
         List<FigureRow> rows = runner.run(section);
         double otherCores =
                 Math.max(0, ProcFiles.otherCpuSeconds() - othersBefore) / ((System.nanoTime() - startNanos) / 1e9);
-        String machine = ProcFiles.processor() + ", " + Runtime.getRuntime().availableProcessors() + " cores, JDK "
-                + System.getProperty("java.version") + ", " + runner.workspace().fileSystem();
+        String machine = machine(runner.workspace().fileSystem());
         FigureTable table =
                 new FigureTable(runner.baseline().name(), rows, options.command(section), machine, otherCores);
         System.out.println("\n" + table.markdown());
@@ -128,6 +146,30 @@ public final class BenchmarkMain {
             page.write(section.name(), table);
             progress.print(section.name() + ": written to " + PerformancePage.PAGE);
         }
+    }
+
+    /** Returns the names of the faults that failed. */
+    private List<String> measureAndReportNetwork(Product baseline, Product highwater, Path logs) throws Exception {
+        NetworkOptions network = options.network();
+        Results results = new Results(Objects.requireNonNullElse(network.results(), logs.resolve("network.tsv")));
+        List<String> failed =
+                new NetworkSection(network, results, options.port(), logs, progress).run(baseline, highwater);
+        List<String> products = List.of(baseline.name(), highwater.name());
+        String command = "bin/benchmark " + (options.against() == null ? "" : "--against DIR ") + NetworkSection.NAME;
+        String tables = results.markdown(products, command, machine("ext4 in memory"));
+        System.out.println("\n" + tables);
+        if (options.whyPrintOnly() == null && results.missing(products) > 0) {
+            progress.print("no document is changed, because " + results.missing(products) + " results are missing");
+        } else if (options.whyPrintOnly() == null) {
+            page.write(NetworkSection.NAME, tables);
+            progress.print(NetworkSection.NAME + ": written to " + PerformancePage.PAGE);
+        }
+        return failed;
+    }
+
+    private static String machine(String fileSystem) throws IOException {
+        return ProcFiles.processor() + ", " + Runtime.getRuntime().availableProcessors() + " cores, JDK "
+                + System.getProperty("java.version") + ", " + fileSystem;
     }
 
     /** Runs the launcher once, so that it builds now if it must. */

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import joptsimple.OptionException;
 import joptsimple.OptionParser;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 record BenchmarkOptions(
         Sections factors,
         List<Section> sections,
+        NetworkOptions network,
         @Nullable Path against,
         @Nullable Path data,
         int port,
@@ -48,6 +50,7 @@ record BenchmarkOptions(
         OptionParser parser = new OptionParser(false);
         Stream.of("against", "data", "length", "size", "port")
                 .forEach(name -> parser.accepts(name).withRequiredArg());
+        NetworkOptions.OPTIONS.forEach(name -> parser.accepts(name).withRequiredArg());
         parser.accepts("print");
         parser.accepts("list");
         try {
@@ -60,9 +63,16 @@ record BenchmarkOptions(
                 throw new IllegalArgumentException(
                         "--against takes a checkout, but " + against + " has no bin/highwater");
             }
+            List<Section> sections = choose(factors.all(), names);
+            Optional<String> tuning = tuning(environment);
+            if (given.has("results") && tuning.isPresent()) {
+                throw new IllegalArgumentException(
+                        "--results keeps only figures with default settings, but " + tuning.get());
+            }
             return new BenchmarkOptions(
                     factors,
-                    choose(factors.all(), names),
+                    sections,
+                    NetworkOptions.parse(given, names),
                     against,
                     path(given, "data"),
                     firstPort(given),
@@ -93,7 +103,7 @@ record BenchmarkOptions(
     }
 
     private static List<Section> choose(List<Section> all, List<String> names) {
-        List<String> known = new ArrayList<>();
+        List<String> known = new ArrayList<>(NetworkOptions.names());
         List<Section> chosen = new ArrayList<>();
         for (Section section : all) {
             known.add(section.name());
@@ -129,11 +139,14 @@ record BenchmarkOptions(
         if (factor(given, "length") < 1) {
             return "--length is below 1";
         }
+        return tuning(environment).orElse(null);
+    }
+
+    private static Optional<String> tuning(Map<String, String> environment) {
         return TUNING.stream()
                 .filter(name -> !environment.getOrDefault(name, "").isBlank())
                 .map(name -> name + " is set")
-                .findFirst()
-                .orElse(null);
+                .findFirst();
     }
 
     private static double factor(OptionSet given, String name) {

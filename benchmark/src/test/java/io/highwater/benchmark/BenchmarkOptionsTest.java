@@ -3,6 +3,8 @@ package io.highwater.benchmark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.benchmark.network.NetworkFault;
+import io.highwater.benchmark.nodes.Layout;
 import io.highwater.benchmark.report.PerformancePage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,6 +38,29 @@ class BenchmarkOptionsTest {
     }
 
     @Test
+    void theNetworkRunsOnlyIfItIsNamedAndCanBeSplit() throws IOException {
+        BenchmarkOptions whole = parse("network");
+        NetworkOptions part = parse("--layout", "separate", "--product", "kafka", "network/link", "network/kill")
+                .network();
+
+        assertThat(parse().network().isChosen()).isFalse();
+        assertThat(whole.sections()).isEmpty();
+        assertThat(whole.whyPrintOnly()).isNull();
+        assertThat(whole.network())
+                .isEqualTo(new NetworkOptions(NetworkFault.ALL, true, List.of(Layout.values()), true, true, null));
+        assertThat(part.faults()).extracting(NetworkFault::name).containsExactly("kill", "link");
+        assertThat(part)
+                .isEqualTo(new NetworkOptions(part.faults(), false, List.of(Layout.SEPARATE), true, false, null));
+        new PerformancePage(Path.of("..")).checkMarkers(List.of("network"));
+    }
+
+    @Test
+    void figuresOfTunedBrokersAreNotKeptForLaterRuns() {
+        assertThatThrownBy(() -> BenchmarkOptions.parse(Map.of("JAVA_OPTS", "-Xint"), "--results", "file", "network"))
+                .hasMessageContaining("JAVA_OPTS is set");
+    }
+
+    @Test
     void onlyWholeSectionsBesideKafkaWithDefaultSettingsAreWritten() {
         assertThat(parse("tls").whyPrintOnly()).isNull();
         assertThat(parse("tls/produce").whyPrintOnly()).contains("single scenarios");
@@ -65,6 +90,10 @@ class BenchmarkOptionsTest {
         "--size 1 --size 2, multiple arguments",
         "--fast, fast is not a recognized option",
         "tls/groups, no section or scenario",
+        "network/fire, no section or scenario",
+        "--layout mixed network, --layout takes combined or separate",
+        "--product other network, --product takes kafka or highwater",
+        "--results file tls, --results is only for the section network",
         "--against src, has no bin/highwater"
     })
     void wrongUsageIsExplained(String line, String message) {

@@ -64,6 +64,14 @@ public final class MeasuredNode {
         });
     }
 
+    /** Waits until the start script has replaced itself with the JVM. */
+    void awaitJvm() throws Exception {
+        Path program = Path.of("/proc/" + pid() + "/exe");
+        Poll.until(
+                product.name() + " to start its JVM",
+                () -> Files.readSymbolicLink(program).endsWith("java"));
+    }
+
     public void kill() {
         release().ifPresent(Workspace::kill);
     }
@@ -119,6 +127,11 @@ public final class MeasuredNode {
         socket.setSoTimeout(Poll.MAX_SECONDS * 1000);
         socket.setTcpNoDelay(true);
         return socket;
+    }
+
+    /** Whether it is meant to run. */
+    synchronized boolean isStarted() {
+        return process != null;
     }
 
     public synchronized long pid() {

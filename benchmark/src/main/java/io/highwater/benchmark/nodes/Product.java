@@ -52,6 +52,14 @@ public record Product(String name, List<String> format, List<String> start) {
         return new Product(newName, format, command);
     }
 
+    /** This product with more words before both commands. */
+    Product after(List<String> words) {
+        return new Product(
+                name,
+                Stream.concat(words.stream(), format.stream()).toList(),
+                Stream.concat(words.stream(), start.stream()).toList());
+    }
+
     /** The Kafka that the build of this checkout has downloaded. */
     public static Product kafka(Path checkout) throws IOException {
         Path jars = checkout.resolve("itests/kafka-reference/target/lib");

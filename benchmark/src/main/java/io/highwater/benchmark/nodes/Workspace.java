@@ -113,7 +113,7 @@ public final class Workspace implements AutoCloseable {
         }
     }
 
-    static String javaTool(String name) {
+    public static String javaTool(String name) {
         return Path.of(System.getProperty("java.home"), "bin", name).toString();
     }
 

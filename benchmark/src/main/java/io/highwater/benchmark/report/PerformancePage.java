@@ -48,6 +48,11 @@ public final class PerformancePage {
         }
     }
 
+    /** For a section that has tables of its own kind, and no part in the chart. */
+    public void write(String section, String markdown) throws IOException {
+        block(section).write(markdown);
+    }
+
     private static BarChart.Panel panel(Headline headline, FigureTable table) {
         FigureRow row = table.rows().stream()
                 .filter(each -> each.scenario().matches(headline.scenario)

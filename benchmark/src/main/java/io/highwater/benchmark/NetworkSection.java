@@ -1,0 +1,73 @@
+package io.highwater.benchmark;
+
+import io.highwater.benchmark.network.Figures;
+import io.highwater.benchmark.network.IsolatedRun;
+import io.highwater.benchmark.network.NetworkFault;
+import io.highwater.benchmark.network.Results;
+import io.highwater.benchmark.nodes.Layout;
+import io.highwater.benchmark.nodes.Product;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Measures the chosen faults on one cluster after the other. After a fault that fails, the rest get a new cluster. */
+final class NetworkSection {
+    static final String NAME = "network";
+
+    private final NetworkOptions options;
+    private final Results results;
+    private final int firstPort;
+    private final Path logs;
+    private final ProgressLines progress;
+    private final List<String> failed = new ArrayList<>();
+    private int clusters;
+
+    NetworkSection(NetworkOptions options, Results results, int firstPort, Path logs, ProgressLines progress) {
+        this.options = options;
+        this.results = results;
+        this.firstPort = firstPort;
+        this.logs = logs;
+        this.progress = progress;
+    }
+
+    /** Returns the names of the faults that failed. */
+    List<String> run(Product baseline, Product highwater) throws Exception {
+        for (Layout layout : options.layouts()) {
+            if (options.withBaseline()) {
+                measure(baseline, layout);
+            }
+            if (options.withHighwater()) {
+                measure(highwater, layout);
+            }
+        }
+        return failed;
+    }
+
+    private void measure(Product product, Layout layout) throws Exception {
+        String cluster = product.name() + ", " + layout.word();
+        List<NetworkFault> faults = options.faults().stream()
+                .filter(fault -> !options.isWhole()
+                        || results.find(product.name(), layout, fault).isEmpty())
+                .toList();
+        IsolatedRun.Listener listener = new IsolatedRun.Listener() {
+            @Override
+            public void onMeasured(NetworkFault fault, Figures figures) throws IOException {
+                progress.print(NAME + "/" + fault.name() + " on " + cluster + ": " + figures.summary());
+                results.add(product.name(), layout, fault, figures);
+            }
+
+            @Override
+            public void onFailed(NetworkFault fault, String reason) {
+                progress.print(NAME + "/" + fault.name() + " on " + cluster + " FAILED: " + reason);
+                failed.add(NAME + "/" + fault.name());
+            }
+        };
+        while (!faults.isEmpty()) {
+            progress.print(NAME + ": starting " + cluster + ", for " + faults.size() + " of the faults");
+            clusters++;
+            Path own = logs.resolve(NAME + "-" + clusters + "-" + cluster.replaceAll(",? ", "-"));
+            faults = new IsolatedRun(product, layout, firstPort, own).run(faults, listener);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.highwater.benchmark.network;
+
+import io.highwater.benchmark.nodes.Layout;
+import io.highwater.benchmark.nodes.PacketRouter;
+import io.highwater.benchmark.nodes.Product;
+import io.highwater.benchmark.nodes.RoutedCluster;
+import io.highwater.benchmark.nodes.Workspace;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Runs {@link TrialsMain} in new namespaces for the network, processes and mounts. When it ends in any way, the kernel
+ * removes the nodes, links, rules, disks and data. It ends when this process does, because its input closes.
+ */
+public record IsolatedRun(Product product, Layout layout, int firstPort, Path logs) {
+    private static final List<String> PROGRAMS =
+            List.of("ip", "ss", "nft", "unshare", "nsenter", "setsid", "mount", "mkfs.ext4", "fsfreeze");
+
+    /** The first process of the namespaces. It thaws the disks: a process that waits for one cannot be killed. */
+    private static final String INIT = """
+            mount -t tmpfs tmpfs "$0" || exit
+            "$@"
+            status=$?
+            for disk in "$0"/node-?; do fsfreeze -u "$disk" 2> /dev/null; done
+            exit $status
+            """;
+
+    public interface Listener {
+        void onMeasured(NetworkFault fault, Figures figures) throws IOException;
+
+        void onFailed(NetworkFault fault, String reason);
+    }
+
+    /** Says what this machine lacks, if anything. */
+    public static Optional<String> obstacle(String user, String path) {
+        if (!user.equals("root")) {
+            return Optional.of("only root can make network namespaces");
+        }
+        List<String> missing = PROGRAMS.stream()
+                .filter(program -> Stream.of(path.split(":", -1))
+                        .noneMatch(folder -> Files.isExecutable(Path.of(folder, program))))
+                .toList();
+        return missing.isEmpty()
+                ? Optional.empty()
+                : Optional.of("the PATH lacks " + String.join(", ", missing)
+                        + " (from iproute2, nftables, util-linux and e2fsprogs)");
+    }
+
+    /** Measures the faults in turn on one cluster, up to the first that fails. Returns those that it has not tried. */
+    public List<NetworkFault> run(List<NetworkFault> faults, Listener listener) throws Exception {
+        Path errors = Files.createDirectories(logs).resolve("trials.log");
+        Process process = new ProcessBuilder(command(faults))
+                .redirectError(errors.toFile())
+                .start();
+        int tried = 0;
+        try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                if (line.startsWith(TrialsMain.MEASURED)) {
+                    Figures figures = Figures.parse(line.substring(TrialsMain.MEASURED.length()));
+                    listener.onMeasured(faults.get(tried++), figures);
+                } else if (line.startsWith(TrialsMain.FAILED)) {
+                    listener.onFailed(faults.get(tried++), line.substring(TrialsMain.FAILED.length()));
+                }
+            }
+        } finally {
+            process.getOutputStream().close();
+            process.waitFor();
+        }
+        if (tried == 0) {
+            String first = Files.readAllLines(errors).stream().findFirst().orElse("no message");
+            throw new IOException("cannot start " + product.name() + " in namespaces (see " + logs + "): " + first);
+        }
+        return faults.subList(tried, faults.size());
+    }
+
+    private List<String> command(List<NetworkFault> faults) throws IOException {
+        Path directory = Files.createDirectory(logs.resolve("mount")).toAbsolutePath();
+        // In a session of its own, so that a signal to our process group does not keep it from thawing.
+        List<String> command = new ArrayList<>(List.of("setsid", "--wait"));
+        command.addAll(List.of("unshare", "--net", "--pid", "--mount", "--mount-proc", "--fork"));
+        command.addAll(List.of("sh", "-c", INIT, directory.toString()));
+        // The load is light, so the optimizing compiler would only take time from the nodes.
+        command.addAll(List.of(Workspace.javaTool("java"), "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        command.addAll(RoutedCluster.javaOptions(directory, PacketRouter.CLIENTS));
+        command.addAll(List.of("-Dbenchmark.logs=" + logs, "-cp", System.getProperty("java.class.path")));
+        command.add(TrialsMain.class.getName());
+        command.addAll(List.of(directory.toString(), logs.toString(), layout.name(), Integer.toString(firstPort)));
+        command.addAll(
+                List.of(product.name(), String.join("\n", product.format()), String.join("\n", product.start())));
+        faults.forEach(fault -> command.add(fault.name()));
+        return command;
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * The section on faults of the network. {@link io.highwater.benchmark.network.NetworkFault} lists them. Each cluster is
+ * measured by a process of its own, {@link io.highwater.benchmark.network.TrialsMain}, which {@link
+ * io.highwater.benchmark.network.IsolatedRun} starts in new namespaces.
+ */
+@NullMarked
+package io.highwater.benchmark.network;
+
+import org.jspecify.annotations.NullMarked;
