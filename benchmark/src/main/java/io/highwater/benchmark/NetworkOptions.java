@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param faults empty if the section is not chosen
  * @param isWhole whether the section is named, and not single faults; then known results are not measured again
+ * @param isMixed whether one cluster runs both products
  */
 record NetworkOptions(
         List<NetworkFault> faults,
@@ -20,6 +21,7 @@ record NetworkOptions(
         List<Layout> layouts,
         boolean withBaseline,
         boolean withHighwater,
+        boolean isMixed,
         @Nullable Path results) {
     static final List<String> OPTIONS = List.of("layout", "product", "results");
 
@@ -35,7 +37,7 @@ record NetworkOptions(
             }
         }
         List<String> layouts = oneOrAll(given, "layout", Layout.COMBINED.word(), Layout.SEPARATE.word());
-        List<String> products = oneOrAll(given, "product", "kafka", "highwater");
+        List<String> products = oneOrAll(given, "product", "kafka", "highwater", "mixed");
         return new NetworkOptions(
                 faults,
                 isWhole,
@@ -44,6 +46,7 @@ record NetworkOptions(
                         .toList(),
                 products.contains("kafka"),
                 products.contains("highwater"),
+                products.equals(List.of("mixed")),
                 given.has("results") ? Path.of(given.valueOf("results").toString()) : null);
     }
 

@@ -35,16 +35,20 @@ final class NetworkSection {
     List<String> run(Product baseline, Product highwater) throws Exception {
         for (Layout layout : options.layouts()) {
             if (options.withBaseline()) {
-                measure(baseline, layout);
+                measure(baseline, baseline, layout);
             }
             if (options.withHighwater()) {
-                measure(highwater, layout);
+                measure(highwater, highwater, layout);
+            }
+            if (options.isMixed()) {
+                String name = highwater.name() + " with " + baseline.name();
+                measure(new Product(name, highwater.format(), highwater.start()), baseline, layout);
             }
         }
         return failed;
     }
 
-    private void measure(Product product, Layout layout) throws Exception {
+    private void measure(Product product, Product other, Layout layout) throws Exception {
         String cluster = product.name() + ", " + layout.word();
         List<NetworkFault> faults = options.faults().stream()
                 .filter(fault -> !options.isWhole()
@@ -67,7 +71,7 @@ final class NetworkSection {
             progress.print(NAME + ": starting " + cluster + ", for " + faults.size() + " of the faults");
             clusters++;
             Path own = logs.resolve(NAME + "-" + clusters + "-" + cluster.replaceAll(",? ", "-"));
-            faults = new IsolatedRun(product, layout, firstPort, own).run(faults, listener);
+            faults = new IsolatedRun(product, other, layout, firstPort, own).run(faults, listener);
         }
     }
 }

@@ -47,10 +47,10 @@ class BenchmarkOptionsTest {
         assertThat(whole.sections()).isEmpty();
         assertThat(whole.whyPrintOnly()).isNull();
         assertThat(whole.network())
-                .isEqualTo(new NetworkOptions(NetworkFault.ALL, true, List.of(Layout.values()), true, true, null));
+                .isEqualTo(new NetworkOptions(NetworkFault.ALL, true, List.of(Layout.values()), true, true, false, null));
         assertThat(part.faults()).extracting(NetworkFault::name).containsExactly("kill", "link");
         assertThat(part)
-                .isEqualTo(new NetworkOptions(part.faults(), false, List.of(Layout.SEPARATE), true, false, null));
+                .isEqualTo(new NetworkOptions(part.faults(), false, List.of(Layout.SEPARATE), true, false, false, null));
         new PerformancePage(Path.of("..")).checkMarkers(List.of("network"));
     }
 
@@ -92,7 +92,7 @@ class BenchmarkOptionsTest {
         "tls/groups, no section or scenario",
         "network/fire, no section or scenario",
         "--layout mixed network, --layout takes combined or separate",
-        "--product other network, --product takes kafka or highwater",
+        "--product other network, --product takes kafka or highwater or mixed",
         "--results file tls, --results is only for the section network",
         "--against src, has no bin/highwater"
     })

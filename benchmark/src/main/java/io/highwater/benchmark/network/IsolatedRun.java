@@ -18,8 +18,10 @@ import java.util.stream.Stream;
 /**
  * Runs {@link TrialsMain} in new namespaces for the network, processes and mounts. When it ends in any way, the kernel
  * removes the nodes, links, rules, disks and data. It ends when this process does, because its input closes.
+ *
+ * @param other see {@link RoutedCluster#start}
  */
-public record IsolatedRun(Product product, Layout layout, int firstPort, Path logs) {
+public record IsolatedRun(Product product, Product other, Layout layout, int firstPort, Path logs) {
     private static final List<String> PROGRAMS =
             List.of("ip", "ss", "nft", "unshare", "nsenter", "setsid", "mount", "mkfs.ext4", "fsfreeze");
 
@@ -92,8 +94,9 @@ public record IsolatedRun(Product product, Layout layout, int firstPort, Path lo
         command.addAll(List.of("-Dbenchmark.logs=" + logs, "-cp", System.getProperty("java.class.path")));
         command.add(TrialsMain.class.getName());
         command.addAll(List.of(directory.toString(), logs.toString(), layout.name(), Integer.toString(firstPort)));
-        command.addAll(
-                List.of(product.name(), String.join("\n", product.format()), String.join("\n", product.start())));
+        for (Product each : List.of(product, other)) {
+            command.addAll(List.of(each.name(), String.join("\n", each.format()), String.join("\n", each.start())));
+        }
         faults.forEach(fault -> command.add(fault.name()));
         return command;
     }

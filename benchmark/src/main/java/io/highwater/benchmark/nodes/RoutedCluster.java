@@ -33,7 +33,8 @@ public final class RoutedCluster {
         names = new HostsFiles(directory);
     }
 
-    public void start(Product product) throws Exception {
+    /** @param other runs broker 2 and the separate controllers; the same product unless the cluster is mixed */
+    public void start(Product product, Product other) throws Exception {
         router.connect(layout.nodes());
         for (int id : layout.nodes()) {
             names.assign(id, router.address(id));
@@ -45,8 +46,9 @@ public final class RoutedCluster {
                 disks.put(id, LoopDisk.mount(workspace, data, false));
                 data = data.resolve("data");
             }
+            Product own = id == 2 || !Layout.BROKERS.contains(id) ? other : product;
             MeasuredNode node =
-                    new MeasuredNode(workspace, onHost(id, product), data, workspace.log("node-" + id), firstPort);
+                    new MeasuredNode(workspace, onHost(id, own), data, workspace.log("node-" + id), firstPort);
             node.configure(settings(id, data));
             node.format();
             nodes.put(id, node);
