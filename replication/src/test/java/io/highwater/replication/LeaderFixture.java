@@ -52,7 +52,19 @@ abstract class LeaderFixture {
 
     static final class Brokers implements Membership {
         final Set<Integer> inactive = new HashSet<>();
+        final Set<Integer> silent = new HashSet<>();
         final Map<Integer, Long> epochs = new HashMap<>(Map.of(1, 11L, 2, 22L, 3, 33L));
+        boolean isCutOff;
+
+        @Override
+        public boolean isSilent(int brokerId) {
+            return silent.contains(brokerId);
+        }
+
+        @Override
+        public boolean isCutOff() {
+            return isCutOff;
+        }
 
         @Override
         public boolean isActive(int brokerId) {

@@ -10,6 +10,25 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaderReplicaTest extends LeaderFixture {
     @Test
+    void aBrokerThatIsCutOffTakesRecordsOnlyWhereNoOtherCanLead() {
+        brokers.isCutOff = true;
+
+        assertThat(leader(1, List.of(1, 2), List.of(1, 2)).admit(1)).isEqualTo(Refusal.NOT_LEADER);
+        assertThat(leader(1, List.of(1), List.of(1)).admit(1)).isNull();
+    }
+
+    @Test
+    void aSilentFollowerDoesNotJoinAlthoughItsFetchesArrive() {
+        LeaderReplica leader = leader(1, List.of(1, 2, 3), List.of(1, 3));
+        brokers.silent.add(2);
+        leader.onFollowerDisconnected(2, nowMs);
+
+        assertThat(fetch(leader, 2, 0)).isEmpty();
+        brokers.silent.clear();
+        assertThat(fetch(leader, 2, 0)).hasSize(1);
+    }
+
+    @Test
     void aSingleReplicaCommitsWhatItAppends() {
         LeaderReplica leader = leader(1, List.of(1), List.of(1));
 

@@ -85,6 +85,8 @@ class FailureDetectorSimulationTest {
     private void causeEvents(Random random) {
         if (random.nextInt(2_000) == 0) {
             activeSinceMs = activeSinceMs < 0 ? nowMs : -1;
+            // The detector hears of the change only with a check. Until then, the controller refuses its fencings.
+            perform(detector.onCheck(activeSinceMs >= 0, unfenced(), id -> true, nowMs), random);
         }
         SimulatedBroker broker = brokers.get(random.nextInt(BROKERS));
         int dice = random.nextInt(400);

@@ -20,6 +20,8 @@ class BranchesTest {
     private static final String EMPTIED =
             "retention here leaves an in-sync replica some records; see LeaderReplicaTest";
 
+    private static final String LINKS = "no broker here judges its links; see BrokenLinksTest and LeaderReplicaTest";
+
     /** Branches that the simulation cannot reach, and why. */
     private static final Map<String, String> UNREACHABLE = Map.ofEntries(
             entry(
@@ -36,6 +38,11 @@ class BranchesTest {
             entry("!end.isDefined() is true", "only consumers ask for an epoch that the leader does not know"),
             entry("fetchOffset > log.logEndOffset() is true", "only consumers send no epoch"),
             entry("registered != UNKNOWN is false", "brokers register before they fetch"),
+            entry("!membership.isSilent(replicaId) is false", LINKS),
+            entry("!follower.disconnectGrace().isDisconnected() is false", LINKS),
+            entry("membership.isCutOff() is true", LINKS),
+            entry("replicas() > 1 is true", LINKS),
+            entry("replicas() > 1 is false", LINKS),
             entry("!hadRecords is false", EMPTIED),
             entry("asked.fetchOffset() >= highWatermark is false", "only a restart takes an in-sync replica's records"),
             entry("fetchOffset < log.localStartOffset() is true", TIERED),

@@ -186,6 +186,9 @@ final class Leading {
             }
         }
         long deadlineMs = replica.nextDeadlineMs();
+        if (!replica.hasDisconnectedFollowers() && deadlineMs != Long.MAX_VALUE) {
+            throw new IllegalStateException(broker.id + " plans to remove a follower that is connected");
+        }
         if (deadlineMs != Long.MAX_VALUE && deadlineMs != armedMs) {
             armedMs = deadlineMs;
             broker.later(Math.max(0, deadlineMs - broker.clockMs()), () -> {
