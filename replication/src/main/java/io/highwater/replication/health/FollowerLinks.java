@@ -44,7 +44,8 @@ public final class FollowerLinks {
      * How a follower does.
      *
      * @param isExpected whether it is in sync in a partition that this broker leads
-     * @param hasLeft whether its connection has ended, and it has made no new one
+     * @param hasLeft whether its connection has ended while it worked, and it has made no new one. A follower that was
+     *     late has only given up, which is neither a sign of its death nor of another leader
      */
     public record Link(Progress progress, boolean isExpected, boolean hasLeft) {}
 
@@ -139,8 +140,10 @@ public final class FollowerLinks {
             long overdueMs = nowMs - follower.dueMs;
             Progress progress =
                     overdueMs >= SILENT_MS ? Progress.SILENT : overdueMs >= LATE_MS ? Progress.LATE : Progress.FETCHES;
-            boolean hasLeft =
-                    !follower.lastConnection.isEmpty() && follower.isClosed() && nowMs - follower.closedAtMs >= GONE_MS;
+            boolean hasLeft = !follower.lastConnection.isEmpty()
+                    && follower.isClosed()
+                    && follower.closedAtMs - follower.dueMs < LATE_MS
+                    && nowMs - follower.closedAtMs >= GONE_MS;
             links.put(id, new Link(progress, isExpected, hasLeft));
         });
         return links;
