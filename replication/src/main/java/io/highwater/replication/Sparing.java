@@ -9,7 +9,7 @@ public final class Sparing {
         return Math.max(1, Math.min(minInSync, replicas));
     }
 
-    /** @param remaining the in-sync replicas that stay, and whose brokers can be counted on */
+    /** Whether so many are enough: the in-sync replicas that stay, and whose brokers can be counted on. */
     public static boolean allows(long remaining, int minInSync, int replicas) {
         return remaining >= required(minInSync, replicas);
     }

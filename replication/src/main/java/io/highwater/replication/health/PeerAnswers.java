@@ -19,8 +19,10 @@ final class PeerAnswers {
 
     void onAnswer(int brokerId, boolean isWell, long askedAtMs) {
         Run known = answers.get(brokerId);
-        boolean goesOn = known != null && known.isWell() == isWell && askedAtMs - known.toMs() <= HOLDS_MS;
-        answers.put(brokerId, new Run(isWell, goesOn ? known.fromMs() : askedAtMs, askedAtMs));
+        long fromMs = known != null && known.isWell() == isWell && askedAtMs - known.toMs() <= HOLDS_MS
+                ? known.fromMs()
+                : askedAtMs;
+        answers.put(brokerId, new Run(isWell, fromMs, askedAtMs));
     }
 
     void onNoAnswer(int brokerId) {
