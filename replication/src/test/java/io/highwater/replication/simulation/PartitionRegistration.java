@@ -17,7 +17,7 @@ import java.util.function.IntPredicate;
  * @param lastLeader the last leader, if there is none now; -1 otherwise
  * @param unclean whether the leader was elected although it may lack committed records
  */
-record PartitionRegistration(
+public record PartitionRegistration(
         int leader,
         int leaderEpoch,
         int partitionEpoch,
@@ -36,7 +36,7 @@ record PartitionRegistration(
      * @param alive whether a broker may lead
      * @param preferFirst whether to elect the first replica if possible; otherwise the current leader stays if possible
      */
-    PartitionRegistration changed(
+    public PartitionRegistration changed(
             List<Integer> wanted,
             Set<Integer> crashed,
             IntPredicate alive,
@@ -76,7 +76,7 @@ record PartitionRegistration(
      * The state with other replicas; {@link #changed} then elects a leader among them. The new leader epoch excludes
      * the removed ones.
      */
-    PartitionRegistration movedTo(List<Integer> newReplicas) {
+    public PartitionRegistration movedTo(List<Integer> newReplicas) {
         return new PartitionRegistration(
                 leader,
                 newReplicas.containsAll(replicas) ? leaderEpoch : leaderEpoch + 1,

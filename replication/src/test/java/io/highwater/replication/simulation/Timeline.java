@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
  * Simulated time: runs events in the order of their time, and events of the same time in the order in which they were
  * added.
  */
-final class Timeline {
+public final class Timeline {
     private final PriorityQueue<Event> events = new PriorityQueue<>();
     private long planned;
     private long nowMs;
@@ -19,15 +19,15 @@ final class Timeline {
         }
     }
 
-    long nowMs() {
+    public long nowMs() {
         return nowMs;
     }
 
-    void after(long delayMs, Runnable action) {
+    public void after(long delayMs, Runnable action) {
         at(nowMs + delayMs, action);
     }
 
-    void at(long atMs, Runnable action) {
+    public void at(long atMs, Runnable action) {
         events.add(new Event(Math.max(nowMs, atMs), planned++, () -> false, action));
     }
 
@@ -40,7 +40,7 @@ final class Timeline {
      * Runs the next event and returns true. If it is later than {@code limitMs}, sets the time to that and returns
      * false.
      */
-    boolean step(long limitMs) {
+    public boolean step(long limitMs) {
         Event next = events.peek();
         while (next != null && next.isOver.getAsBoolean()) {
             events.poll();
