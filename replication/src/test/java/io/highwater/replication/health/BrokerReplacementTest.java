@@ -126,7 +126,8 @@ class BrokerReplacementTest {
             if (replacementAsks) {
                 detector.onReplacementRefused(brokerId, EPOCH, nowMs);
             }
-            perform(detector.onCheck(true, fencedMs < 0 ? Map.of(brokerId, EPOCH) : Map.of(), id -> isComplainedOf, nowMs));
+            perform(detector.onCheck(
+                    true, fencedMs < 0 ? Map.of(brokerId, EPOCH) : Map.of(), id -> isComplainedOf, nowMs));
         }
     }
 
