@@ -47,10 +47,12 @@ class BenchmarkOptionsTest {
         assertThat(whole.sections()).isEmpty();
         assertThat(whole.whyPrintOnly()).isNull();
         assertThat(whole.network())
-                .isEqualTo(new NetworkOptions(NetworkFault.ALL, true, List.of(Layout.values()), true, true, false, null));
+                .isEqualTo(
+                        new NetworkOptions(NetworkFault.ALL, true, List.of(Layout.values()), true, true, false, null));
         assertThat(part.faults()).extracting(NetworkFault::name).containsExactly("kill", "link");
         assertThat(part)
-                .isEqualTo(new NetworkOptions(part.faults(), false, List.of(Layout.SEPARATE), true, false, false, null));
+                .isEqualTo(
+                        new NetworkOptions(part.faults(), false, List.of(Layout.SEPARATE), true, false, false, null));
         new PerformancePage(Path.of("..")).checkMarkers(List.of("network"));
     }
 

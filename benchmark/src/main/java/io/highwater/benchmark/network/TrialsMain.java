@@ -24,7 +24,11 @@ public final class TrialsMain {
         try {
             RoutedCluster cluster = new RoutedCluster(
                     Path.of(words[0]), Path.of(words[1]), Layout.valueOf(words[2]), Integer.parseInt(words[3]));
-            measure(cluster, product(words, 4), product(words, 7), List.of(words).subList(10, words.length));
+            measure(
+                    cluster,
+                    product(words, 4),
+                    product(words, 7),
+                    List.of(words).subList(10, words.length));
         } catch (Exception | Error e) {
             System.err.print(Utils.stackTrace(e));
         } finally {
@@ -33,10 +37,14 @@ public final class TrialsMain {
     }
 
     private static Product product(String[] words, int from) {
-        return new Product(words[from], words[from + 1].lines().toList(), words[from + 2].lines().toList());
+        return new Product(
+                words[from],
+                words[from + 1].lines().toList(),
+                words[from + 2].lines().toList());
     }
 
-    private static void measure(RoutedCluster cluster, Product product, Product other, List<String> faults) throws Exception {
+    private static void measure(RoutedCluster cluster, Product product, Product other, List<String> faults)
+            throws Exception {
         ClusterAdmin admin;
         try {
             cluster.start(product, other);

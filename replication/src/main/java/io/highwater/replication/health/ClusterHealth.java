@@ -16,10 +16,19 @@ public final class ClusterHealth {
     /** A broker that reports nothing may be one of Kafka, which sends a heartbeat every two seconds. */
     private static final long UNREPORTED_HOLDS_MS = 2_500;
 
+    /** After an outage the links come back one by one. Until then, the last ones would seem to be at fault. */
+    private static final long DOUBT_MS = 3_000;
+
+    /** A controller that has missed most brokers for longer was not the active one, or their sessions have ended. */
+    private static final long MAX_OUTAGE_MS = 15_000;
+
     private final long heartbeatIntervalMs;
     private final BrokerHistory history;
     private final Map<Integer, Heard> heard = new HashMap<>();
     private List<Integer> serving = List.of();
+    private boolean hearsMost;
+    private long heardMostAtMs = Long.MIN_VALUE / 2;
+    private long doubtsUntilMs = Long.MIN_VALUE;
 
     private record Heard(long epoch, HealthReport report, long holdsUntilMs) {}
 
@@ -58,10 +67,23 @@ public final class ClusterHealth {
             }
         }
         history.onBrokers(withHandovers, nowMs);
+        boolean hasMissedMost = !hearsMost;
+        hearsMost = !serving.isEmpty() && 2 * fresh(nowMs).byBroker().size() >= serving.size();
+        if (hearsMost && hasMissedMost && nowMs - heardMostAtMs < MAX_OUTAGE_MS) {
+            doubtsUntilMs = nowMs + DOUBT_MS;
+        }
+        heardMostAtMs = hearsMost ? nowMs : heardMostAtMs;
     }
 
-    /** Of the brokers that are not fenced. */
+    /**
+     * Of the brokers that are not fenced. A controller that misses most of them is probably the one that is cut off, so it
+     * then trusts no report.
+     */
     public Reports reports(long nowMs) {
+        return hearsMost && nowMs >= doubtsUntilMs ? fresh(nowMs) : Reports.NONE;
+    }
+
+    private Reports fresh(long nowMs) {
         Map<Integer, HealthReport> fresh = new HashMap<>();
         for (int id : serving) {
             Heard last = heard.get(id);
@@ -74,14 +96,13 @@ public final class ClusterHealth {
 
     /**
      * Whether a broker that has been silent for too long is fenced now. It may be alive, so this must help somebody, and
-     * harm no partition. A controller that misses most brokers is probably the one that is cut off.
+     * harm no partition.
      *
      * @param inSync the broker's replicas that are in sync
      */
     public boolean mayFenceSilent(int brokerId, Supplier<Stream<Copy>> inSync, long nowMs) {
         Reports reports = reports(nowMs);
-        return 2 * reports.byBroker().size() >= serving.size()
-                && reports.complainOf(brokerId)
+        return reports.complainOf(brokerId)
                 && inSync.get().allMatch(copy -> copy.isSparedWith(reports.countWorking(copy.othersInSync())));
     }
 

@@ -1,8 +1,5 @@
 package io.highwater.broker.api.records;
 
-import org.apache.kafka.common.acl.AclOperation;
-import io.highwater.controlplane.access.ClientRequest;
-import io.highwater.controlplane.access.AccessRule;
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.disk.DirectoryDisk;
@@ -14,6 +11,8 @@ import io.highwater.broker.replicas.DirectoryView;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.SupportedFeatures;
+import io.highwater.controlplane.access.AccessRule;
+import io.highwater.controlplane.access.ClientRequest;
 import io.highwater.replication.DiskHealth;
 import io.highwater.storage.dir.DiskSpace;
 import io.vertx.core.Future;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;

@@ -176,8 +176,7 @@ final class ClusterReader {
                 copied);
     }
 
-    private BrokerFacts facts(
-            BrokerView broker, ClusterImage now, @Nullable DescribeLogDirsResponseData response, long nowMs) {
+    BrokerFacts facts(BrokerView broker, ClusterImage now, @Nullable DescribeLogDirsResponseData response, long nowMs) {
         int id = broker.id();
         long downMs = uptimes.downMs(id, nowMs);
         BalanceSettings settings = settings();

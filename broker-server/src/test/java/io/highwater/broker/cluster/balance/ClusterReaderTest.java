@@ -2,18 +2,25 @@ package io.highwater.broker.cluster.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.api.TestCluster;
 import io.highwater.broker.cluster.balance.plan.BrokerFacts;
 import io.highwater.broker.cluster.balance.plan.BrokerFacts.Health;
 import io.highwater.broker.cluster.balance.plan.StopCheck.Said;
+import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.inspection.BrokerCondition;
 import io.highwater.broker.inspection.HealthAnswer;
+import io.highwater.broker.time.SkippingClock;
+import io.highwater.controlplane.BrokerView;
+import io.highwater.controlplane.ClusterImage;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ClusterReaderTest {
@@ -64,6 +71,30 @@ class ClusterReaderTest {
                 .isNull();
         assertThat(ClusterReader.said(new DescribeLogDirsResponseData()).trouble())
                 .isNull();
+    }
+
+    @ParameterizedTest
+    @SuppressWarnings("NullAway") // no broker is asked
+    @CsvSource({"true, true, DOWN", "true, false, UP", "false, true, UP"})
+    void aLoopOfCrashesCountsAsDeathInTheAutomaticMode(boolean flaps, String automatic, Health expected) {
+        SkippingClock clock = new SkippingClock();
+        BrokerView running = TestCluster.broker(2, false, "PLAINTEXT");
+        ClusterImage up = ClusterImage.builder().broker(running).build();
+        ClusterImage down = ClusterImage.builder()
+                .broker(TestCluster.broker(2, true, "PLAINTEXT"))
+                .build();
+        LiveConfig config = TestCluster.config(Map.of("highwater.balance.auto.enable", automatic));
+        ClusterReader reader = new ClusterReader(() -> up, config, null, null, id -> flaps, clock);
+
+        for (int minute = 0; minute < 15; minute++) {
+            reader.onBrokers(down);
+            clock.skip(60_000);
+            reader.onBrokers(up);
+        }
+
+        assertThat(reader.facts(running, up, new DescribeLogDirsResponseData(), clock.monotonicMs())
+                        .health())
+                .isEqualTo(expected);
     }
 
     private static BrokerFacts up(DescribeLogDirsResult... directories) {

@@ -23,6 +23,18 @@ class CommonFaultsTest {
         assertThat(trial.waitMs()).isLessThan(100);
     }
 
+    /** The links come back one by one, so for a moment some brokers seem to be at fault. */
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void aBlackoutOfTheWholeNetworkChangesNoLeader(boolean isCombined) {
+        String all = "12 21 13 31 23 32" + (isCombined ? "" : " 10 20 30 01 02 03");
+        for (long lastsMs = 2_000; lastsMs <= 5_500; lastsMs += 50) {
+            Trial trial = Trial.of(Scenario.of(isCombined, all, Loss.PACKETS, lastsMs), true, false);
+
+            assertThat(trial.leaderChanges()).as("%d ms", lastsMs).isZero();
+        }
+    }
+
     @Test
     void aLostQuorumStopsNoWrites() {
         Trial trial = Trial.of(Scenario.of(false, "10 20 30", Loss.PACKETS, LONG_MS), true, false);
