@@ -196,6 +196,8 @@ final class Relays implements AutoCloseable {
             connections.add(connection);
             if (unreachable.contains(route.called)) {
                 connection.onDown(route.called);
+            } else if (unreachable.contains(route.caller)) {
+                connection.reset(); // its threads take a moment to end, and a heartbeat would unfence it
             } else {
                 connection.onLinks();
             }
