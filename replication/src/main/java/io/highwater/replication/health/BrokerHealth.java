@@ -23,6 +23,9 @@ public final class BrokerHealth {
      */
     public static final long SEND_AWAY_MS = 60_000;
 
+    /** Afterwards a replica on a full disk fetches again. Only that tells it of deleted records, which may free the disk. */
+    private static final long FULL_PAUSE_MS = 60_000;
+
     private final int nodeId;
     private final long sessionTimeoutMs;
     private final PeerAnswers answers = new PeerAnswers();
@@ -80,6 +83,7 @@ public final class BrokerHealth {
                 now.trouble(),
                 handover.wantsFence(),
                 handover.givenUp(),
+                now.trouble() != Trouble.DISK_FULL || handover.troubledForMs(nowMs) < FULL_PAUSE_MS,
                 handover.neededBy(),
                 handover.returnAfterMs(nowMs),
                 judged,

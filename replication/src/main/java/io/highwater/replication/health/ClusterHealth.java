@@ -5,7 +5,9 @@ import io.highwater.replication.health.BrokerHistory.Registration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -15,6 +17,9 @@ import java.util.stream.Stream;
 public final class ClusterHealth {
     /** A broker that reports nothing may be one of Kafka, which sends a heartbeat every two seconds. */
     private static final long UNREPORTED_HOLDS_MS = 2_500;
+
+    /** A longer gap between two heartbeats is an outage. */
+    private static final long MAX_INTERVAL_MS = 3_000;
 
     /** After an outage the links come back one by one. Until then, the last ones would seem to be at fault. */
     private static final long DOUBT_MS = 3_000;
@@ -30,7 +35,7 @@ public final class ClusterHealth {
     private long heardMostAtMs = Long.MIN_VALUE / 2;
     private long doubtsUntilMs = Long.MIN_VALUE;
 
-    private record Heard(long epoch, HealthReport report, long holdsUntilMs) {}
+    private record Heard(long epoch, HealthReport report, long atMs, long holdsUntilMs) {}
 
     /** @param firstReturnMs for how long a broker must serve before it leads again, if it does not flap */
     public ClusterHealth(long heartbeatIntervalMs, long firstReturnMs) {
@@ -40,13 +45,16 @@ public final class ClusterHealth {
 
     /** A heartbeat with a report. */
     public void onHeartbeat(int brokerId, long brokerEpoch, HealthReport report, long nowMs) {
-        heard.put(brokerId, new Heard(brokerEpoch, report, nowMs + 2 * heartbeatIntervalMs));
+        // The broker may have a longer interval than this node.
+        Heard before = heard.get(brokerId);
+        long gapMs = before == null ? 0 : Math.min(nowMs - before.atMs(), MAX_INTERVAL_MS);
+        heard.put(brokerId, new Heard(brokerEpoch, report, nowMs, nowMs + 2 * Math.max(heartbeatIntervalMs, gapMs)));
     }
 
     /** A heartbeat without one. */
     public void onHeartbeat(int brokerId, long brokerEpoch, long nowMs) {
         long holdsMs = Math.max(UNREPORTED_HOLDS_MS, 2 * heartbeatIntervalMs);
-        heard.put(brokerId, new Heard(brokerEpoch, HealthReport.NO_TROUBLE, nowMs + holdsMs));
+        heard.put(brokerId, new Heard(brokerEpoch, HealthReport.NO_TROUBLE, nowMs, nowMs + holdsMs));
     }
 
     /** All brokers of the latest metadata, by id. To be called several times a second. */
@@ -106,12 +114,24 @@ public final class ClusterHealth {
                 && inSync.get().allMatch(copy -> copy.isSparedWith(reports.countWorking(copy.othersInSync())));
     }
 
-    /** The brokers that may lead again where they are the preferred leader: steady, well, and reached by the others. */
-    public List<Integer> mayLeadAgain(long nowMs) {
-        Reports reports = reports(nowMs);
-        return serving.stream()
-                .filter(id -> history.isSteady(id, nowMs))
-                .filter(id -> reports.countWorking(List.of(id)) == 1 && !reports.complainOf(id))
-                .toList();
+    /**
+     * The brokers that may lead again where they are the preferred leader, because they are steady and well. Each comes with
+     * the brokers that cannot reach it: it must wait where one of these is in sync.
+     */
+    public Map<Integer, Set<Integer>> mayLeadAgain(long nowMs) {
+        Map<Integer, Set<Integer>> brokers = new HashMap<>();
+        fresh(nowMs).byBroker().forEach((id, report) -> {
+            if (report.isWell() && history.isSteady(id, nowMs)) {
+                brokers.put(id, complaining(id));
+            }
+        });
+        return brokers;
+    }
+
+    private Set<Integer> complaining(int ofId) {
+        return heard.entrySet().stream()
+                .filter(each -> each.getValue().report().unreachable().contains(ofId))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 }

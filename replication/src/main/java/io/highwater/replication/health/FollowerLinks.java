@@ -31,6 +31,8 @@ public final class FollowerLinks {
     /** Until one is measured: 4 Mbit/s. */
     private static final double FIRST_BYTES_PER_MS = 500;
 
+    private static final long NOT_WAITING = Long.MAX_VALUE;
+
     private final Map<Integer, Follower> followers = new HashMap<>();
 
     /** From best to worst. */
@@ -58,9 +60,28 @@ public final class FollowerLinks {
         long dueMs;
         long closedAtMs;
         boolean isExpected;
+
+        /** From when on this broker is late with the response to its last fetch. */
+        long ownDelayFromMs = NOT_WAITING;
+
         long sentBytes;
         long sentAtMs;
         double bytesPerMs = FIRST_BYTES_PER_MS;
+
+        /** The time in which it waits for this broker does not count against it. */
+        void excuseOwnDelay(long nowMs) {
+            if (nowMs > ownDelayFromMs) {
+                dueMs += nowMs - ownDelayFromMs;
+                ownDelayFromMs = nowMs;
+            }
+        }
+
+        void endWait(String connection, long nowMs) {
+            excuseOwnDelay(nowMs);
+            if (connection.equals(lastConnection)) {
+                ownDelayFromMs = NOT_WAITING;
+            }
+        }
 
         boolean isClosed() {
             return !connections.containsKey(lastConnection);
@@ -75,6 +96,8 @@ public final class FollowerLinks {
      */
     public synchronized boolean onFetch(int id, long brokerEpoch, String connection, long maxWaitMs, long nowMs) {
         Follower follower = followers.computeIfAbsent(id, added -> new Follower());
+        follower.excuseOwnDelay(nowMs);
+        follower.ownDelayFromMs = nowMs + maxWaitMs;
         boolean isNew = !follower.connections.containsKey(connection);
         boolean counts = !isNew
                 || follower.lastConnection.isEmpty()
@@ -96,7 +119,11 @@ public final class FollowerLinks {
     /** The response to a fetch is ready, with so many bytes of records. A slow link needs time for them. */
     public synchronized void onResponse(int id, String connection, long bytes, long nowMs) {
         Follower follower = followers.get(id);
-        if (follower != null && follower.connections.getOrDefault(connection, false)) {
+        if (follower == null) {
+            return;
+        }
+        follower.endWait(connection, nowMs);
+        if (follower.connections.getOrDefault(connection, false)) {
             follower.sentBytes = bytes;
             follower.sentAtMs = nowMs;
             follower.dueMs = Math.max(follower.dueMs, nowMs + (long) (TRANSFER_FACTOR * bytes / follower.bytesPerMs));
@@ -106,6 +133,7 @@ public final class FollowerLinks {
     public synchronized void onClosed(int id, String connection, long nowMs) {
         Follower follower = followers.get(id);
         if (follower != null && follower.connections.remove(connection) != null) {
+            follower.endWait(connection, nowMs);
             follower.closedAtMs = nowMs;
         }
     }
@@ -131,6 +159,7 @@ public final class FollowerLinks {
         expected.forEach(id -> followers.computeIfAbsent(id, added -> new Follower()));
         Map<Integer, Link> links = new HashMap<>();
         followers.forEach((id, follower) -> {
+            follower.excuseOwnDelay(nowMs);
             boolean isExpected = expected.contains(id);
             if (isExpected && !follower.isExpected && (follower.isClosed() || nowMs - follower.dueMs >= LATE_MS)) {
                 follower.lastConnection = ""; // it had no reason to fetch until now

@@ -99,6 +99,10 @@ final class Handover {
         return copy.hasRoom() || copy.role() != Copy.Role.FOLLOWER;
     }
 
+    long troubledForMs(long nowMs) {
+        return nowMs - untroubledAtMs;
+    }
+
     boolean wantsFence() {
         return wantsFence;
     }

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param trouble the present one; a broker stays away for a while after it has ended
  * @param wantsFence whether the whole broker is away
  * @param givenUp the partitions whose replicas are away while the broker stays
+ * @param pausesGivenUp whether these must not fetch, which would bring them back into the ISR
  * @param neededBy a partition for which the broker stays in spite of its trouble; null if there is none
  * @param returnAfterMs for how long the trouble must be over before the broker returns
  * @param silentFollowers those that its leaders take out of the ISR, where they can be spared
@@ -20,6 +21,7 @@ public record Verdict(
         Trouble trouble,
         boolean wantsFence,
         Set<String> givenUp,
+        boolean pausesGivenUp,
         @Nullable String neededBy,
         long returnAfterMs,
         Set<Integer> silentFollowers,
@@ -28,7 +30,7 @@ public record Verdict(
         HealthReport report) {
 
     public static final Verdict WELL =
-            new Verdict(Trouble.NONE, false, Set.of(), null, 0, Set.of(), false, false, HealthReport.NO_TROUBLE);
+            new Verdict(Trouble.NONE, false, Set.of(), true, null, 0, Set.of(), false, false, HealthReport.NO_TROUBLE);
 
     /** Whether anything is given up. */
     public boolean isAway() {

@@ -75,11 +75,26 @@ class ClusterHealthTest {
     void aBrokerDoesNotLeadAgainWhileAnotherCannotReachIt() {
         reports.put(2, MISSES_1);
         pass(ReturnWait.MAX_MS);
-        assertThat(health.mayLeadAgain(nowMs)).containsExactlyInAnyOrder(2, 3);
+        assertThat(health.mayLeadAgain(nowMs)).isEqualTo(Map.of(1, Set.of(2), 2, Set.of(), 3, Set.of()));
 
         reports.put(2, HealthReport.NO_TROUBLE);
         pass(STEP_MS);
-        assertThat(health.mayLeadAgain(nowMs)).contains(1);
+        assertThat(health.mayLeadAgain(nowMs)).containsEntry(1, Set.of());
+    }
+
+    @Test
+    void brokersWithALongerIntervalThanTheControllersAreHeard() {
+        for (int tick = 0; tick < 100; tick++) {
+            nowMs += 200;
+            if (tick % 10 == 0) {
+                reports.forEach((id, report) -> health.onHeartbeat(id, id, report, nowMs));
+            }
+            health.onBrokers(brokers, nowMs);
+
+            if (tick > 50) {
+                assertThat(health.reports(nowMs).byBroker()).hasSize(3);
+            }
+        }
     }
 
     @Test
@@ -126,7 +141,7 @@ class ClusterHealthTest {
 
     private long waitUntilItMayLead() {
         long fromMs = nowMs;
-        while (!health.mayLeadAgain(nowMs).contains(1) && nowMs - fromMs <= ReturnWait.MAX_MS) {
+        while (!health.mayLeadAgain(nowMs).containsKey(1) && nowMs - fromMs <= ReturnWait.MAX_MS) {
             pass(STEP_MS);
         }
         return nowMs - fromMs;

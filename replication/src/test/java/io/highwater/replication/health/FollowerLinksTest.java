@@ -58,6 +58,17 @@ class FollowerLinksTest {
     }
 
     @Test
+    void aFollowerThatGivesUpOnASlowLeaderIsNotToBlame() {
+        for (String connection : List.of("first", "second", "third", "fourth")) {
+            links.onFetch(2, 22, connection, 0, nowMs);
+            nowMs += 2_000;
+
+            assertThat(look().progress()).isEqualTo(Progress.FETCHES);
+            links.onClosed(2, connection, nowMs);
+        }
+    }
+
+    @Test
     void aPauseOfTheLeaderDoesNotCount() {
         nowMs += 20_000;
         links.onOwnPause(20_000);
@@ -90,6 +101,7 @@ class FollowerLinksTest {
 
     private void fetch(String connection) {
         links.onFetch(2, 22, connection, WAIT_MS, nowMs);
+        links.onResponse(2, connection, 0, nowMs);
     }
 
     private Link look() {

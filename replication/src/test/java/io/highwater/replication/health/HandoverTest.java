@@ -209,6 +209,11 @@ class HandoverTest {
 
         assertThat(verdict.wantsFence()).isEqualTo(leaves);
         assertThat(verdict.givenUp()).hasSize(givenUp);
+        assertThat(verdict.pausesGivenUp()).isTrue();
+        nowMs = tick(handover, DiskHealth.State.WELL, copies, List.of(1, 2), nowMs, 60_000);
+        assertThat(verdict.pausesGivenUp())
+                .as("so that deleted records free the disk")
+                .isFalse();
         isFull = false;
         tick(handover, DiskHealth.State.WELL, copies, List.of(1, 2), nowMs, Handover.FIRST_RETURN_MS);
         assertThat(verdict.isAway()).isFalse();

@@ -10,7 +10,9 @@ import io.highwater.replication.health.ClusterHealth;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
@@ -57,7 +59,7 @@ final class LeaderReturns {
             return;
         }
         nextLookMs = nowMs + everyMs;
-        Set<Integer> brokers = Set.copyOf(health.mayLeadAgain(nowMs));
+        Map<Integer, Set<Integer>> brokers = health.mayLeadAgain(nowMs);
         if (brokers.isEmpty() || !controlPlane.isActiveController()) {
             return;
         }
@@ -85,13 +87,15 @@ final class LeaderReturns {
                 .map(partitions.size());
     }
 
-    private static List<TopicPartition> awaiting(ClusterImage image, Set<Integer> brokers) {
+    private static List<TopicPartition> awaiting(ClusterImage image, Map<Integer, Set<Integer>> brokers) {
         List<TopicPartition> found = new ArrayList<>();
         for (TopicView topic : image.topics()) {
             for (PartitionView partition : topic.partitions()) {
                 int preferred = partition.replicas().get(0);
+                Set<Integer> complaining = brokers.get(preferred);
                 if (partition.leader() != preferred
-                        && brokers.contains(preferred)
+                        && complaining != null
+                        && Collections.disjoint(complaining, partition.inSyncReplicas())
                         && partition.inSyncReplicas().contains(preferred)
                         && !partition.isHandedOver(preferred)
                         && found.size() < MAX_ELECTIONS) {

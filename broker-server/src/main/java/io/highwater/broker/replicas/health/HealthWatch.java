@@ -143,7 +143,7 @@ public final class HealthWatch implements AutoCloseable {
         own.set(new OwnHealth.Latest(verdict, leaders, hung == null ? log.whyNotReady() : hung));
         act(verdict, before, nowMs);
         if (isSlowTick || !verdict.silentFollowers().equals(before.silentFollowers())) {
-            replicas.tellLeaders(verdict.silentFollowers());
+            replicas.tellLeaders(verdict.silentFollowers(), own);
         }
     }
 
@@ -176,7 +176,7 @@ public final class HealthWatch implements AutoCloseable {
         if (before == Verdict.WELL || !verdict.report().equals(before.report())) {
             lifecycle.attach(HealthFields.write(new Reports(Map.of(nodeId, verdict.report()))));
         }
-        replicas.giveUp(verdict.givenUp(), nowMs);
+        replicas.giveUp(verdict.givenUp(), verdict.pausesGivenUp(), nowMs);
         if (verdict.isAway() && !before.isAway()) {
             handedOverAtMs = nowMs;
             resignations = 0;

@@ -6,6 +6,7 @@ import io.highwater.broker.replicas.Partitions;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.PartitionView;
+import io.highwater.replication.Membership;
 import io.highwater.replication.health.Copy;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -33,7 +34,7 @@ final class OwnReplicas {
     private final ControlPlane controlPlane;
     private final Executor workers;
     private final AtomicBoolean isTelling = new AtomicBoolean();
-    private final Set<Partition> paused = new HashSet<>();
+    private final Set<Partition> givenUp = new HashSet<>();
     private CompletableFuture<?> confirmed = CompletableFuture.completedFuture(null);
     private long askedAtMs;
 
@@ -67,7 +68,7 @@ final class OwnReplicas {
     }
 
     /** Tells the leaders of these followers, on a worker. Does nothing while the last call is still at work. */
-    void tellLeaders(Set<Integer> silentFollowers) {
+    void tellLeaders(Set<Integer> silentFollowers, Membership brokers) {
         if (silentFollowers.isEmpty() || !isTelling.compareAndSet(false, true)) {
             return;
         }
@@ -77,8 +78,9 @@ final class OwnReplicas {
                         .filter(partition -> partition.role().leading())
                         .toList();
                 boolean areMany = led.size() > MAX_IDLE_PROPOSALS;
-                led.forEach(
-                        each -> silentFollowers.forEach(id -> each.leaderSide().onFollowerDisconnected(id, areMany)));
+                led.forEach(each -> silentFollowers.stream()
+                        .filter(brokers::isSilent)
+                        .forEach(id -> each.leaderSide().onFollowerDisconnected(id, areMany)));
             } finally {
                 isTelling.set(false);
             }
@@ -86,19 +88,20 @@ final class OwnReplicas {
     }
 
     /** Gives up the replicas with these names, and takes back all others. */
-    void giveUp(Set<String> names, long nowMs) {
-        if (names.isEmpty() && paused.isEmpty()) {
+    void giveUp(Set<String> names, boolean pauses, long nowMs) {
+        if (names.isEmpty() && givenUp.isEmpty()) {
             return;
         }
         Set<Partition> wanted = partitions.hosted().stream()
                 .filter(partition -> names.contains(partition.topicPartition().toString()))
                 .collect(Collectors.toSet());
         // First, because a log that was opened again is another object for the same replica.
-        paused.stream().filter(each -> !wanted.contains(each)).forEach(this::takeBack);
-        paused.retainAll(wanted);
+        givenUp.stream().filter(each -> !wanted.contains(each)).forEach(this::takeBack);
+        givenUp.retainAll(wanted);
         List<CompletableFuture<?>> asked = new ArrayList<>();
         for (Partition partition : wanted) {
-            if (paused.add(partition)) {
+            partition.followerSide().setPaused(pauses);
+            if (givenUp.add(partition)) {
                 asked.add(handOver(partition));
             }
         }
@@ -115,7 +118,6 @@ final class OwnReplicas {
     }
 
     private CompletableFuture<?> handOver(Partition partition) {
-        partition.followerSide().setPaused(true);
         return controlPlane
                 .holdReplica(partition.topicId(), partition.topicPartition().partition())
                 .toCompletableFuture();

@@ -21,6 +21,7 @@ import io.highwater.replication.health.HealthReport;
 import io.highwater.replication.health.Reports;
 import io.highwater.replication.simulation.PartitionRegistration;
 import io.highwater.replication.simulation.links.Metadata.Registered;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -189,9 +190,11 @@ final class ControllerSide implements FencingEffect.Performer {
             return;
         }
         nextReturnsMs = nowMs + RETURNS_EVERY_MS;
-        for (int id : health.mayLeadAgain(nowMs)) {
-            voter.write(voter.latest().withPreferredLeader(id - 1), isCommitted -> {});
-        }
+        health.mayLeadAgain(nowMs).forEach((id, complaining) -> {
+            if (Collections.disjoint(complaining, voter.latest().state(id - 1).inSync())) {
+                voter.write(voter.latest().withPreferredLeader(id - 1), isCommitted -> {});
+            }
+        });
     }
 
     private void fence(int id, String why, Consumer<Boolean> onEnd) {

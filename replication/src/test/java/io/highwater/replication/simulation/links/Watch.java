@@ -165,17 +165,17 @@ final class Watch {
     }
 
     private void giveUp(Set<String> before, long nowMs) {
-        if (before.equals(verdict.givenUp())) {
+        if (before.isEmpty() && verdict.givenUp().isEmpty()) {
             return;
         }
         for (Replica replica : broker.replicas.values()) {
             String name = String.valueOf(replica.partition);
             boolean isGivenUp = verdict.givenUp().contains(name);
-            replica.setPaused(isGivenUp);
+            replica.setPaused(isGivenUp && verdict.pausesGivenUp());
             if (isGivenUp && !before.contains(name)) {
                 heldAtMs = broker.directories.isConfirmed() ? nowMs : heldAtMs;
                 broker.directories.hold(replica.partition);
-            } else if (!isGivenUp) {
+            } else if (!isGivenUp && before.contains(name)) {
                 broker.directories.release(replica.partition);
             }
         }
