@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -278,11 +279,15 @@ class QuorumTest {
         var reported = plane.assignReplicaToDirectory(orders, 0, own);
         TestNode.await(plane.assignReplicaToDirectory(other, 0, PartitionView.LOST_DIRECTORY));
 
-        await().until(() -> plane.image().partition("other", 0).isHandedOver(id));
-        assertThat(plane.image().partition("orders", 0).isHandedOver(id)).isTrue();
+        await().until(() ->
+                Objects.requireNonNull(plane.image().partition("other", 0)).isHandedOver(id));
+        assertThat(Objects.requireNonNull(plane.image().partition("orders", 0)).isHandedOver(id))
+                .isTrue();
         plane.releaseReplica(orders, 0);
         TestNode.await(reported);
-        await().until(() -> plane.image().partition("orders", 0).directoryOf(id).equals(own));
+        await().until(() -> Objects.requireNonNull(plane.image().partition("orders", 0))
+                .directoryOf(id)
+                .equals(own));
     }
 
     private TestNode active() {
