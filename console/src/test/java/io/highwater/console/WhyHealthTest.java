@@ -51,7 +51,7 @@ class WhyHealthTest {
     void aFollowerOfAnOlderReleaseIsNamedByItsLeader() {
         health.put(2, new NodeHealth("WELL", false, true, List.of(), List.of(3), List.of()));
 
-        assertThat(why()).containsExactly("- Broker 2 hears nothing from broker 3.");
+        assertThat(why()).containsExactly("- Broker 2 cannot reach broker 3, or gets no fetches from it.");
     }
 
     @Test

@@ -61,6 +61,9 @@ public final class FollowerLinks {
         long closedAtMs;
         boolean isExpected;
 
+        /** When the response to its last fetch was due. */
+        long responseDueMs;
+
         /** From when on this broker is late with the response to its last fetch. */
         long ownDelayFromMs = NOT_WAITING;
 
@@ -97,7 +100,8 @@ public final class FollowerLinks {
     public synchronized boolean onFetch(int id, long brokerEpoch, String connection, long maxWaitMs, long nowMs) {
         Follower follower = followers.computeIfAbsent(id, added -> new Follower());
         follower.excuseOwnDelay(nowMs);
-        follower.ownDelayFromMs = nowMs + maxWaitMs;
+        follower.responseDueMs = nowMs + maxWaitMs;
+        follower.ownDelayFromMs = follower.responseDueMs;
         boolean isNew = !follower.connections.containsKey(connection);
         boolean counts = !isNew
                 || follower.lastConnection.isEmpty()
@@ -141,6 +145,12 @@ public final class FollowerLinks {
     /** This process has stood still, so the followers are not to blame for that time. */
     public synchronized void onOwnPause(long pauseMs) {
         followers.values().forEach(follower -> follower.dueMs += pauseMs);
+    }
+
+    /** Whether a follower that closes its connection now has only tired of waiting. That is no sign of its death. */
+    public synchronized boolean hasWaitedLong(int id, long nowMs) {
+        Follower follower = followers.get(id);
+        return follower != null && nowMs - follower.responseDueMs >= LATE_MS;
     }
 
     /** Whether that follower is late or silent. */

@@ -64,6 +64,7 @@ class FollowerLinksTest {
             nowMs += 2_000;
 
             assertThat(look().progress()).isEqualTo(Progress.FETCHES);
+            assertThat(links.hasWaitedLong(2, nowMs)).isTrue();
             links.onClosed(2, connection, nowMs);
         }
     }

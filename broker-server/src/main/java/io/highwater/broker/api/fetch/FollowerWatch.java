@@ -68,7 +68,13 @@ final class FollowerWatch {
     /** The follower uses {@code session} on this client's connection. */
     void watch(FetchSession session, int replicaId, Client client) {
         if (session.moveTo(client) && add(session, replicaId, client)) {
-            client.closed().onComplete(closed -> tell(lost(replicaId, client), replicaId));
+            client.closed().onComplete(closed -> {
+                List<RequestedPartition> lost = lost(replicaId, client);
+                // A follower resets the connection to a leader that is slow. It may need over a second for a new one.
+                if (closed.succeeded() && !links.hasWaitedLong(replicaId, Clock.SYSTEM.monotonicMs())) {
+                    tell(lost, replicaId);
+                }
+            });
         }
     }
 

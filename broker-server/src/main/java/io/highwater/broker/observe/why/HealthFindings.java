@@ -80,8 +80,8 @@ final class HealthFindings {
             add(
                     "LINK_BROKEN",
                     false,
-                    Sentences.of(Sentences.brokers(others) + (others.size() == 1 ? " hears" : " hear")
-                            + " nothing from broker " + id));
+                    Sentences.of(Sentences.brokers(others) + " cannot reach broker " + id + ", or "
+                            + (others.size() == 1 ? "gets" : "get") + " no fetches from it"));
         }
     }
 

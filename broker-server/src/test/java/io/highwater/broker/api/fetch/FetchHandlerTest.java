@@ -436,6 +436,21 @@ class FetchHandlerTest {
     }
 
     @Test
+    void aFollowerThatResetsItsConnectionStaysInSync() {
+        node.register(2, 22);
+        node.register(3, 33);
+        node.change(led(1, List.of(1, 2, 3), List.of(1, 2, 3)));
+        Promise<Void> end = Promise.promise();
+        fetch(ofFollower(2, 22), "given up", end);
+
+        end.fail(new IOException("Connection reset"));
+        fetch(ofFollower(3, 33));
+        node.clock.advance(GRACE_MS);
+
+        assertThat(node.proposals).isEmpty();
+    }
+
+    @Test
     void theEndOfAnOldConnectionSaysNothingOfAFollowerThatHasConnectedAnew() {
         node.register(2, 22);
         node.register(3, 33);

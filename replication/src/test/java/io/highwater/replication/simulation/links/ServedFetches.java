@@ -72,7 +72,7 @@ final class ServedFetches {
     private void onClosed(int id, Connection connection) {
         links.onClosed(id, connection.id, node.nowMs());
         Parked last = latest.get(id);
-        if (last != null && last.connection() == connection) {
+        if (last != null && last.connection() == connection && !links.hasWaitedLong(id, node.nowMs())) {
             last.fetch()
                     .positions()
                     .keySet()
