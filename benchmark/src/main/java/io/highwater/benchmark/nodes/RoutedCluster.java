@@ -33,7 +33,7 @@ public final class RoutedCluster {
         names = new HostsFiles(directory);
     }
 
-    /** @param other runs broker 2 and the separate controllers; the same product unless the cluster is mixed */
+    /** Broker 2 and the separate controllers run {@code other}, which is the same product unless the cluster is mixed. */
     public void start(Product product, Product other) throws Exception {
         router.connect(layout.nodes());
         for (int id : layout.nodes()) {

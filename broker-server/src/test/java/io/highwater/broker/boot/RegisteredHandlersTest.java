@@ -11,11 +11,13 @@ import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.TestCluster;
 import io.highwater.broker.api.UnanswerableException;
 import io.highwater.broker.api.configs.ConfigsServices;
+import io.highwater.broker.cluster.fencing.ControllerWatch;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.metrics.Dialects;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.security.Certificates;
+import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.access.Authorizer;
@@ -195,7 +197,8 @@ class RegisteredHandlersTest {
                         Runnable::run,
                         ListenerRole.CONTROLLER),
                 RegisteredHandlersTest::versions,
-                null);
+                new ControllerWatch(
+                        vertx, controlPlane, TestCluster.config(Map.of()).current(), Clock.SYSTEM));
 
         assertThat(router.support().apis()).isEqualTo(ApiSupport.known(ListenerRole.CONTROLLER));
     }

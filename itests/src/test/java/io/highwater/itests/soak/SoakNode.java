@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One combined node in its own process. For one thread. */
@@ -134,6 +136,26 @@ public final class SoakNode implements AutoCloseable {
     /** SIGSTOP. */
     public void pause() {
         signal("STOP");
+        Conditions.await("all threads of node " + id() + " have stopped").until(this::isStopped);
+    }
+
+    /** The signal takes effect only when a thread runs next, and one may be in the middle of renaming a file. */
+    private boolean isStopped() {
+        Path threads =
+                Path.of("/proc", Long.toString(Objects.requireNonNull(process).pid()), "task");
+        if (!Files.exists(threads)) {
+            return true; // not Linux, or it has ended
+        }
+        try (Stream<Path> all = Files.list(threads)) {
+            for (Path thread : all.toList()) {
+                if (!Files.readString(thread.resolve("status")).matches("(?s).*State:\\s+[TZ].*")) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException threadHasEnded) {
+            return false;
+        }
     }
 
     /** SIGCONT. */

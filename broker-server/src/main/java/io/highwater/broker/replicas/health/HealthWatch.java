@@ -105,6 +105,7 @@ public final class HealthWatch implements AutoCloseable {
     public void start(Consumer<Boolean> newTurnClientsAway) {
         turnClientsAway = newTurnClientsAway;
         disks.start();
+        report(Verdict.WELL);
         lastTickMs = Clock.SYSTEM.monotonicMs();
         nextSlowTickMs = lastTickMs;
         thread = new Repeater("highwater-health-watch", DiskWatch.TICK_MS, this::onTick, () -> {});
@@ -173,8 +174,8 @@ public final class HealthWatch implements AutoCloseable {
         if (verdict.wantsFence() != before.wantsFence()) {
             lifecycle.wantFence(verdict.wantsFence());
         }
-        if (before == Verdict.WELL || !verdict.report().equals(before.report())) {
-            lifecycle.attach(HealthFields.write(new Reports(Map.of(nodeId, verdict.report()))));
+        if (!verdict.report().equals(before.report())) {
+            report(verdict);
         }
         replicas.giveUp(verdict.givenUp(), verdict.pausesGivenUp(), nowMs);
         if (verdict.isAway() && !before.isAway()) {
@@ -191,6 +192,10 @@ public final class HealthWatch implements AutoCloseable {
         if (isOut && verdict.trouble().isStalledDisk()) {
             resignIfActive(nowMs);
         }
+    }
+
+    private void report(Verdict verdict) {
+        controlPlane.lifecycle().attach(HealthFields.write(new Reports(Map.of(nodeId, verdict.report()))));
     }
 
     private void resignIfActive(long nowMs) {

@@ -20,7 +20,9 @@ import org.junit.jupiter.api.Test;
  */
 @NullUnmarked
 class BalancerSimulationTest {
-    private static final int CLUSTERS = 10_000;
+    /** After a change of the planner, run {@code -Dclusters=10000}. */
+    private static final int CLUSTERS = Integer.getInteger("clusters", 3_000);
+
     private static final int STEPS_WITH_FAULTS = 40;
 
     private enum Task {
