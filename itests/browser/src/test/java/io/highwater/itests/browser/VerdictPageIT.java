@@ -53,7 +53,9 @@ class VerdictPageIT {
             assertThat(page.locator("[data-usage=orders]")).containsText("at least");
             Writer.await(writer.send("orders", 0, 12));
             live.awaitMarks(live.card("orders", 0), 52, 52);
-            assertThat(page.locator("#events li[data-loss]").first()).containsText("ISR shr");
+            // The leader's own proposal may come second, and its refusal is then the newest event.
+            assertThat(page.locator("#events li[data-loss]:has-text('ISR shr')").first())
+                    .isAttached();
             picture(page, "one-dead");
 
             cluster.broker(2).kill();
