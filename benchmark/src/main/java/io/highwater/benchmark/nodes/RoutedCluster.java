@@ -54,8 +54,10 @@ public final class RoutedCluster {
             nodes.put(id, node);
         }
         // Highwater's launcher may first make a class archive. Otherwise each node would make one at the same time.
-        node(1).start();
-        node(1).awaitJvm();
+        for (int id : List.of(1, 2)) { // one of each product
+            node(id).start();
+            node(id).awaitJvm();
+        }
         startStoppedNodes();
     }
 
