@@ -28,7 +28,7 @@ public final class BrokerHealth {
 
     private final int nodeId;
     private final long sessionTimeoutMs;
-    private final PeerAnswers answers = new PeerAnswers();
+    private final PeerHealth answers = new PeerHealth();
     private final Handover handover = new Handover();
     private boolean isCutOff;
     private long notCutOffAtMs;

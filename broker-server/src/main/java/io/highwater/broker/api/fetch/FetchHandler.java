@@ -40,7 +40,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
     /**
      * Several handlers can share the sessions.
      *
-     * @param links is told of the fetches of followers
+     * @param links records the progress of followers
      */
     public FetchHandler(FetchServices services, FetchSessions sessions, FollowerLinks links) {
         this(services, sessions, links, WaitingFetches.ofHeap());

@@ -38,7 +38,7 @@ final class FollowerWatch {
         this.links = links;
     }
 
-    /** Has a follower's fetch answered, and notes both. */
+    /** Answers a follower's fetch, and records when it came and when it was answered. */
     Future<@Nullable ApiMessage> watchProgress(
             Client client, FetchRequestData body, Supplier<Future<@Nullable ApiMessage>> answer) {
         int id = FetchRequest.replicaId(body);

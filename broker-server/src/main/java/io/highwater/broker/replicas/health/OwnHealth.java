@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** This broker's health, for all that act on it or show it. Only {@link HealthWatch} changes it. Any thread. */
 public final class OwnHealth implements Membership {
-    /** So many recent setbacks are no chance. */
+    /** A broker flaps if it has had this many recent setbacks. */
     private static final int FLAPS_FROM = 3;
 
     private final ControlPlane controlPlane;
@@ -50,7 +50,7 @@ public final class OwnHealth implements Membership {
         latest = now;
     }
 
-    /** To be told of the followers' fetches. */
+    /** Records the progress of followers. */
     public FollowerLinks links() {
         return links;
     }

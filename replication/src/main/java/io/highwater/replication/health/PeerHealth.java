@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /** What other brokers have answered when this one asked whether they are well. For one thread. */
-final class PeerAnswers {
+final class PeerHealth {
     /** Disks that stall together do not recover at the same moment, so a broker must have been well for so long. */
     private static final long WELL_MS = 1_000;
 
