@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -290,6 +291,28 @@ class QuorumTest {
                 .equals(own));
     }
 
+    @Test
+    void theAssignmentOfAReplicaThatIsElsewhereIsNotRepeatedForEver() {
+        TestNode node = active();
+        createOn(node, "single", 1);
+        TestNode other = await().until(
+                        () -> nodes.stream()
+                                .filter(each -> {
+                                    PartitionView view =
+                                            each.controlPlane.image().partition("single", 0);
+                                    return view != null && !view.replicas().contains(each.settings.nodeId());
+                                })
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+        Uuid topicId = Objects.requireNonNull(other.controlPlane.image().topic("single"))
+                .id();
+
+        assertThat(other.controlPlane.assignReplicaToDirectory(
+                        topicId, 0, other.identity.directories().get(0).id()))
+                .succeedsWithin(Duration.ofSeconds(20));
+    }
+
     private TestNode active() {
         return await().atMost(Duration.ofSeconds(30)) // less than the timeouts that must not count
                 .until(
@@ -306,12 +329,16 @@ class QuorumTest {
     }
 
     private static void createOn(TestNode node, String name) {
+        createOn(node, name, NODES);
+    }
+
+    private static void createOn(TestNode node, String name, int replicas) {
         CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(20_000);
         request.topics()
                 .mustAdd(new CreateTopicsRequestData.CreatableTopic()
                         .setName(name)
                         .setNumPartitions(1)
-                        .setReplicationFactor((short) NODES));
+                        .setReplicationFactor((short) replicas));
         CreateTopicsResponseData answer = node.ask(ApiKeys.CREATE_TOPICS, request, CreateTopicsResponseData.class);
         short error = answer.topics().find(name).errorCode();
         // The request may have been carried out by a controller that was lost before it answered.

@@ -18,6 +18,7 @@ import io.vertx.core.Future;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -47,6 +48,7 @@ public final class FollowerSide {
     private volatile FollowerListener listener = FollowerListener.NONE;
 
     private volatile boolean isPaused;
+    private final AtomicBoolean hadNoRoom = new AtomicBoolean();
 
     /** The leader epoch in which the listener was told that the log has caught up. */
     private volatile int caughtUpInEpoch = -1;
@@ -93,6 +95,11 @@ public final class FollowerSide {
 
     public boolean isPaused() {
         return isPaused;
+    }
+
+    /** Whether fetched records have found the disk full since the last call. Takes no lock. */
+    public boolean hadNoRoom() {
+        return hadNoRoom.getAndSet(false);
     }
 
     /** This replica follows in a new leader epoch, and is about to be fetched for. Never fails. */
@@ -266,6 +273,7 @@ public final class FollowerSide {
             } else if (doubted != null) {
                 result = doubted;
             } else if (tasks.directory().refusesRecords()) {
+                hadNoRoom.set(true);
                 result = AppendResult.diskFailed(new IOException("no space left on device but for the metadata"));
             } else {
                 long wallMs = services.clock().wallMs();

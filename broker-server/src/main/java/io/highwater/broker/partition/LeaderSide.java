@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * follower does while another replica leads. Any thread. Hot: {@link #produce}.
  */
 public final class LeaderSide {
+    /** With more, an idle partition keeps a lost follower until its next write: the proposals would hold up the controller. */
+    private static final int MAX_IDLE_PROPOSALS = 100;
+
     private static final short ACKS_ALL = -1;
     private static final short ACKS_LEADER = 1;
     private static final int ANY_EPOCH = -1;
@@ -427,9 +430,10 @@ public final class LeaderSide {
     /**
      * The connection on which that broker last fetched from this partition is gone.
      *
-     * @param oneOfMany whether it had so many partitions that only those with waiting records should act at once
+     * @param partitions how many leaders on this broker learn that now
      */
-    public void onFollowerDisconnected(int replicaId, boolean oneOfMany) {
+    public void onFollowerDisconnected(int replicaId, int partitions) {
+        boolean oneOfMany = partitions > MAX_IDLE_PROPOSALS;
         lock.change((role, nowMs) -> role.asLeader().onFollowerDisconnected(replicaId, oneOfMany, nowMs));
     }
 

@@ -50,6 +50,9 @@ public final class FakeControlPlane implements ControlPlane {
     /** The brokers that were fenced before their session had timed out. */
     public final Set<Integer> fenced = ConcurrentHashMap.newKeySet();
 
+    /** The partitions that were handed over, in order. */
+    public final List<Integer> held = new ArrayList<>();
+
     /** Starts with that image. */
     public FakeControlPlane(ClusterImage image) {
         this.image = image;
@@ -163,7 +166,8 @@ public final class FakeControlPlane implements ControlPlane {
 
     @Override
     public CompletionStage<Void> holdReplica(Uuid topicId, int partition) {
-        throw new UnsupportedOperationException();
+        held.add(partition);
+        return CompletableFuture.completedFuture(null);
     }
 
     @Override

@@ -121,6 +121,8 @@ class FollowerSideTest {
         room.diskIsFull = true;
         FetcherAction refused = bring(partition, records(1, "a"), 1, 0).result();
         long endMeanwhile = partition.logEndOffset();
+        assertThat(partition.followerSide().hadNoRoom()).isTrue();
+        assertThat(partition.followerSide().hadNoRoom()).isFalse();
         room.diskIsFull = false;
 
         FetcherAction taken = bring(partition, records(1, "a"), 1, 0).result();

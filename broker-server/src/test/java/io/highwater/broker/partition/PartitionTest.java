@@ -702,7 +702,7 @@ class PartitionTest {
         Partition partition = withTwoFollowers();
         partition.fetch(PartitionRoom.replica(3, 0)).slice().release();
 
-        partition.leaderSide().onFollowerDisconnected(3, true);
+        partition.leaderSide().onFollowerDisconnected(3, 1_000);
         partition.fetch(PartitionRoom.replica(2, 0)).slice().release();
         room.clock.advance(PartitionRoom.GRACE_MS);
         assertThat(room.proposals).isEmpty();
@@ -719,7 +719,7 @@ class PartitionTest {
         Partition partition = withTwoFollowers();
         partition.fetch(PartitionRoom.replica(3, 0)).slice().release();
 
-        partition.leaderSide().onFollowerDisconnected(3, false);
+        partition.leaderSide().onFollowerDisconnected(3, 1);
         partition.fetch(PartitionRoom.replica(2, 0)).slice().release();
         room.clock.advance(PartitionRoom.GRACE_MS - 1);
         assertThat(room.proposals).isEmpty();
@@ -735,7 +735,7 @@ class PartitionTest {
     void aSuspectIsProposedAwayOnceAnotherIsInSync() {
         Partition partition = room.partition(0, Map.of());
         partition.lead(new Leadership(0, 0, List.of(1, 2, 3), List.of(1, 3)));
-        partition.leaderSide().onFollowerDisconnected(3, false);
+        partition.leaderSide().onFollowerDisconnected(3, 1);
         room.clock.advance(PartitionRoom.GRACE_MS);
         assertThat(room.proposals).as("never to be alone").isEmpty();
 
@@ -749,8 +749,8 @@ class PartitionTest {
     @Test
     void aSuspectIsProposedAwayOnceAnotherIsBack() {
         Partition partition = withTwoFollowers();
-        partition.leaderSide().onFollowerDisconnected(2, false);
-        partition.leaderSide().onFollowerDisconnected(3, false);
+        partition.leaderSide().onFollowerDisconnected(2, 1);
+        partition.leaderSide().onFollowerDisconnected(3, 1);
         room.clock.advance(PartitionRoom.GRACE_MS);
         assertThat(room.proposals).as("it may be the leader that is cut off").isEmpty();
 
@@ -765,7 +765,7 @@ class PartitionTest {
     @Test
     void aFollowerThatFetchesAgainWithinItsGraceStays() {
         Partition partition = withTwoFollowers();
-        partition.leaderSide().onFollowerDisconnected(3, false);
+        partition.leaderSide().onFollowerDisconnected(3, 1);
         room.clock.advance(PartitionRoom.GRACE_MS - 1);
 
         partition.fetch(PartitionRoom.replica(3, 0)).slice().release();

@@ -187,7 +187,7 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
     }
 
     /** The log of that partition could not be written or read. */
-    void fail(Partition partition, Throwable cause) {
+    public void fail(Partition partition, Throwable cause) {
         Objects.requireNonNull(partitions.shared().directories().of(partition)).failed(partition.log(), cause);
     }
 

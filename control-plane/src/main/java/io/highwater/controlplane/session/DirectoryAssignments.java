@@ -151,7 +151,10 @@ public final class DirectoryAssignments {
         while (next.hasNext() && sent.size() < MAX_BATCH) {
             Map.Entry<Replica, Assignment> entry = next.next();
             next.remove();
-            if (image.get().partition(entry.getKey().topicId(), entry.getKey().partition()) == null) {
+            PartitionView now = image.get()
+                    .partition(entry.getKey().topicId(), entry.getKey().partition());
+            // The controller would refuse it for ever.
+            if (now == null || !now.replicas().contains(brokerId)) {
                 entry.getValue().taken();
             } else {
                 sent.put(entry.getKey(), entry.getValue());

@@ -114,7 +114,8 @@ public final class BrokerHealth {
             return new Case(trouble, true, copy -> true, hasWellOthers);
         }
         if (signs.isFull()) {
-            return new Case(Trouble.DISK_FULL, true, copy -> !copy.hasRoom(), hasWellOthers);
+            boolean areAllFull = copies.get().stream().noneMatch(Copy::hasRoom);
+            return new Case(Trouble.DISK_FULL, areAllFull, copy -> !copy.hasRoom(), hasWellOthers);
         }
         // Both ends must say so: a follower that is only busy, or has a slow link, does not complain.
         Reports reports = signs.reports();

@@ -147,7 +147,7 @@ public final class FollowerLinks {
         followers.values().forEach(follower -> follower.dueMs += pauseMs);
     }
 
-    /** Whether a follower that closes its connection now has only tired of waiting. That is no sign of its death. */
+    /** Whether a follower that closes its connection now has only tired of waiting, also for a slow leader. It is alive then. */
     public synchronized boolean hasWaitedLong(int id, long nowMs) {
         Follower follower = followers.get(id);
         return follower != null && nowMs - follower.responseDueMs >= LATE_MS;

@@ -184,13 +184,14 @@ class HandoverTest {
     /** For each copy: its role, whether its directory has room, and its other in-sync replicas. Two are needed. */
     @ParameterizedTest
     @CsvSource({
-        "LEADER false 12 / FOLLOWER false 1 / LEADER true 12 / FOLLOWER true 12, true, 0",
+        "LEADER false 12 / FOLLOWER false 1 / LEADER true 12 / FOLLOWER true 12, false, 1",
+        "LEADER false 12 / FOLLOWER false 1, true, 0",
         "LEADER false 12 / LEADER false 1, false, 1",
         "LEADER false -, false, 0",
         "FOLLOWER false 12 / FOLLOWER true 1 / LEADER true 12, false, 1",
         "FOLLOWER false 12 / NO_LEADER false -, false, 1"
     })
-    void aBrokerWithAFullDiskLeavesUnlessAPartitionNeedsIt(String described, boolean leaves, int givenUp) {
+    void aBrokerLeavesIfAllItsDisksAreFullAndNoPartitionNeedsIt(String described, boolean leaves, int givenUp) {
         List<Copy> copies = new ArrayList<>();
         for (String each : described.split(" / ", -1)) {
             String[] words = each.split(" ", -1);

@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  * for followers with a session. Tells {@link FollowerLinks} of the progress of all. Any thread.
  */
 final class FollowerWatch {
-    /** More proposals would hold up the controller while it fences the broker, which makes them needless. */
-    private static final int MAX_IDLE_PROPOSALS = 100;
-
     private final Partitions partitions;
     private final FollowerLinks links;
 
@@ -112,7 +109,7 @@ final class FollowerWatch {
                     .lookup(wanted.topic(), wanted.topicId(), wanted.index())
                     .partition();
             if (partition != null) {
-                partition.leaderSide().onFollowerDisconnected(replicaId, lost.size() > MAX_IDLE_PROPOSALS);
+                partition.leaderSide().onFollowerDisconnected(replicaId, lost.size());
             }
         }
     }

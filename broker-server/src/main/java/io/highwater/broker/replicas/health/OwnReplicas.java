@@ -26,9 +26,6 @@ final class OwnReplicas {
     /** Until the controller has taken a paused follower out, commits wait for it. */
     private static final long MAX_UNCONFIRMED_MS = 5_000;
 
-    /** With more, an idle partition waits for its next write: so many proposals would hold up the controller. */
-    private static final int MAX_IDLE_PROPOSALS = 100;
-
     private final int nodeId;
     private final Partitions partitions;
     private final ControlPlane controlPlane;
@@ -77,10 +74,9 @@ final class OwnReplicas {
                 List<Partition> led = partitions.hosted().stream()
                         .filter(partition -> partition.role().leading())
                         .toList();
-                boolean areMany = led.size() > MAX_IDLE_PROPOSALS;
                 led.forEach(each -> silentFollowers.stream()
                         .filter(brokers::isSilent)
-                        .forEach(id -> each.leaderSide().onFollowerDisconnected(id, areMany)));
+                        .forEach(id -> each.leaderSide().onFollowerDisconnected(id, led.size())));
             } finally {
                 isTelling.set(false);
             }
@@ -101,7 +97,7 @@ final class OwnReplicas {
         List<CompletableFuture<?>> asked = new ArrayList<>();
         for (Partition partition : wanted) {
             partition.followerSide().setPaused(pauses);
-            if (givenUp.add(partition)) {
+            if (givenUp.add(partition) || holdsUpCommits(partition)) {
                 asked.add(handOver(partition));
             }
         }
@@ -110,6 +106,17 @@ final class OwnReplicas {
             asked.add(confirmed);
             confirmed = CompletableFuture.allOf(asked.toArray(new CompletableFuture<?>[0]));
         }
+    }
+
+    /** A replica on a full disk joins the ISR again while its partition is quiet, and must leave at the next write. */
+    private boolean holdsUpCommits(Partition partition) {
+        if (!partition.followerSide().hadNoRoom()) {
+            return false;
+        }
+        PartitionView view = controlPlane
+                .image()
+                .partition(partition.topicId(), partition.topicPartition().partition());
+        return view != null && view.inSyncReplicas().contains(nodeId);
     }
 
     /** Whether the controller has taken out all that are given up. */
