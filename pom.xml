@@ -283,6 +283,7 @@
     <failsafe.timeout>${surefire.timeout}</failsafe.timeout>
     <!-- Assertions are on, so that every invariant is checked. -->
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dio.netty.leakDetection.level=advanced
+      -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
       -Djunit.jupiter.execution.timeout.default=${test.timeout} -Djunit.jupiter.execution.timeout.threaddump.enabled=true
       -Djunit.jupiter.execution.timeout.mode=disabled_on_debug</test.jvm>
   </properties>

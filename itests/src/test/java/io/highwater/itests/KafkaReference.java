@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Kafka's own broker and tools, for comparisons. */
@@ -23,13 +22,7 @@ public final class KafkaReference {
 
     /** The same with the jars of another Kafka, or of Highwater. */
     static String toolOf(String classPath, String main, String... arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                classPath,
-                main));
+        List<String> command = ShortLivedJvm.command("-cp", classPath, main);
         command.addAll(List.of(arguments));
         try {
             Process process =

@@ -76,7 +76,7 @@ final class LaunchedCluster implements AutoCloseable {
                         "HIGHWATER_CACHE", home.resolve("no-class-archive").toString(),
                         "CLASSPATH", System.getProperty("java.class.path"),
                         "JAVA_HOME", System.getProperty("java.home"),
-                        "JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Xms128m " + javaOptions));
+                        "JAVA_OPTS", ShortLivedJvm.OPTIONS + " -Xms128m " + javaOptions));
         try {
             Process process = builder.start();
             if (!process.waitFor(MAX_COMMAND_MINUTES, TimeUnit.MINUTES) || process.exitValue() != 0) {

@@ -85,13 +85,7 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     void run(String classPath, String... mainAndArguments) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx512m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                classPath));
+        List<String> command = ShortLivedJvm.command("-Xmx512m", "-cp", classPath);
         command.addAll(javaOptions);
         command.addAll(List.of(mainAndArguments));
         try {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.itests.KafkaReference;
+import io.highwater.itests.ShortLivedJvm;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,7 +89,7 @@ final class Terminal implements AutoCloseable {
                         "HIGHWATER_HEAP", "256m",
                         "CLASSPATH", System.getProperty("java.class.path"),
                         "JAVA_HOME", System.getProperty("java.home"),
-                        "KAFKA_OPTS", "-XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=" + home.resolve("hosts")));
+                        "KAFKA_OPTS", ShortLivedJvm.OPTIONS + " -Djdk.net.hosts.file=" + home.resolve("hosts")));
         Process process = builder.start();
         process.getOutputStream().close();
         started.add(process);

@@ -1,5 +1,6 @@
 package io.highwater.itests.released;
 
+import io.highwater.itests.ShortLivedJvm;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -52,15 +53,12 @@ record Build(Path home, List<Path> classPath) {
     }
 
     private static ProcessBuilder java(List<Path> classPath, String main, List<String> arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        List<String> command = ShortLivedJvm.command(
                 "-Xms8m",
                 "-Xmx512m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
                 "-cp",
                 classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),
-                main));
+                main);
         command.addAll(arguments);
         return new ProcessBuilder(command).redirectErrorStream(true);
     }

@@ -1,11 +1,11 @@
 package io.highwater.itests.soak;
 
+import io.highwater.itests.ShortLivedJvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -70,18 +70,15 @@ public final class SoakNode implements AutoCloseable {
      * {@code highwater cluster up} does.
      */
     public void start() {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        List<String> command = ShortLivedJvm.command(
                 "-Xmx512m",
-                "-XX:+UseSerialGC",
                 "-XX:MarkSweepAlwaysCompactCount=1", // or class histograms count dead space as arrays
-                "-XX:TieredStopAtLevel=1",
                 "-cp",
                 classPath,
                 "io.highwater.broker.boot.HighwaterMain",
                 "start",
                 "-c",
-                directory.resolve("server.properties").toString()));
+                directory.resolve("server.properties").toString());
         if (!hasStarted) {
             command.add("--format");
             hasStarted = true;

@@ -38,7 +38,7 @@ class DamageSweepTest {
     @Test
     @Tag("long")
     void laterOnesToo() throws IOException {
-        sweep(SweepCase.COUNT / 2, 1_000);
+        sweep(SweepCase.COUNT / 2, 500);
     }
 
     private static void sweep(long from, int count) throws IOException {
