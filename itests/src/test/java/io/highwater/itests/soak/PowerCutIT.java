@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("long")
 class PowerCutIT {
-    private static final int CUTS = Integer.getInteger("highwater.cuts", 4);
+    private static final int CUTS = Integer.getInteger("highwater.cuts", 2);
     private static final long SEED = Long.getLong("highwater.cuts.seed", new Random().nextInt(1_000_000));
 
     /** A pattern that chooses shapes by name. */

@@ -35,14 +35,8 @@ class RollingRestartIT {
     }
 
     @Test
-    @Tag("long")
-    void noSendFailsWithDefaultSettings(@TempDir Path directory) throws Exception {
-        restartAll(directory, LOW_RATE, "");
-    }
-
-    @Test
     @Tag("measure")
-    void noPartitionIsLeaderlessForASecond(@TempDir Path directory) throws Exception {
+    void withDefaultSettingsNoSendFailsAndNoPartitionIsLeaderlessForASecond(@TempDir Path directory) throws Exception {
         LeaderlessTimer watch = restartAll(directory, MEASURED_RATE, "");
 
         assertThat(watch.answers()).as("looks at the leaders").isGreaterThan(50);
