@@ -1,16 +1,14 @@
 package io.highwater.broker.api;
 
 import io.highwater.broker.disk.DiskWorkers;
-import io.highwater.broker.disk.Turns;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Runs the reads that may have to look at many aborted transactions: all that ended while one of the fetched records'
- * transactions was open. Each client has one at a time here. Any thread.
+ * transactions was open. They take turns with other {@link LongWork}. Any thread.
  */
 public final class AbortSearches {
     /** So many index entries take about as long as the time slice of a connection. */
@@ -20,9 +18,10 @@ public final class AbortSearches {
     private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final DiskWorkers disk;
-    private final Turns<Client.Owner> turns = new Turns<>();
+    private final LongWork queue;
 
-    public AbortSearches(DiskWorkers disk) {
+    public AbortSearches(LongWork queue, DiskWorkers disk) {
+        this.queue = queue;
         this.disk = disk;
     }
 
@@ -34,17 +33,12 @@ public final class AbortSearches {
     }
 
     /** Fails without reading if the client has gone before its turn. */
-    public Future<Void> run(Client client, Read read) {
-        return Future.fromCompletionStage(turns.run(
-                client.owner(),
+    public Future<Void> run(ApiRequest request, Read read) {
+        return queue.search(
+                request,
                 () -> disk.run(() -> {
-                            if (client.closed().isComplete()) {
-                                throw new UnanswerableException(Errors.NETWORK_EXCEPTION, "its client has gone");
-                            }
-                            long startNanos = System.nanoTime();
-                            read.run(() -> System.nanoTime() - startNanos > MAX_NANOS);
-                        })
-                        .toCompletionStage()
-                        .toCompletableFuture()));
+                    long startNanos = System.nanoTime();
+                    read.run(() -> System.nanoTime() - startNanos > MAX_NANOS);
+                }));
     }
 }

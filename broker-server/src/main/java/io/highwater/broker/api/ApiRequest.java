@@ -26,6 +26,7 @@ import org.apache.kafka.common.requests.FetchRequest;
  * @param whenFollowed takes one idempotent action, and runs it on any thread once the connection's next request waits
  *     for this one
  * @param whenAbandoned the same, once the connection has ended without the response
+ * @param memory what it has of the node's budget
  */
 public record ApiRequest(
         ApiKeys api,
@@ -36,7 +37,8 @@ public record ApiRequest(
         long arrivalNanos,
         Runnable onDoneWithRecords,
         Consumer<Runnable> whenFollowed,
-        Consumer<Runnable> whenAbandoned)
+        Consumer<Runnable> whenAbandoned,
+        RequestMemory memory)
         implements ClientRequest {
     /** From this version on, only brokers send AddPartitionsToTxn. */
     private static final int VERIFIES_FROM = 4;
@@ -50,7 +52,17 @@ public record ApiRequest(
             Client client,
             long arrivalNanos,
             Runnable onDoneWithRecords) {
-        this(api, header, body, sizeBytes, client, arrivalNanos, onDoneWithRecords, action -> {}, action -> {});
+        this(
+                api,
+                header,
+                body,
+                sizeBytes,
+                client,
+                arrivalNanos,
+                onDoneWithRecords,
+                action -> {},
+                action -> {},
+                RequestMemory.NONE);
     }
 
     @Override

@@ -27,16 +27,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SecurityApi {
     private final ControlPlane controlPlane;
-    private final LongAnswers longAnswers;
+    private final LongWork longWork;
 
-    private SecurityApi(ControlPlane controlPlane, LongAnswers longAnswers) {
+    private SecurityApi(ControlPlane controlPlane, LongWork longWork) {
         this.controlPlane = controlPlane;
-        this.longAnswers = longAnswers;
+        this.longWork = longWork;
     }
 
     /** Adds the handlers to a router. */
-    public static void addTo(RequestRouter.Builder router, ControlPlane controlPlane, LongAnswers longAnswers) {
-        SecurityApi answers = new SecurityApi(controlPlane, longAnswers);
+    public static void addTo(RequestRouter.Builder router, ControlPlane controlPlane, LongWork longWork) {
+        SecurityApi answers = new SecurityApi(controlPlane, longWork);
         answers.addMetadata(router);
         answers.addTokens(router);
 
@@ -50,7 +50,7 @@ public final class SecurityApi {
                         ApiKeys.DESCRIBE_ACLS,
                         DescribeAclsRequestData.class,
                         AccessRule.cluster(AclOperation.DESCRIBE),
-                        (request, body) -> longAnswers.make(
+                        (request, body) -> longWork.make(
                                 request, () -> controlPlane.securityMetadata().acls(body)))
                 .handle(ApiKeys.CREATE_ACLS, CreateAclsRequestData.class, AccessRule.controllerAsks(), this::forward)
                 .handle(ApiKeys.DELETE_ACLS, DeleteAclsRequestData.class, AccessRule.controllerAsks(), this::forward)
@@ -58,7 +58,7 @@ public final class SecurityApi {
                         ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
                         DescribeUserScramCredentialsRequestData.class,
                         AccessRule.cluster(AclOperation.DESCRIBE),
-                        (request, body) -> longAnswers.make(
+                        (request, body) -> longWork.make(
                                 request, () -> controlPlane.securityMetadata().scramUsers(body)))
                 .handle(
                         ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
@@ -87,7 +87,7 @@ public final class SecurityApi {
                         ApiKeys.DESCRIBE_DELEGATION_TOKEN,
                         DescribeDelegationTokenRequestData.class,
                         TokenAccess.loggedIn(),
-                        (request, body) -> longAnswers.make(
+                        (request, body) -> longWork.make(
                                 request, () -> controlPlane.securityMetadata().tokens(request, body)));
     }
 

@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public final class UnknownTopicIds {
     /** With more, the connection is closed. */
-    static final int MAX = 500;
+    static final int MAX = 1_000;
 
     private UnknownTopicIds() {}
 

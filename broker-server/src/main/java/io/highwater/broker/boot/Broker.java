@@ -2,7 +2,6 @@ package io.highwater.broker.boot;
 
 import io.highwater.broker.api.BrokerVersions;
 import io.highwater.broker.api.BrokerVersions.FeatureRange;
-import io.highwater.broker.api.LongAnswers;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.configs.DynamicConfigListener;
 import io.highwater.broker.cluster.fencing.ControllerWatch;
@@ -349,6 +348,7 @@ public final class Broker {
         metrics.add(new ControlPlaneMetrics(controlPlane::measurements));
         metrics.add(new ClusterMetrics(config.nodeId(), controlPlane::image, controlPlane::isActiveController));
         NetworkContext network = NetworkSettings.context(config, metrics, controlPlane.authorizer());
+        steps.done("long work", network.longWork()::close);
         Certificates certificates = new Certificates(config);
         steps.done("updates of certificates", certificates::close);
         ControllerCertificates.follow(config, certificates, controlPlane);
@@ -477,10 +477,8 @@ public final class Broker {
     }
 
     private void openControllerListeners(NodeParts node, ReservedPorts held) throws IOException {
-        LongAnswers longAnswers = new LongAnswers();
-        steps.done("long answers of the controller", longAnswers::close);
-        RequestRouter router = node.withTestHooks(ControllerRouter.of(
-                node.configs(longAnswers, ListenerRole.CONTROLLER), node.versions(), watchBrokers(node)));
+        RequestRouter router = node.withTestHooks(
+                ControllerRouter.of(node.configs(ListenerRole.CONTROLLER), node.versions(), watchBrokers(node)));
         for (ListenerEndpoint endpoint : config.controllerListeners()) {
             if (isDryRun) {
                 OpenListener.secure(endpoint, config, router, node).close();

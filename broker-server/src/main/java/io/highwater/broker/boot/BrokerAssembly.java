@@ -1,6 +1,6 @@
 package io.highwater.broker.boot;
 
-import io.highwater.broker.api.LongAnswers;
+import io.highwater.broker.api.AbortSearches;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.SecurityApi;
 import io.highwater.broker.api.cluster.ClusterApis;
@@ -123,7 +123,6 @@ final class BrokerAssembly {
     private final TransactionCoordination transactions;
     private final ImageDispatcher feed;
     private final ReadReplicas readReplicas;
-    private final LongAnswers longAnswers;
     private final LimitAssembly limits;
     private final TelemetryService telemetry;
     private final StateTopics stateTopics;
@@ -286,8 +285,6 @@ final class BrokerAssembly {
                 .add(new BrokerStateMetrics(
                         () -> controlPlane.lifecycle().state().code(), health::answer));
 
-        longAnswers = new LongAnswers();
-        steps.done("long answers", longAnswers::close);
         BatchWorkers batchWorkers = new BatchWorkers();
         steps.done("batch workers", batchWorkers::close);
         limits = new LimitAssembly(
@@ -466,6 +463,7 @@ final class BrokerAssembly {
                 partitions,
                 controlPlane::image,
                 disk,
+                node.network().longWork(),
                 batchWorkers,
                 producerIds,
                 limits.limit(),
@@ -493,12 +491,12 @@ final class BrokerAssembly {
                         controlPlane,
                         leaders(),
                         (delayMs, task) -> disk.after(delayMs, "a wait for a leader", task::run),
-                        longAnswers),
+                        node.network().longWork()),
                 creation,
                 admission);
         TelemetryApis.addTo(routes, telemetry);
-        SecurityApi.addTo(routes, controlPlane, longAnswers);
-        ConfigsApis.addTo(routes, node.configs(longAnswers, ListenerRole.BROKER));
+        SecurityApi.addTo(routes, controlPlane, node.network().longWork());
+        ConfigsApis.addTo(routes, node.configs(ListenerRole.BROKER));
         balanceApi.addTo(routes);
         GroupApi.addTo(
                 routes,
@@ -562,6 +560,7 @@ final class BrokerAssembly {
                         node.controlPlane()::image,
                         deadlines,
                         disk,
+                        new AbortSearches(node.network().longWork(), disk),
                         () -> config.current().getInt("fetch.max.bytes"),
                         readReplicas,
                         throttle("leader", () -> config.current().getLong("leader.replication.throttled.rate")),

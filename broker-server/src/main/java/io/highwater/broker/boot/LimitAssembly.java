@@ -7,6 +7,9 @@ import io.highwater.broker.limits.LimitWatch;
 import io.highwater.broker.limits.StateCounts;
 import io.highwater.broker.limits.StateKind;
 import io.highwater.broker.limits.StateLimit;
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.memory.MemoryPool;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.observe.status.StateCensus;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.Partitions;
@@ -33,6 +36,8 @@ final class LimitAssembly {
     private final NodeParts node;
     private final StateLimit limit;
     private final LimitWatch watch;
+    private final MemoryPool pool;
+    private final MemoryPool.Holding inBudget;
     private final Partitions partitions;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread daemon = new Thread(task, "highwater-limits");
@@ -44,6 +49,8 @@ final class LimitAssembly {
     LimitAssembly(NodeParts node, StateCensus census, Partitions partitions, StartSteps steps) {
         this.partitions = partitions;
         this.node = node;
+        pool = node.network().memory().pool(Pool.STATE);
+        inBudget = pool.open(this);
         limit = new StateLimit(node.config().nodeId(), Clock.SYSTEM::monotonicMs);
         limit.update(StateCounts.NONE, maxBytes(), false);
         boolean sharesHeapWithTest = !node.testHooks().equals(TestHooks.NONE);
@@ -82,6 +89,8 @@ final class LimitAssembly {
     private void tick() {
         try {
             watch.onTick(Clock.SYSTEM.monotonicMs(), maxBytes());
+            pool.setMaxBytes(maxBytes());
+            inBudget.resize(limit.usedBytes());
             partitions.limitSmallSegments(limit.maxSmallSegments());
             if (limit.isFull(StateKind.PRODUCERS)) {
                 partitions.hosted().forEach(Partition::forgetProducersWithoutRecords);
@@ -94,9 +103,7 @@ final class LimitAssembly {
 
     private long maxBytes() {
         long wanted = node.live().current().getLong("highwater.state.max.bytes");
-        return wanted > 0
-                ? wanted
-                : StateLimit.defaultBytes(Runtime.getRuntime().maxMemory());
+        return wanted > 0 ? wanted : StateLimit.defaultBytes(MemoryBudget.maxHeapBytes());
     }
 
     /**

@@ -1,18 +1,18 @@
 package io.highwater.broker.boot;
 
+import io.highwater.broker.api.LongWork;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.config.SettingTable;
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.limits.quota.ClientRates;
 import io.highwater.broker.limits.quota.QuotaWindows;
 import io.highwater.broker.metrics.Metrics;
-import io.highwater.broker.net.AnswerTurns;
 import io.highwater.broker.net.ConnectionCapacity;
 import io.highwater.broker.net.ConnectionLimits;
-import io.highwater.broker.net.CostAccount;
 import io.highwater.broker.net.ListenerSettings;
-import io.highwater.broker.net.MemoryBudget;
 import io.highwater.broker.net.NetworkContext;
 import io.highwater.broker.net.ReachedAddress;
 import io.highwater.broker.net.SocketSettings;
@@ -25,7 +25,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.network.ListenerName;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +38,12 @@ final class NetworkSettings {
     private NetworkSettings() {}
 
     static NetworkContext context(BrokerConfig config, Metrics metrics, Authorizer authorizer) {
-        long memoryBytes = config.getLong("queued.max.request.bytes");
+        MemoryBudget memory = MemoryBudget.ofProcess();
+        long frameBytes = config.getLong("queued.max.request.bytes");
+        if (frameBytes > 0) {
+            memory.pool(Pool.FRAMES).setMaxBytes(frameBytes);
+        }
+        metrics.add(memory);
         return new NetworkContext(
                 new SocketSettings(
                         config.getInt("socket.request.max.bytes"),
@@ -47,30 +51,23 @@ final class NetworkSettings {
                         config.getInt("socket.receive.buffer.bytes"),
                         config.getInt("socket.listen.backlog.size"),
                         config.getLong("connections.max.idle.ms")),
-                new MemoryBudget(memoryBytes > 0 ? memoryBytes : MemoryBudget.defaultLimitBytes()),
-                CostAccount.ofHeap(),
-                CostAccount.ofHeap(),
-                new AnswerTurns(),
-                connectionLimits(config),
+                memory,
+                new LongWork(memory),
+                connectionLimits(config, memory),
                 new ClientRates(quotaWindows(config)),
                 metrics.network(),
                 authorizer,
                 Clock.SYSTEM);
     }
 
-    private static ConnectionLimits connectionLimits(BrokerConfig config) {
+    private static ConnectionLimits connectionLimits(BrokerConfig config, MemoryBudget memory) {
         int segments = OpenSegmentLimit.of(config);
         if (segments < config.getInt("highwater.log.max.open.segments")) {
             LOG.warn(
                     "highwater.log.max.open.segments is lowered to {}; raise ulimit -n and vm.max_map_count", segments);
         }
-        boolean hasTls = config.listeners().stream()
-                .map(ListenerEndpoint::protocol)
-                .anyMatch(protocol -> protocol == SecurityProtocol.SSL || protocol == SecurityProtocol.SASL_SSL);
-        long files = OpenSegmentLimit.maxFiles();
-        int capacity =
-                ConnectionCapacity.of(files, segments, Runtime.getRuntime().maxMemory(), hasTls);
-        return new ConnectionLimits(limits(config), capacity, ConnectionCapacity.maxSockets(files, segments, capacity));
+        int capacity = ConnectionCapacity.of(OpenSegmentLimit.maxFiles(), segments);
+        return new ConnectionLimits(limits(config), capacity, memory.pool(Pool.CONNECTIONS), Clock.SYSTEM);
     }
 
     /** Applies changes of the connection limits. After an invalid change, the old limits remain. */

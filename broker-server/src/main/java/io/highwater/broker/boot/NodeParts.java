@@ -1,7 +1,6 @@
 package io.highwater.broker.boot;
 
 import io.highwater.broker.api.BrokerVersions;
-import io.highwater.broker.api.LongAnswers;
 import io.highwater.broker.api.RequestInterceptor;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.configs.ConfigsServices;
@@ -34,8 +33,8 @@ record NodeParts(
         TestHooks testHooks) {
 
     /** For the handlers of settings on one kind of listener. */
-    ConfigsServices configs(LongAnswers longAnswers, ListenerRole role) {
-        return new ConfigsServices(live, controlPlane, longAnswers, PluginThreads.pool("settings", 2), role);
+    ConfigsServices configs(ListenerRole role) {
+        return new ConfigsServices(live, controlPlane, network.longWork(), PluginThreads.pool("settings", 2), role);
     }
 
     /** Adds the interceptor of a test to a router. */

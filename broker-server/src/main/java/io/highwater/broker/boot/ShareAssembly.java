@@ -1,5 +1,6 @@
 package io.highwater.broker.boot;
 
+import io.highwater.broker.api.AbortSearches;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.groups.StateTopicCreation;
 import io.highwater.broker.api.share.ShareApis;
@@ -102,6 +103,7 @@ final class ShareAssembly {
                 shared,
                 sessions,
                 services,
+                new AbortSearches(node.network().longWork(), disk),
                 image,
                 () -> config.current().getInt("fetch.max.bytes"),
                 new EventLoops(node.vertx())::here);

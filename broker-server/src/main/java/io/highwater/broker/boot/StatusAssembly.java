@@ -209,7 +209,8 @@ final class StatusAssembly {
                         limit,
                         () -> new NodeFacts.Refusals(
                                 stateTopics.refusals(node.controlPlane().image()),
-                                node.network().connections().reached()),
+                                node.network().connections().reached(),
+                                node.network().memory().shortages()),
                         health,
                         task -> workers.run(task::run)));
         var unused = thread.every(LintWatch.PERIOD_MS, lint::look);

@@ -28,9 +28,10 @@ public record NodeFacts(
      *
      * @param stateTopics a sentence for each that cannot be created
      * @param connections what the limits of connections do, each as the predicate of a sentence about the broker
+     * @param memory the same for each pool of memory that makes clients wait
      */
-    public record Refusals(List<String> stateTopics, List<String> connections) {
-        public static final Refusals NONE = new Refusals(List.of(), List.of());
+    public record Refusals(List<String> stateTopics, List<String> connections, List<String> memory) {
+        public static final Refusals NONE = new Refusals(List.of(), List.of(), List.of());
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.highwater.broker.net;
 
+import io.highwater.broker.limits.queue.FairQueue;
 import io.netty.channel.Channel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,7 +34,7 @@ final class AcceptQueue {
     /** The sockets that each loop has not taken yet, with those that no longer count as handed over. */
     private final Map<Executor, Integer> untaken = new HashMap<>();
 
-    private final ClientQueues<Accepted> waiting = new ClientQueues<>();
+    private final FairQueue<Accepted> waiting = new FairQueue<>();
     private final String listener;
     private final NetworkContext network;
     private final ScheduledExecutorService acceptor;

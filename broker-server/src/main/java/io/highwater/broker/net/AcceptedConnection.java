@@ -1,8 +1,10 @@
 package io.highwater.broker.net;
 
+import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.controlplane.Hosts;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.handler.ssl.SslHandler;
 import io.vertx.core.Future;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,16 +18,28 @@ import org.jspecify.annotations.Nullable;
  * address has too many. Fields belong to its event loop.
  */
 final class AcceptedConnection implements ConnectionQueue.QueuedConnection {
+    /** The heap of a connection, measured as 4.6 KB. */
+    static final int PLAIN_BYTES = 5 << 10;
+
+    /** With the engine, and a record that has partly arrived. */
+    static final int TLS_BYTES = 16 << 10;
+
+    /** What a handshake can hold in addition, until it ends. */
+    static final int HANDSHAKE_BYTES = 64 << 10;
+
     private final Channel channel;
     private final InetSocketAddress remote;
     private final String listener;
     private final NetworkContext network;
     private final ConnectionQueue.ListenerQueue queue;
     private final Supplier<Future<Connection>> install;
-    private final long arrivalNanos;
+    private final boolean isEncrypted;
+    private volatile long admittedNanos;
+    private volatile MemoryPool.@Nullable Holding memory;
     private volatile @Nullable Connection connection;
     private boolean admitted;
     private boolean waited;
+    private boolean isWithinRate;
 
     /** @param install called on the event loop when the connection can be used */
     AcceptedConnection(
@@ -34,6 +48,7 @@ final class AcceptedConnection implements ConnectionQueue.QueuedConnection {
             String listener,
             NetworkContext network,
             ConnectionQueue.ListenerQueue queue,
+            boolean isEncrypted,
             Supplier<Future<Connection>> install) {
         this.channel = channel;
         this.remote = remote;
@@ -41,18 +56,34 @@ final class AcceptedConnection implements ConnectionQueue.QueuedConnection {
         this.network = network;
         this.queue = queue;
         this.install = install;
-        this.arrivalNanos = network.clock().nanos();
+        this.isEncrypted = isEncrypted;
     }
 
     /** On the event loop, before anything is read. */
     void enqueue() {
         queue.accepted(this);
         // Not before: if it has closed already, this runs at once.
-        channel.closeFuture().addListener(closed -> queue.closed(this));
+        channel.closeFuture().addListener(closed -> leaveQueue());
         if (!admitted) {
             waited = true;
             channel.config().setAutoRead(false);
         }
+    }
+
+    /** The memory comes last, because until then the queue may still admit it. */
+    private void leaveQueue() {
+        queue.closed(this);
+        MemoryPool.Holding held = memory;
+        if (held != null) {
+            held.releaseAll();
+        }
+    }
+
+    @Override
+    public void takeMemory(MemoryPool.Holding holding) {
+        admittedNanos = network.clock().nanos();
+        holding.add(isEncrypted ? TLS_BYTES + HANDSHAKE_BYTES : PLAIN_BYTES);
+        memory = holding;
     }
 
     @Override
@@ -70,21 +101,13 @@ final class AcceptedConnection implements ConnectionQueue.QueuedConnection {
             return;
         }
         InetAddress address = remote.getAddress();
-        long delayNanos = network.connections()
-                .addressRates()
-                .connected(address, network.clock().nanos());
+        long delayNanos = isWithinRate ? 0 : countRate();
         if (delayNanos > 0) {
-            queue.closed(this);
-            network.metrics().refused();
+            leaveQueue();
+            waited = true;
             channel.config().setAutoRead(false);
-            var ignored = network.clock()
-                    .schedule(
-                            channel.eventLoop(),
-                            () -> {
-                                ChannelFuture unused = channel.close();
-                            },
-                            delayNanos,
-                            TimeUnit.NANOSECONDS);
+            var unused =
+                    network.clock().schedule(channel.eventLoop(), this::endDelay, delayNanos, TimeUnit.NANOSECONDS);
             return;
         }
         ConnectionLimits.Origin origin = network.connections().origin(address, listener);
@@ -110,8 +133,31 @@ final class AcceptedConnection implements ConnectionQueue.QueuedConnection {
         });
     }
 
+    /** Returns for how long the quota of its address has no room for it. */
+    private long countRate() {
+        return network.connections()
+                .addressRates()
+                .connected(remote.getAddress(), network.clock().nanos());
+    }
+
+    /** It is served if no other connection of its address has taken the room meanwhile. */
+    private void endDelay() {
+        isWithinRate = channel.isOpen() && countRate() == 0;
+        if (isWithinRate) {
+            queue.accepted(this);
+        } else {
+            network.metrics().refused();
+            ChannelFuture unused = channel.close();
+        }
+    }
+
     private void onInstalled(Connection installed) {
         connection = installed;
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        MemoryPool.Holding held = memory;
+        if (tls != null && held != null) {
+            tls.handshakeFuture().addListener(ended -> held.release(HANDSHAKE_BYTES));
+        }
         if (waited) {
             channel.config().setAutoRead(true);
         }
@@ -120,7 +166,7 @@ final class AcceptedConnection implements ConnectionQueue.QueuedConnection {
     @Override
     public long lastUsedNanos() {
         Connection installed = connection;
-        return installed == null ? arrivalNanos : installed.timeouts.lastActivityNanos();
+        return installed == null ? admittedNanos : installed.timeouts.lastActivityNanos();
     }
 
     @Override

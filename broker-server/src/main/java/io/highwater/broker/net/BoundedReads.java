@@ -1,5 +1,6 @@
 package io.highwater.broker.net;
 
+import io.highwater.broker.limits.memory.HeapBound;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
@@ -15,8 +16,8 @@ import java.util.function.IntSupplier;
 final class BoundedReads implements RecvByteBufAllocator {
     static final int MIN_BYTES = 1 << 10;
 
-    /** One read of each connection may fill an eighth of the direct memory, which has the limit of the heap. */
-    static final long BYTES_OF_ALL = Runtime.getRuntime().maxMemory() / 8;
+    /** For one read of each connection. */
+    static final long BYTES_OF_ALL = HeapBound.READS.bytes();
 
     private final RecvByteBufAllocator unbounded;
     private final IntSupplier connections;

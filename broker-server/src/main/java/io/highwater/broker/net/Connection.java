@@ -2,9 +2,14 @@ package io.highwater.broker.net;
 
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.Client;
+import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.UnanswerableException;
 import io.highwater.broker.disk.FatalErrors;
+import io.highwater.broker.limits.memory.HeapBound;
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.memory.MemoryPool;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.limits.quota.ConnectionQuota;
 import io.highwater.broker.metrics.NetworkMetrics;
 import io.highwater.broker.metrics.watch.ThreadActivity;
@@ -20,6 +25,7 @@ import io.highwater.wire.frame.LeasedRecords;
 import io.highwater.wire.frame.LimitException;
 import io.highwater.wire.frame.Request;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -29,7 +35,6 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.acl.AclOperation;
@@ -45,12 +50,11 @@ import org.slf4j.LoggerFactory;
  * {@link #onResult} and {@link #onFrameReleased} may be called from any thread.
  *
  * <p>It stops reading from the socket while the next request waits for earlier ones ({@link ResponseOrder}), while the
- * client does not read its responses, while there is no memory for the next request ({@link FrameMemory}), or while the
- * client waits because of its quota ({@link ConnectionQuota}). If the client sends invalid data or exceeds the
- * {@link IdleTimeouts}, only its own connection is closed, with one log line. So it is if a request costs too much
- * ({@link CostAccount}).
+ * client does not read its responses, while there is no memory for the next request ({@link FrameMemory},
+ * {@link RequestCost}, {@link UnreadResponses}), or while the client waits because of its quota ({@link ConnectionQuota}).
+ * If the client sends invalid data or fails the {@link TimeoutChecks}, only its own connection is closed, with one log line.
  */
-final class Connection extends ChannelInboundHandlerAdapter {
+final class Connection extends ChannelInboundHandlerAdapter implements FrameGate {
     /** The maximum number of Produce requests of one connection without a response. */
     static final int MAX_IN_FLIGHT = 64;
 
@@ -63,13 +67,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final NetworkMetrics metrics;
     private final Clock clock;
     private final FrameMemory memory;
-    private final CostAccount costs;
-    private final CostAccount nodeCosts;
-
-    /** Whether the last request had more than the free cost. */
-    private boolean isCostly;
-
-    private final Executor workers;
+    private final MemoryPool costs;
+    private final long maxFrameBytes;
+    private final long maxCostBytes;
+    private final UnreadResponses unread;
+    private final LongWork longWork;
     final TimeoutChecks timeouts;
 
     private final RefusedClientLog refusals;
@@ -82,16 +84,21 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Whether the client may be another node, whose requests have memory of their own. */
     private boolean mayBeNode;
 
+    /** Whether a request has shown that it is one. */
+    private boolean isNode;
+
     /** Whether the client is logging in, and must not send more now. */
     private boolean isHeld;
 
     private final RequestDecoding decoding;
     private final EventLoopTimeSlice timeSlice = new EventLoopTimeSlice();
-    private final AbandonedRequests abandoned;
     private final ClientTimeSlices slices;
 
     /** The last request, from when it has to wait for its client's next time slice until it is decoded. */
-    private @Nullable ByteBuf lateFrame;
+    private @Nullable Frame lateFrame;
+
+    /** Whether a request is being begun outside of a read. The next one must not begin inside it. */
+    private boolean isBeginning;
 
     private final ConnectionQuota quota;
     private final FrameDecoder decoder;
@@ -99,45 +106,39 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final ResponseOrder responses = new ResponseOrder();
     private final ClientSoftware software;
     private final ResponseWriter writer;
-    private final ConnectionTurn turn;
     private @Nullable ChannelHandlerContext context;
     private String clientId = "";
     private boolean closed;
 
-    /**
-     * A connection that has not sent anything yet.
-     *
-     * @param workers decode and handle large requests
-     */
+    /** A connection that has not sent anything yet. */
     Connection(
             Client client,
             RequestRouter router,
             NetworkContext network,
-            Executor workers,
             ClientTimeSlices slices,
-            AbandonedRequests abandoned,
             RefusedClientLog refusals) {
+        MemoryBudget budget = network.memory();
         this.slices = slices;
-        this.abandoned = abandoned;
         this.refusals = refusals;
         this.clock = network.clock();
         this.client = client;
         this.owner = client.owner();
         this.mayBeNode = client.privileged();
         this.router = router;
-        this.decoding = new RequestDecoding(this, router.support(), workers);
+        this.decoding = new RequestDecoding(this, router.support(), network.longWork());
         this.metrics = network.metrics();
         this.software = new ClientSoftware(metrics, client.listener());
-        this.memory = new FrameMemory(network.memory(), owner, metrics, this::retryAdmission);
-        this.workers = workers;
-        this.nodeCosts = network.nodeCosts();
-        this.costs = network.costs();
-        this.turn = new ConnectionTurn(network.turns());
-        this.writer =
-                new ResponseWriter(metrics, network.memory().unreadResponses(), () -> owner, this::closeUnread, clock);
+        this.memory = new FrameMemory(budget.pool(Pool.FRAMES), metrics, this::retryAdmission);
+        this.costs = budget.pool(Pool.REQUESTS);
+        this.maxCostBytes = budget.bytes(HeapBound.ONE_REQUEST);
+        this.unread = new UnreadResponses(budget.pool(Pool.RESPONSES), () -> owner, this::retryAdmission);
+        this.longWork = network.longWork();
         this.quota = new ConnectionQuota(network.clientRates(), clock);
-        this.decoder = new FrameDecoder(network.sockets().maxRequestBytes(), this::admit);
-        this.timeouts = new TimeoutChecks(this, decoder, memory, network.sockets(), clock);
+        this.decoder = new FrameDecoder(network.sockets().maxRequestBytes(), this);
+        this.timeouts = new TimeoutChecks(this, new StallCheck(decoder, budget), network.sockets(), clock);
+        this.writer = new ResponseWriter(
+                metrics, unread, budget.bytes(HeapBound.ONE_RESPONSE), timeouts::watchProgress, clock);
+        this.maxFrameBytes = budget.bytes(HeapBound.ONE_FRAME);
     }
 
     /** The handler before this one in the pipeline. */
@@ -167,7 +168,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
         client = known;
         owner = known.owner();
         mayBeNode = known.privileged();
-        memory.onLogin(owner);
     }
 
     /** Whether to stop reading, because the last frame belongs to a login and is still being handled. */
@@ -178,10 +178,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** A frame belongs to a login; {@link #onFrameReleased} must be called later. */
-    void onLoginFrame() {
-        memory.received();
+    /** A frame belongs to a login. Its memory is released with the result. */
+    Frame onLoginFrame(ByteBuf bytes) {
         timeouts.onRequest(clock.nanos());
+        return memory.received(bytes);
     }
 
     ClientSoftware software() {
@@ -190,26 +190,62 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     // ---- requests
 
-    private int admit(int frameBytes, int arrivedBytes, int apiKey) {
-        if (closed
-                || isHeld
-                || !responses.mayBegin(apiKey)
-                || (responses.size() > 0 && isCostly && costs.isTight())
-                || !context().channel().isWritable()
-                || isDecoding()
-                || recordsInUse.mustWait()
-                || (!decoder.isInsideFrame() && !quota.mayContinue(context().executor(), decoder::resume))
-                || !timeSlice.mayContinue(context().executor(), decoder::resume)) {
-            memory.onOtherDelay();
-            return FrameGate.NOT_NOW;
-        }
-        int roomBytes = memory.take(frameBytes, arrivedBytes, mayBeNode ? apiKey : FrameGate.UNKNOWN);
-        if (memory.isOneTooMany()) {
+    @Override
+    public boolean admit(int frameBytes, boolean isWhole, int apiKey) {
+        if (frameBytes > maxFrameBytes) {
             close(
                     context(),
-                    "too many connections of its user and address wait for their third of queued.max.request.bytes");
+                    "a request of " + frameBytes + " bytes is above " + (maxFrameBytes >> 20)
+                            + " MiB, the limit for one request on this heap");
         }
-        return roomBytes;
+        if (closed) {
+            return false;
+        }
+        // Once it stands in a line, it must not leave unused what it gets there.
+        if (!memory.isAskedFor() && !((unread.hasAsked() || mayBegin(apiKey)) && (isNode || unread.hasRoom()))) {
+            return false;
+        }
+        return memory.take(frameBytes, isWhole, owner, seemsOfNode(apiKey));
+    }
+
+    private boolean mayBegin(int apiKey) {
+        return !isHeld
+                && responses.mayBegin(apiKey)
+                && context().channel().isWritable()
+                && !isDecoding()
+                && !recordsInUse.mustWait()
+                && quota.mayContinue(context().executor(), decoder::resume)
+                && timeSlice.mayContinue(context().executor(), decoder::resume);
+    }
+
+    @Override
+    public ByteBuf newBuffer(ByteBufAllocator ofChannel, int frameBytes) {
+        return memory.newBuffer(ofChannel, frameBytes);
+    }
+
+    /** Before a request is decoded. The first fetch of a follower looks like that of a consumer. */
+    private boolean seemsOfNode(int apiKey) {
+        return isNode
+                || (mayBeNode
+                        && (apiKey == ApiKeys.FETCH.id
+                                || (ApiKeys.hasId(apiKey) && ApiKeys.forId(apiKey).clusterAction)));
+    }
+
+    /** Whether another node has sent this. An authorizer that may wait is not asked here; the request's handler asks it. */
+    boolean isOfNode(Request decoded) {
+        if (mayBeNode && !isNode) {
+            ApiRequest request =
+                    new ApiRequest(decoded.api(), decoded.header(), decoded.body(), 0, client, 0, () -> {});
+            isNode = request.isBetweenNodes()
+                    && (request.authorizer().mayWait()
+                            || request.wouldAllow(Access.toCluster(AclOperation.CLUSTER_ACTION)));
+        }
+        return isNode;
+    }
+
+    /** Where a request waits for a worker. */
+    Object lineOf(int apiKey) {
+        return LongWork.lineOf(isNode ? MemoryPool.NODES : owner, apiKey);
     }
 
     /** Any thread. */
@@ -220,12 +256,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ThreadActivity.begins();
-        ByteBuf frame = (ByteBuf) message;
+        Frame frame = memory.received((ByteBuf) message);
         long nowNanos = clock.nanos();
         writer.onRead();
         timeouts.onRequest(nowNanos);
         timeSlice.begin(nowNanos);
-        memory.received();
         if (slices.hasTime(owner)) {
             decode(frame, nowNanos);
         } else {
@@ -234,52 +269,54 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** The next request must not begin inside this one. A failure ends only this connection, as it does during a read. */
     private void decodeLate() {
-        ByteBuf frame = lateFrame;
+        Frame frame = lateFrame;
         if (frame != null) {
-            try {
-                decode(frame, clock.nanos());
-            } catch (RuntimeException | Error e) {
-                exceptionCaught(context(), e);
-            }
             lateFrame = null;
-            decoder.resume();
+            beforeNextRequest(() -> decode(frame, clock.nanos()));
         }
     }
 
-    private void decode(ByteBuf frame, long nowNanos) {
+    /** Goes on with a request that has waited. A failure ends only this connection, as it does during a read. */
+    void beforeNextRequest(Runnable step) {
+        isBeginning = true;
+        try {
+            step.run();
+        } catch (RuntimeException | Error e) {
+            exceptionCaught(context(), e);
+        }
+        isBeginning = false;
+        decoder.resume();
+    }
+
+    private void decode(Frame frame, long nowNanos) {
         if (closed) {
-            drop(frame);
+            frame.release();
         } else {
-            // Only the decoded request shows whether a node has sent it.
-            decoding.decode(frame, new RequestCost(mayBeNode ? nodeCosts : costs, client, responses.size()), nowNanos);
+            var cost = new RequestCost(costs, maxCostBytes, owner, seemsOfNode(frame.apiKey()), responses.size());
+            decoding.decode(frame, cost, nowNanos);
             slices.charge(owner, clock.nanos() - nowNanos);
         }
     }
 
     private boolean isDecoding() {
-        return lateFrame != null || decoding.isBusy();
+        return lateFrame != null || isBeginning || decoding.isBusy();
+    }
+
+    boolean isClosed() {
+        return closed;
     }
 
     /** A frame is no valid request. */
-    void refuse(ByteBuf frame, FrameException cause) {
-        drop(frame);
+    void refuse(FrameException cause) {
         close(context(), cause.getMessage());
     }
 
-    /** Releases a frame that is not handled. Any thread. */
-    void drop(ByteBuf frame) {
-        int sizeBytes = frame.readableBytes();
-        frame.release();
-        onFrameReleased(sizeBytes);
-    }
-
-    /** A frame is decoded. */
-    void take(ByteBuf frame, Request request, RequestCost cost, long nowNanos) {
+    /** A frame is decoded, and there is room for it. */
+    void take(Frame frame, Request request, RequestCost cost, long nowNanos) {
         if (closed) {
             cost.release();
-            drop(frame);
+            frame.release();
             return;
         }
         int sizeBytes = request.sizeBytes();
@@ -294,20 +331,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         InFlightRequest inFlight =
                 new InFlightRequest(this, request, cost, nowNanos, request.refersToFrame() ? frame : null);
         if (!request.refersToFrame()) {
-            drop(frame);
-        }
-        isCostly = cost.isCounted();
-        try {
-            if (abandoned.areTooMany(owner) && !(mayBeNode && isOfNode(inFlight.toApiRequest()))) {
-                throw new LimitException(abandoned.limit());
-            }
-            if (isCostly && mayBeNode && !isOfNode(inFlight.toApiRequest())) {
-                cost.moveTo(costs);
-            }
-        } catch (LimitException e) {
-            inFlight.end();
-            close(context(), request.describe() + " is refused: " + e.getMessage());
-            return;
+            frame.release();
         }
         route(inFlight, cost);
         if (request.refersToFrame()) {
@@ -315,23 +339,22 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** An authorizer that may wait is not asked here; the request's handler asks it. */
-    private static boolean isOfNode(ApiRequest request) {
-        return request.isBetweenNodes()
-                && (request.authorizer().mayWait()
-                        || request.wouldAllow(Access.toCluster(AclOperation.CLUSTER_ACTION)));
-    }
-
     private void route(InFlightRequest inFlight, RequestCost cost) {
-        boolean isLarge = cost.isLarge();
         responses.add(inFlight);
         ApiRequest request = inFlight.toApiRequest();
         quota.onRequest(request, request.body(), clientId, request.sizeBytes(), request.arrivalNanos());
         Future<@Nullable ApiMessage> future;
-        if (AnswerTurns.isFor(request.api())) {
-            future = routeInTurn(request, isLarge ? workers : Runnable::run);
+        if (LongWork.describes(request.api())) {
+            future = longWork.respond(request, () -> routeOnWorker(request));
+        } else if (cost.isLarge()) {
+            Promise<@Nullable ApiMessage> response = Promise.promise();
+            longWork.run(lineOf(request.api().id), () -> routeOnWorker(request).onComplete(response));
+            future = response.future();
         } else {
-            future = isLarge ? routeOn(workers, request) : router.route(request);
+            future = router.route(request);
+            if (request.api() == ApiKeys.JOIN_GROUP) {
+                cost.waits(0, null);
+            }
         }
         long handledNanos = clock.nanos();
         inFlight.handled(handledNanos);
@@ -345,31 +368,16 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private Future<@Nullable ApiMessage> routeInTurn(ApiRequest request, Executor thread) {
-        Promise<@Nullable ApiMessage> response = Promise.promise();
-        turn.await(owner, context().executor(), () -> {
-            if (closed) {
-                response.complete(null);
-            } else {
-                routeOn(thread, request).onComplete(response);
-            }
-        });
-        return response.future();
-    }
-
-    private Future<@Nullable ApiMessage> routeOn(Executor thread, ApiRequest request) {
-        Promise<@Nullable ApiMessage> response = Promise.promise();
-        thread.execute(() -> {
-            long startNanos = clock.nanos();
-            try {
-                router.route(request).onComplete(response);
-            } catch (Error e) { // such as a stack overflow in a library: the client still gets a response
-                response.tryFail(e);
-            }
+    private Future<@Nullable ApiMessage> routeOnWorker(ApiRequest request) {
+        long startNanos = clock.nanos();
+        try {
+            return router.route(request);
+        } catch (Error e) { // such as a stack overflow in a library: the client still gets a response
+            return Future.failedFuture(e);
+        } finally {
             long endNanos = clock.nanos();
             onLoop(() -> quota.onHandled(endNanos - startNanos, endNanos));
-        });
-        return response.future();
+        }
     }
 
     @Override
@@ -403,15 +411,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** A request goes on although the connection has ended, until the result is run. */
-    Runnable countAbandoned() {
-        abandoned.add(owner);
-        return () -> abandoned.remove(owner);
-    }
-
     /** A frame has been released. Any thread. */
-    void onFrameReleased(int sizeBytes) {
-        memory.release(sizeBytes);
+    void onFrameReleased() {
         if (recordsInUse.onFrameReleased()) {
             retryAdmission();
         }
@@ -419,7 +420,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     private void finish(InFlightRequest inFlight, AsyncResult<@Nullable ApiMessage> result) {
         if (closed) {
-            turn.end();
             inFlight.end();
             LeasedRecords.releaseAll(result.result());
             return;
@@ -430,7 +430,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
                     ? result.result()
                     : router.answerToFailed(inFlight.toApiRequest(), result.cause());
         } catch (UnanswerableException e) {
-            turn.end();
             inFlight.end();
             metrics.unanswered(inFlight.api(), e.error());
             close(context(), inFlight.request().describe() + " failed: " + e.getMessage());
@@ -448,24 +447,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
         } catch (IllegalStateException e) {
             fail(context(), String.valueOf(e.getMessage()), e);
         }
-        endTurnIfSent();
         decoder.resume();
-    }
-
-    private void endTurnIfSent() {
-        if (responses.size() == 0 && (closed || context().channel().isWritable())) {
-            turn.end();
-        }
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        if (!closed) {
-            endTurnIfSent();
-            if (ctx.channel().isWritable() && decoder.isWaiting()) {
-                // Not at once: this may be the middle of a write, and the next response would get between its parts.
-                retryAdmission();
-            }
+        if (!closed && ctx.channel().isWritable() && decoder.isWaiting()) {
+            // Not at once: this may be the middle of a write, and the next response would get between its parts.
+            retryAdmission();
         }
         ctx.fireChannelWritabilityChanged();
     }
@@ -532,7 +521,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         // A producer with acks=0 may close right after its last request.
-        if (lateFrame != null && lateFrame.getShort(lateFrame.readerIndex()) == ApiKeys.PRODUCE.id) {
+        if (lateFrame != null && lateFrame.apiKey() == ApiKeys.PRODUCE.id) {
             decodeLate();
         }
         cleanUp();
@@ -546,23 +535,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return context().close();
     }
 
-    /** Closes the connection of a client that does not read its responses. Any thread. */
-    private void closeUnread() {
-        onLoop(
-                () -> close(
-                        context(),
-                        "it does not read its responses fast enough, while those of all clients exceed queued.max.request.bytes"));
-    }
-
     private void cleanUp() {
-        // Only the first time: after that no request is known here, although its handler may still have the turn.
-        if (!closed) {
-            closed = true;
-            endTurnIfSent();
-        }
-        writer.cleanUp();
+        closed = true;
+        unread.cleanUp();
         responses.cleanUp();
-        turn.cancel();
+        decoding.cleanUp();
         timeouts.end();
     }
 

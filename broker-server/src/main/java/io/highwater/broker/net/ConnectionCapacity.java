@@ -7,20 +7,14 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * How many connections a node has files and heap for, and which it closes when there are more. Refusing the new ones
- * would lock out the administrator.
+ * How many connections a node has files for, and which it closes when it lacks files or memory. Refusing the new
+ * ones would lock out the administrator.
  */
 public final class ConnectionCapacity {
     /** For jars, selectors, HTTP, connections to other nodes, and files that are open for a moment. */
     private static final int MIN_OTHER_FILES = 200;
 
     private static final int OTHER_FILES_PART = 10;
-
-    /** Several times what a connection needs, because most of the heap has other uses. */
-    private static final int HEAP_BYTES_PER_CONNECTION = 32 << 10;
-
-    /** An unfinished handshake or record of TLS holds up to 70 KiB of direct memory, which has the limit of the heap. */
-    private static final int HEAP_BYTES_WITH_TLS = 128 << 10;
 
     private static final int MIN_CONNECTIONS = 32;
 
@@ -42,26 +36,24 @@ public final class ConnectionCapacity {
     private record Candidate(QueuedConnection connection, Source source, long idleNanos) {}
 
     /** The max number of connections. */
-    public static int of(long maxFiles, int maxOpenSegments, long heapBytes, boolean hasTls) {
-        long files = files(maxFiles, maxOpenSegments);
-        return (int) Math.max(
-                MIN_CONNECTIONS,
-                Math.min(files, heapBytes / (hasTls ? HEAP_BYTES_WITH_TLS : HEAP_BYTES_PER_CONNECTION)));
+    public static int of(long maxFiles, int maxOpenSegments) {
+        return (int) Math.min(Integer.MAX_VALUE, Math.max(MIN_CONNECTIONS, files(maxFiles, maxOpenSegments)));
     }
 
     /** The max number of connections together with the sockets in the {@link AcceptQueue}s. */
-    public static int maxSockets(long maxFiles, int maxOpenSegments, int capacity) {
-        return (int) Math.max(capacity, Math.min(files(maxFiles, maxOpenSegments), (long) capacity + WAITING_SOCKETS));
+    static int maxSockets(int capacity, long poolBytes) {
+        return (int) Math.min(capacity, poolBytes / AcceptedConnection.PLAIN_BYTES + WAITING_SOCKETS);
     }
 
     private static long files(long maxFiles, int maxOpenSegments) {
         return maxFiles - maxOpenSegments - Math.max(MIN_OTHER_FILES, maxFiles / OTHER_FILES_PART);
     }
 
-    /** Those that have been idle longest: of a source that leaks, or else of all. */
-    static List<QueuedConnection> toClose(List<QueuedConnection> open, long nowNanos) {
+    /** Those that have been idle longest, and for at least so long: of a source that leaks, or else of all. */
+    static List<QueuedConnection> toClose(List<QueuedConnection> open, long nowNanos, long minIdleNanos) {
         List<Candidate> all = open.stream()
                 .map(each -> new Candidate(each, each.source(), nowNanos - each.lastUsedNanos()))
+                .filter(each -> minIdleNanos == 0 || each.idleNanos >= minIdleNanos)
                 .toList();
         List<Candidate> candidates = all.stream().collect(Collectors.groupingBy(Candidate::source)).values().stream()
                 .max(Comparator.comparingInt(List::size))

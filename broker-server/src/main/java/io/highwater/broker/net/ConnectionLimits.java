@@ -1,5 +1,6 @@
 package io.highwater.broker.net;
 
+import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.limits.quota.AddressRates;
 import io.highwater.broker.security.RefusedClientLog;
 import io.highwater.broker.time.Clock;
@@ -97,12 +98,12 @@ public final class ConnectionLimits {
     /**
      * Starts with these limits, and the node's {@link ConnectionCapacity}.
      *
-     * @param maxSockets the open connections together with those that wait for an event loop
+     * @param memory the pool for connections
      */
-    public ConnectionLimits(Limits limits, int capacity, int maxSockets) {
-        this.maxSockets = maxSockets;
+    public ConnectionLimits(Limits limits, int capacity, MemoryPool memory, Clock clock) {
+        this.maxSockets = ConnectionCapacity.maxSockets(capacity, memory.maxBytes());
         this.capacity = capacity;
-        this.queue = new ConnectionQueue(limits, Clock.SYSTEM);
+        this.queue = new ConnectionQueue(limits, memory, clock);
         this.limits = limits;
     }
 

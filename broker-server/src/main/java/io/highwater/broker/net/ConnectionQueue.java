@@ -1,5 +1,7 @@
 package io.highwater.broker.net;
 
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.net.ConnectionLimits.Limits;
 import io.highwater.broker.net.ConnectionLimits.OfListener;
 import io.highwater.broker.time.Clock;
@@ -17,13 +19,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits new connections in their order. Those above {@code max.connections} wait until others have closed, and
+ * Admits new connections in their order. Those above {@code max.connections} or without memory wait until others have closed, and
  * those above {@code max.connection.creation.rate} until it is their turn. Meanwhile their listener accepts no more, so
  * that the operating system keeps them. A listener that only brokers use makes room for itself: the client that has
  * been idle for the longest time loses its connection. Any thread.
  */
 final class ConnectionQueue {
+    /** Handshakes give memory back sooner. After so long a wait for memory, idle connections are closed. */
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long MIN_IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(SocketSettings.STALL_MS);
+
     private final List<ListenerQueue> listeners = new ArrayList<>();
+    private final MemoryPool memory;
     private final Clock clock;
     private Limits limits;
     private Rate rate;
@@ -32,10 +40,13 @@ final class ConnectionQueue {
 
     /** An accepted connection. The methods may be called by any thread. */
     interface QueuedConnection {
-        /** It can be used from now on. Called at most once. */
+        /** It is about to be admitted, so it counts from now on, until it has closed. Called under the lock. */
+        void takeMemory(MemoryPool.Holding holding);
+
+        /** It can be used from now on. */
         void admit();
 
-        /** When it was last used, {@link System#nanoTime()}. Need not be exact. */
+        /** When it was last used, {@link Clock#nanos()}. Need not be exact. */
         long lastUsedNanos();
 
         /** Where it comes from. */
@@ -68,7 +79,8 @@ final class ConnectionQueue {
         }
     }
 
-    ConnectionQueue(Limits limits, Clock clock) {
+    ConnectionQueue(Limits limits, MemoryPool memory, Clock clock) {
+        this.memory = memory;
         this.clock = clock;
         this.limits = limits;
         this.rate = new Rate(limits.perSecond());
@@ -83,6 +95,10 @@ final class ConnectionQueue {
         private OfListener own;
         private Rate ownRate;
         private boolean isRetryScheduled;
+
+        /** Since when the first one waits for memory; null if it does not. */
+        private @Nullable Long shortSinceNanos;
+
         private volatile boolean accepting = true;
 
         private ListenerQueue(String listener, Runnable onAccepting) {
@@ -129,7 +145,13 @@ final class ConnectionQueue {
                     retryLater(waitNanos, next.loop(), tasks);
                     break;
                 }
+                if (!(own.ofBrokers() ? memory.hasRoomFor(MemoryPool.NODES) : memory.hasRoom())) {
+                    awaitMemory(nowNanos, next.loop(), tasks);
+                    break;
+                }
+                shortSinceNanos = null;
                 waiting.remove();
+                next.takeMemory(memory.open(own.ofBrokers() ? MemoryPool.NODES : this));
                 admitted.add(next);
                 open.incrementAndGet();
                 ownRate.count(nowNanos);
@@ -146,6 +168,17 @@ final class ConnectionQueue {
             if (!before || !accepting) {
                 tasks.add(onAccepting);
             }
+        }
+
+        private void awaitMemory(long nowNanos, ScheduledExecutorService loop, List<Runnable> tasks) {
+            if (shortSinceNanos == null) {
+                shortSinceNanos = nowNanos;
+            }
+            if (!isRetryScheduled && nowNanos - shortSinceNanos >= PATIENCE_NANOS) {
+                String reason = "it is idle, and " + memory.whyFull();
+                takeIdle(MIN_IDLE_NANOS).forEach(idle -> tasks.add(() -> idle.evict(reason)));
+            }
+            retryLater(TimeUnit.MILLISECONDS.toNanos(MemoryBudget.TICK_MS), loop, tasks);
         }
 
         private boolean hasRoom() {
@@ -242,12 +275,17 @@ final class ConnectionQueue {
             if (open() <= capacity) {
                 return;
             }
-            closing = ConnectionCapacity.toClose(evictable(), System.nanoTime());
-            listeners.forEach(queue -> closing.forEach(queue::remove));
+            closing = takeIdle(0);
         }
-        closing.forEach(
-                idle -> idle.evict("the node has room for " + capacity + " connections; raise ulimit -n or the heap"));
+        closing.forEach(idle -> idle.evict("the node has files for " + capacity + " connections; raise ulimit -n"));
         admitWaiting();
+    }
+
+    /** Chooses connections to close, which no longer count as open. */
+    private List<QueuedConnection> takeIdle(long minIdleNanos) {
+        List<QueuedConnection> closing = ConnectionCapacity.toClose(evictable(), clock.nanos(), minIdleNanos);
+        listeners.forEach(queue -> closing.forEach(queue::remove));
+        return closing;
     }
 
     /** Listeners of brokers are spared, and that of the controller even more, unless most connections are theirs. */

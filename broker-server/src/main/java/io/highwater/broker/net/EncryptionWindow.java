@@ -17,10 +17,24 @@ import org.jspecify.annotations.Nullable;
  * What waits here counts as unsent. Used on the event loop of the connection.
  */
 final class EncryptionWindow extends ChannelDuplexHandler {
-    static final int PORTION_BYTES = 256 << 10;
+    static final int MAX_PORTION_BYTES = 256 << 10;
+
+    /** One record of TLS. */
+    static final int MIN_PORTION_BYTES = 16 << 10;
 
     private @Nullable PendingWriteQueue waiting;
     private boolean isFull;
+    private int portionBytes = MAX_PORTION_BYTES;
+    private long portions;
+
+    void setPortionBytes(int bytes) {
+        portionBytes = bytes;
+    }
+
+    /** How many full ones the socket has taken. */
+    long portions() {
+        return portions;
+    }
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
@@ -50,7 +64,7 @@ final class EncryptionWindow extends ChannelDuplexHandler {
     }
 
     private void passOn(ChannelHandlerContext ctx) {
-        int room = PORTION_BYTES;
+        int room = portionBytes;
         while (!isFull && queue().current() instanceof ByteBuf next) {
             int sizeBytes = next.readableBytes();
             if (sizeBytes < room) {
@@ -70,6 +84,7 @@ final class EncryptionWindow extends ChannelDuplexHandler {
 
     private void onRoom(ChannelHandlerContext ctx) {
         isFull = false;
+        portions++;
         passOn(ctx);
     }
 

@@ -1,9 +1,9 @@
 package io.highwater.broker.net;
 
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.RequestMemory;
 import io.highwater.broker.metrics.AnsweredRequest;
 import io.highwater.wire.frame.Request;
-import io.netty.buffer.ByteBuf;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Handler;
 import java.util.concurrent.atomic.AtomicReference;
@@ -15,12 +15,16 @@ import org.jspecify.annotations.Nullable;
  * A request without a written response yet. Keeps the frame until its records are no longer needed. Used on the event
  * loop; {@link #run} and {@link #handle} may be called from any thread.
  */
-final class InFlightRequest implements Runnable, Handler<AsyncResult<@Nullable ApiMessage>>, AnsweredRequest {
+final class InFlightRequest
+        implements Runnable, Handler<AsyncResult<@Nullable ApiMessage>>, AnsweredRequest, RequestMemory {
+    /** The approximate heap for one partition of a waiting fetch. */
+    private static final int WAITING_PARTITION_BYTES = 400;
+
     private final Connection connection;
     private final Request request;
     private final RequestCost cost;
     private final long arrivalNanos;
-    private final AtomicReference<@Nullable ByteBuf> frame;
+    private final AtomicReference<@Nullable Frame> frame;
 
     /** When the handler returned. Event loop only. */
     private long handledNanos;
@@ -37,11 +41,8 @@ final class InFlightRequest implements Runnable, Handler<AsyncResult<@Nullable A
     /** Null before the response is ready, and if there is none. Event loop only. */
     private @Nullable ApiMessage answer;
 
-    private boolean hasEnded;
-
-    /** Null unless it counts among the {@link AbandonedRequests}. */
-    private @Nullable Runnable uncount;
-
+    private volatile boolean hasEnded;
+    private volatile @Nullable Runnable endedAction;
     private volatile boolean isFollowed;
     private volatile @Nullable Runnable followedAction;
     private volatile boolean isAbandoned;
@@ -49,7 +50,7 @@ final class InFlightRequest implements Runnable, Handler<AsyncResult<@Nullable A
 
     /** @param frame released by this object; null if the body does not refer to it */
     InFlightRequest(
-            Connection connection, Request request, RequestCost cost, long arrivalNanos, @Nullable ByteBuf frame) {
+            Connection connection, Request request, RequestCost cost, long arrivalNanos, @Nullable Frame frame) {
         this.connection = connection;
         this.request = request;
         this.cost = cost;
@@ -60,10 +61,10 @@ final class InFlightRequest implements Runnable, Handler<AsyncResult<@Nullable A
     /** Releases the frame, because its records are no longer needed. Any thread. Idempotent. */
     @Override
     public void run() {
-        ByteBuf held = frame.getAndSet(null);
+        Frame held = frame.getAndSet(null);
         if (held != null) {
             held.release();
-            connection.onFrameReleased(request.sizeBytes());
+            connection.onFrameReleased();
         }
     }
 
@@ -72,10 +73,23 @@ final class InFlightRequest implements Runnable, Handler<AsyncResult<@Nullable A
         run();
         cost.release();
         hasEnded = true;
-        if (uncount != null) {
-            uncount.run();
-            uncount = null;
+        Runnable action = endedAction;
+        if (action != null) {
+            action.run();
         }
+    }
+
+    @Override
+    public void whenReleased(Runnable action) {
+        endedAction = action;
+        if (hasEnded) {
+            action.run();
+        }
+    }
+
+    @Override
+    public void waits(int partitions, Runnable answerEarly) {
+        cost.waits((long) partitions * WAITING_PARTITION_BYTES, answerEarly);
     }
 
     /** Whether the records are still needed. Any thread. */
@@ -122,7 +136,8 @@ final class InFlightRequest implements Runnable, Handler<AsyncResult<@Nullable A
                 arrivalNanos,
                 this,
                 this::whenFollowed,
-                this::whenAbandoned);
+                this::whenAbandoned,
+                this);
     }
 
     /** The next request of the connection waits for this one. */
@@ -143,9 +158,7 @@ final class InFlightRequest implements Runnable, Handler<AsyncResult<@Nullable A
 
     /** The connection has ended before the response. */
     void onAbandoned() {
-        if (!hasEnded) {
-            uncount = connection.countAbandoned();
-        }
+        cost.onAbandoned();
         isAbandoned = true;
         Runnable action = abandonedAction;
         if (action != null) {

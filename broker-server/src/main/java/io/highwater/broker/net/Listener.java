@@ -2,7 +2,6 @@ package io.highwater.broker.net;
 
 import io.highwater.broker.api.Client;
 import io.highwater.broker.api.RequestRouter;
-import io.highwater.broker.disk.FatalErrors;
 import io.highwater.broker.metrics.watch.ThreadActivity;
 import io.highwater.broker.peer.HostResolver;
 import io.highwater.broker.security.ListenerSecurity;
@@ -28,7 +27,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.WorkerExecutor;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetServer;
@@ -64,13 +62,11 @@ public final class Listener {
     /** Of 64 KiB at most: decryption takes time, and other connections of the event loop need a turn. */
     private static final int TLS_READS_PER_TURN = 4;
 
-    private static final int LARGE_REQUEST_THREADS = 2;
     private static final String ALL_ADDRESSES = "0.0.0.0";
     private static final AtomicInteger FREE_PORT_IDS = new AtomicInteger();
     private static final AtomicLong CONNECTION_NUMBERS = new AtomicLong();
 
     private final VertxInternal vertx;
-    private final WorkerExecutor largeRequests;
     private final ListenerSettings settings;
     private final RequestRouter router;
     private final NetworkContext network;
@@ -78,7 +74,6 @@ public final class Listener {
     private final RefusedClientLog failedLogins = new RefusedClientLog("closed connection");
     private final RefusedClientLog refusals = new RefusedClientLog(Connection.LOG, "closed connection");
     private final List<NetServer> servers = new CopyOnWriteArrayList<>();
-    private final AbandonedRequests abandoned = AbandonedRequests.ofHeap();
     private final ConnectionGate gate;
     private final ConnectionQueue.ListenerQueue queue;
     private volatile int port;
@@ -101,9 +96,6 @@ public final class Listener {
             NetworkContext network,
             ListenerSecurity security) {
         this.vertx = (VertxInternal) vertx;
-        // Ends with Vert.x. Each listener has its own, so that the requests of nodes do not wait for those of clients.
-        this.largeRequests = vertx.createSharedWorkerExecutor(
-                "highwater-large-" + settings.name().value(), LARGE_REQUEST_THREADS);
         this.settings = settings;
         this.router = router;
         this.network = network;
@@ -259,6 +251,7 @@ public final class Listener {
                         settings.name().value(),
                         network,
                         queue,
+                        settings.isEncrypted(),
                         () -> install(channel, vertxHandler.name(), remote, slices))
                 .enqueue();
     }
@@ -308,7 +301,7 @@ public final class Listener {
                 .addListener(done ->
                         closed.complete(null, channel.attr(Connection.BROKEN_BY).get()));
         Client client = client(channel, remote, tls, closed.future());
-        Connection connection = new Connection(client, router, network, this::runOnWorker, slices, abandoned, refusals);
+        Connection connection = new Connection(client, router, network, slices, refusals);
         channel.config().setAllocator(PooledByteBufAllocator.DEFAULT).setWriteBufferWaterMark(UNSENT_BYTES);
         ChannelPipeline pipeline = channel.pipeline();
         var reads = new BoundedReads(
@@ -332,17 +325,6 @@ public final class Listener {
             pipeline.addBefore("connection", "login", new LoginHandler(security, connection, network, failedLogins));
         }
         return connection;
-    }
-
-    private void runOnWorker(Runnable task) {
-        Future<Void> unused = largeRequests
-                .executeBlocking(
-                        () -> {
-                            task.run();
-                            return (Void) null;
-                        },
-                        false)
-                .onFailure(FatalErrors::check);
     }
 
     private Client client(Channel channel, InetSocketAddress remote, @Nullable SslHandler tls, Future<Void> closed) {

@@ -22,6 +22,10 @@ public record ListenerSettings(
         boolean privileged,
         boolean advertisesReachedAddress) {
 
+    boolean isEncrypted() {
+        return securityProtocol == SecurityProtocol.SSL || securityProtocol == SecurityProtocol.SASL_SSL;
+    }
+
     /** For messages, for example {@code PLAINTEXT 127.0.0.1:9092}. */
     @Override
     public String toString() {

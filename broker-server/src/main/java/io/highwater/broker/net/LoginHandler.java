@@ -3,6 +3,7 @@ package io.highwater.broker.net;
 import static io.highwater.controlplane.access.PluginFailure.reason;
 
 import io.highwater.broker.api.Client;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.metrics.LoginMetrics;
 import io.highwater.broker.metrics.LoginMetrics.Event;
 import io.highwater.broker.security.ListenerSecurity;
@@ -75,6 +76,9 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
     /** In place of the exchange, on listeners without SASL. */
     private volatile @Nullable KafkaPrincipalBuilder builder;
 
+    /** Of the step that runs or waits for memory. */
+    private @Nullable Frame stepFrame;
+
     private boolean isLoggedIn;
 
     /** Whether a login is being repeated. */
@@ -95,7 +99,8 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
         this.connection = connection;
         this.metrics = network.metrics().logins();
         this.failures = failures;
-        this.memory = new LoginMemory(network.memory().logins(), this::closeForMemory);
+        this.memory = new LoginMemory(
+                network.memory().pool(Pool.LOGINS).open(connection.client().owner()));
         this.clock = network.clock();
         this.maxRequestBytes = network.sockets().maxRequestBytes();
         this.timeoutMs = network.sockets().maxLoginMs();
@@ -107,6 +112,7 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
         connection.mustLogIn();
         ctx.channel().closeFuture().addListener(closed -> {
             memory.cleanUp();
+            releaseFrame();
             closePlugins();
         });
         timeout = clock.schedule(
@@ -146,7 +152,7 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
         AuthenticationContext login = session == null
                 ? new PlaintextAuthenticationContext(address, listener())
                 : new SslAuthenticationContext(session, address, listener());
-        onLoginThread(() -> identify(login), 0);
+        onLoginThread(() -> identify(login));
     }
 
     /** On a login thread. */
@@ -179,7 +185,7 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
             // All earlier requests are answered by now, see ResponseOrder.
             authenticate(frame, true);
         } else if (clock.nanos() - sessionEndNanos > 0) {
-            frame.release();
+            connection.onLoginFrame(frame).release();
             metrics.count(listener(), Event.EXPIRED_CONNECTIONS_KILLED);
             connection.closeNow(ctx);
         } else {
@@ -192,21 +198,33 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
                 && (lastRepeatNanos == 0 || clock.nanos() - lastRepeatNanos >= MIN_REPEAT_NANOS);
     }
 
-    private void authenticate(ByteBuf frame, boolean isFirstOfRepeated) {
-        connection.onLoginFrame();
-        // A copy, because a login thread that is stopped would never release the frame.
-        ByteBuffer token = ByteBuffer.wrap(ByteBufUtil.getBytes(frame));
-        int sizeBytes = token.remaining();
-        frame.release();
-        if (isBusy || hasFailed) {
-            connection.onFrameReleased(sizeBytes);
+    private void authenticate(ByteBuf bytes, boolean isFirstOfRepeated) {
+        Frame frame = connection.onLoginFrame(bytes);
+        if (stepFrame != null || isBusy || hasFailed || !context().channel().isOpen()) {
+            frame.release();
             return;
         }
-        if (context().channel().isOpen()) {
-            memory.onFrame(connection.client().owner(), token.array());
-        }
+        stepFrame = frame;
+        // A copy, because the connection may end while a login thread reads it.
+        ByteBuffer token = ByteBuffer.wrap(ByteBufUtil.getBytes(bytes));
         connection.hold(true);
-        onLoginThread(() -> step(token, isFirstOfRepeated), sizeBytes);
+        Runnable begin = () -> onLoginThread(() -> step(token, isFirstOfRepeated));
+        if (memory.onFrame(token.array(), () -> connection.onLoop(() -> runIfOpen(begin)))) {
+            begin.run();
+        }
+    }
+
+    private void runIfOpen(Runnable task) {
+        if (!hasFailed && context().channel().isOpen()) {
+            task.run();
+        }
+    }
+
+    private void releaseFrame() {
+        if (stepFrame != null) {
+            stepFrame.release();
+            stepFrame = null;
+        }
     }
 
     /** On a login thread. */
@@ -236,8 +254,7 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
 
     // ---- results
 
-    /** @param frameBytes of the frame that the task handles, whose memory is released afterwards */
-    private void onLoginThread(Callable<Step> task, int frameBytes) {
+    private void onLoginThread(Callable<Step> task) {
         isBusy = true;
         try {
             security.logins().execute(() -> {
@@ -252,10 +269,10 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
                 } catch (Exception | Error e) {
                     result = () -> fail(reason(e), false);
                 }
-                connection.onFrameReleased(frameBytes);
                 Runnable onLoop = result;
                 context().executor().execute(() -> {
                     isBusy = false;
+                    releaseFrame();
                     if (context().channel().isActive()) {
                         onLoop.run();
                     } else {
@@ -265,7 +282,6 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
             });
         } catch (RejectedExecutionException e) {
             isBusy = false;
-            connection.onFrameReleased(frameBytes);
             fail(reason(e), false);
         }
     }
@@ -335,16 +351,6 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
         } else {
             fail("TLS handshake failed: " + reason(root(cause)), false);
         }
-    }
-
-    private void closeForMemory() {
-        context().executor().execute(() -> {
-            failures.add(
-                    connection.client().address().getAddress(),
-                    connection,
-                    "its login is large, and those of all clients exceed half of queued.max.request.bytes");
-            ChannelFuture unused = context().close();
-        });
     }
 
     /** For bad certificates, only the innermost exception tells why. */

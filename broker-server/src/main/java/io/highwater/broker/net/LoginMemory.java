@@ -1,6 +1,6 @@
 package io.highwater.broker.net;
 
-import io.highwater.broker.api.Client;
+import io.highwater.broker.limits.memory.MemoryPool.Holding;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -20,53 +20,53 @@ final class LoginMemory {
     private static final int FREE_FIELDS = 20;
 
     /** The copies of a token, as bytes and as text. */
-    private static final int COPIES = 8;
+    private static final int COPIES = 4;
 
-    private final HeldMemory all;
-    private final Runnable close;
+    private static final int COPIES_WITH_SCRAM = 8;
+
+    private final Holding holding;
+
     /** Of the login that is not complete yet. */
     private long receivedBytes;
 
     private long receivedFields;
+
     private boolean isScram;
 
-    /** What the last complete login counts as. */
-    private long lastLoginBytes;
-
-    /** @param close ends the connection, because others need the memory. Any thread */
-    LoginMemory(HeldMemory all, Runnable close) {
-        this.all = all;
-        this.close = close;
+    LoginMemory(Holding holding) {
+        this.holding = holding;
     }
 
-    void onFrame(Client.Owner owner, byte[] frame) {
+    /**
+     * Whether the frame may be handled now. The time limit of a login ends a wait in vain.
+     *
+     * @param granted runs on any thread when it may, if this has returned false
+     */
+    boolean onFrame(byte[] frame, Runnable granted) {
         long before = countedBytes();
         String text = new String(frame, StandardCharsets.ISO_8859_1);
         isScram |= text.contains("SCRAM-SHA-"); // the handshake names the mechanism
         receivedBytes += frame.length;
         receivedFields += text.chars().filter(each -> each == '=').count();
-        if (countedBytes() > before) {
-            all.add(owner, close, countedBytes() - before);
-        }
+        return countedBytes() == before || holding.takeOrWait(countedBytes() - before, granted);
     }
 
     /** The login is complete, so the one that it repeats is dropped. */
     void onLoggedIn() {
-        if (lastLoginBytes > 0) {
-            all.release(close, lastLoginBytes);
-        }
-        lastLoginBytes = countedBytes();
+        holding.resize(countedBytes());
         receivedBytes = 0;
         receivedFields = 0;
     }
 
     /** The connection has ended. */
     void cleanUp() {
-        all.remove(close);
+        holding.releaseAll();
     }
 
     private long countedBytes() {
-        return COPIES * Math.max(0, receivedBytes - (isScram ? FREE_BYTES_WITH_SCRAM : FREE_BYTES))
-                + BYTES_PER_FIELD * Math.max(0, receivedFields - FREE_FIELDS);
+        long ofBytes = isScram
+                ? COPIES_WITH_SCRAM * Math.max(0, receivedBytes - FREE_BYTES_WITH_SCRAM)
+                : COPIES * Math.max(0, receivedBytes - FREE_BYTES);
+        return ofBytes + BYTES_PER_FIELD * Math.max(0, receivedFields - FREE_FIELDS);
     }
 }

@@ -1,5 +1,9 @@
 package io.highwater.broker.net;
 
+import io.highwater.broker.api.LongWork;
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.memory.MemoryPool;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.limits.quota.ClientRates;
 import io.highwater.broker.metrics.NetworkMetrics;
 import io.highwater.broker.time.Clock;
@@ -10,10 +14,8 @@ import io.highwater.controlplane.quota.ClientQuotas;
  * Objects that all listeners of a broker share.
  *
  * @param sockets the settings of connections
- * @param memory limits the memory of requests
- * @param costs limits the heap that they become
- * @param nodeCosts the same for the requests of other nodes, so that clients cannot stop replication
- * @param turns limits how many responses of unknown size are made at once
+ * @param memory the budget of the node
+ * @param longWork the queue for work that must not run on an event loop
  * @param connections limits the number of connections
  * @param clientRates what clients with a quota use
  * @param metrics the network metrics
@@ -23,9 +25,7 @@ import io.highwater.controlplane.quota.ClientQuotas;
 public record NetworkContext(
         SocketSettings sockets,
         MemoryBudget memory,
-        CostAccount costs,
-        CostAccount nodeCosts,
-        AnswerTurns turns,
+        LongWork longWork,
         ConnectionLimits connections,
         ClientRates clientRates,
         NetworkMetrics metrics,
@@ -34,9 +34,10 @@ public record NetworkContext(
 
     /** Adds the memory budget to the metrics. */
     public NetworkContext {
-        metrics.watchMemory(memory::usedBytes, memory::limitBytes);
-        metrics.watchCosts(
-                () -> costs.usedBytes() + nodeCosts.usedBytes(), () -> costs.limitBytes() + nodeCosts.limitBytes());
+        MemoryPool frames = memory.pool(Pool.FRAMES);
+        MemoryPool requests = memory.pool(Pool.REQUESTS);
+        metrics.watchMemory(frames::usedBytes, frames::maxBytes);
+        metrics.watchCosts(requests::usedBytes, requests::maxBytes);
     }
 
     /** Uses these quotas from now on. */

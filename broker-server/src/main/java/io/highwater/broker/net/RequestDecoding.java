@@ -1,16 +1,17 @@
 package io.highwater.broker.net;
 
+import io.highwater.broker.api.LongWork;
 import io.highwater.wire.api.ApiSupport;
 import io.highwater.wire.frame.FrameException;
 import io.highwater.wire.frame.Request;
 import io.highwater.wire.frame.RequestReader;
-import io.netty.buffer.ByteBuf;
-import java.util.concurrent.Executor;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the requests of one connection. A worker thread does it for large ones, because their many fields can take
- * milliseconds. Used on the event loop of the connection. Hot.
+ * Decodes the requests of one connection, each when there is room for what it becomes. A worker does it for large ones,
+ * because their many fields can take milliseconds. Used on the event loop of the connection. Hot.
  */
 final class RequestDecoding {
     /** Larger requests go to a worker at once. Except Produce requests, whose records are not decoded. */
@@ -18,68 +19,119 @@ final class RequestDecoding {
 
     private final Connection connection;
     private final RequestReader reader;
-    private final Executor workers;
-    private boolean isBusy;
+    private final LongWork workers;
 
-    RequestDecoding(Connection connection, ApiSupport support, Executor workers) {
+    /** The request that a worker decodes, or that waits for room. */
+    private @Nullable Undecoded unfinished;
+
+    private boolean waitsForRoom;
+
+    private record Undecoded(Frame frame, RequestCost cost, long arrivalNanos) {
+        void drop() {
+            cost.release();
+            frame.release();
+        }
+    }
+
+    RequestDecoding(Connection connection, ApiSupport support, LongWork workers) {
         this.connection = connection;
         this.reader = new RequestReader(support);
         this.workers = workers;
     }
 
-    /** Whether a worker decodes the last request. Until then, no other request is accepted. */
+    /** Whether the last request is not decoded yet. Until then, no other request is accepted. */
     boolean isBusy() {
-        return isBusy;
+        return unfinished != null;
     }
 
     /** Passes the request to {@link Connection#take}, now or later. */
-    void decode(ByteBuf frame, RequestCost cost, long arrivalNanos) {
-        boolean isLarge =
-                frame.readableBytes() > MAX_ON_LOOP_BYTES && frame.getShort(frame.readerIndex()) != ApiKeys.PRODUCE.id;
-        if (isLarge || !decodeOnLoop(frame, cost, arrivalNanos)) {
-            isBusy = true;
+    void decode(Frame frame, RequestCost cost, long arrivalNanos) {
+        if (frame.bytes().readableBytes() > MAX_ON_LOOP_BYTES && frame.apiKey() != ApiKeys.PRODUCE.id) {
             cost.leaveLoop();
-            workers.execute(() -> decodeOnWorker(frame, cost, arrivalNanos));
         }
+        attempt(new Undecoded(frame, cost, arrivalNanos));
     }
 
-    /** Returns false if the request has turned out to take too long. */
-    private boolean decodeOnLoop(ByteBuf frame, RequestCost cost, long arrivalNanos) {
-        try {
-            connection.take(frame, reader.read(frame, cost), cost, arrivalNanos);
-        } catch (FrameException e) {
-            cost.release();
-            if (cost.isLarge()) {
-                return false;
+    private void attempt(Undecoded next) {
+        if (next.cost.isOnLoop()) {
+            try {
+                onDecoded(next, reader.read(next.frame.bytes(), next.cost));
+            } catch (FrameException e) {
+                onFailed(next, e);
             }
-            connection.refuse(frame, e);
+        } else {
+            unfinished = next;
+            workers.run(connection.lineOf(next.frame.apiKey()), () -> attemptOnWorker(next));
         }
-        return true;
     }
 
-    private void decodeOnWorker(ByteBuf frame, RequestCost cost, long arrivalNanos) {
-        if (connection.client().closed().isComplete()) {
-            cost.release();
-            connection.drop(frame);
-            return;
-        }
-        Runnable next;
+    private void attemptOnWorker(Undecoded next) {
+        Runnable result;
         try {
-            Request request = reader.read(frame, cost);
-            next = () -> connection.take(frame, request, cost, arrivalNanos);
+            if (connection.client().closed().isComplete()) {
+                result = next::drop;
+            } else {
+                Request request = reader.read(next.frame.bytes(), next.cost);
+                result = () -> onDecoded(next, request);
+            }
         } catch (FrameException e) {
-            cost.release();
-            next = () -> connection.refuse(frame, e);
+            result = () -> onFailed(next, e);
         }
-        Runnable onLoop = next;
-        boolean mayContinue = connection.onLoop(() -> {
-            onLoop.run();
-            isBusy = false; // not before, or the next request could begin inside this one
-            connection.decoder().resume();
-        });
-        if (!mayContinue) {
-            cost.release();
-            connection.drop(frame);
+        Runnable onLoop = result;
+        if (!connection.onLoop(() -> goOn(onLoop))) {
+            next.drop();
+        }
+    }
+
+    /** Runs the next step of the unfinished request, which may leave it unfinished again. */
+    private void goOn(Runnable step) {
+        unfinished = null;
+        connection.beforeNextRequest(step);
+    }
+
+    private void onDecoded(Undecoded next, Request request) {
+        // Its producer may close at any time, which would lose it. And it needs its room only for a moment.
+        boolean cannotWait = request.body() instanceof ProduceRequestData produce && produce.acks() == 0;
+        if (next.cost.settle(request.costBytes(), connection.isOfNode(request), cannotWait)) {
+            connection.take(next.frame, request, next.cost, next.arrivalNanos);
+        } else {
+            awaitRoom(next);
+        }
+    }
+
+    private void onFailed(Undecoded next, FrameException cause) {
+        if (next.cost.needsWorker()) {
+            next.cost.leaveLoop();
+            attempt(next);
+        } else if (next.cost.lacksRoom()) {
+            awaitRoom(next);
+        } else {
+            next.drop();
+            connection.refuse(cause);
+        }
+    }
+
+    private void awaitRoom(Undecoded next) {
+        unfinished = next;
+        waitsForRoom = true;
+        next.cost.awaitRoom(() -> connection.onLoop(() -> {
+            if (waitsForRoom) {
+                waitsForRoom = false;
+                goOn(() -> attempt(next));
+            }
+        }));
+        if (connection.isClosed()) {
+            cleanUp();
+        }
+    }
+
+    /** The connection has ended. */
+    void cleanUp() {
+        Undecoded left = unfinished;
+        if (waitsForRoom && left != null) {
+            waitsForRoom = false;
+            unfinished = null;
+            left.drop();
         }
     }
 }

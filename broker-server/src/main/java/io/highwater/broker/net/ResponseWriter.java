@@ -1,6 +1,5 @@
 package io.highwater.broker.net;
 
-import io.highwater.broker.api.Client;
 import io.highwater.broker.metrics.NetworkMetrics;
 import io.highwater.broker.time.Clock;
 import io.highwater.wire.frame.EncodedResponse;
@@ -13,8 +12,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import io.netty.util.ReferenceCounted;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -34,11 +33,9 @@ final class ResponseWriter {
 
     private final Clock clock;
     private final NetworkMetrics metrics;
-    private final HeldMemory unreadResponses;
-    private final Supplier<Client.Owner> owner;
-
-    /** Identifies the connection in {@link #unreadResponses}, so it must always be the same object. */
-    private final Runnable closeUnread;
+    private final UnreadResponses unread;
+    private final long maxFieldBytes;
+    private final Consumer<ChannelHandlerContext> onUnread;
 
     private int answers;
     private boolean reading;
@@ -47,18 +44,21 @@ final class ResponseWriter {
     /** The memory of the responses since the last flush. Records are in files, and need none until they are encrypted. */
     private long unflushedBytes;
 
-    /** @param closeUnread closes the connection, because others need the memory of its responses. Any thread */
+    /**
+     * @param maxFieldBytes of one response
+     * @param onUnread called when the socket has not taken all
+     */
     ResponseWriter(
             NetworkMetrics metrics,
-            HeldMemory unreadResponses,
-            Supplier<Client.Owner> owner,
-            Runnable closeUnread,
+            UnreadResponses unread,
+            long maxFieldBytes,
+            Consumer<ChannelHandlerContext> onUnread,
             Clock clock) {
         this.clock = clock;
         this.metrics = metrics;
-        this.unreadResponses = unreadResponses;
-        this.owner = owner;
-        this.closeUnread = closeUnread;
+        this.unread = unread;
+        this.maxFieldBytes = maxFieldBytes;
+        this.onUnread = onUnread;
     }
 
     /** The event loop may read more requests now, so the flush can wait. */
@@ -104,7 +104,8 @@ final class ResponseWriter {
                     header.correlationId(),
                     request.answerHeaderVersion(),
                     answer,
-                    request.answerVersion());
+                    request.answerVersion(),
+                    maxFieldBytes);
         } catch (LimitException e) {
             throw new LimitException(request.describe() + " failed: " + e.getMessage());
         } catch (RuntimeException | OutOfMemoryError e) { // the JVM does not stop for a lack of direct memory
@@ -113,8 +114,11 @@ final class ResponseWriter {
         int last = encoded.parts().size() - 1;
         unflushedBytes +=
                 encoded.fieldBytes() + (long) PART_BYTES * encoded.parts().size();
-        if (ctx.pipeline().get(EncryptionWindow.class) != null) {
-            unflushedBytes += Math.min(encoded.sizeBytes(), EncryptionWindow.PORTION_BYTES);
+        EncryptionWindow window = ctx.pipeline().get(EncryptionWindow.class);
+        if (window != null) {
+            int portionBytes = unread.portionBytes();
+            window.setPortionBytes(portionBytes);
+            unflushedBytes += Math.min(encoded.sizeBytes(), portionBytes);
         }
         for (int i = 0; i <= last; i++) {
             ReferenceCounted part = encoded.parts().get(i);
@@ -124,11 +128,6 @@ final class ResponseWriter {
         return encoded.sizeBytes();
     }
 
-    /** The connection ends. */
-    void cleanUp() {
-        unreadResponses.remove(closeUnread);
-    }
-
     /** What the socket has not taken counts as a whole until its last byte is sent, because its buffer stays. */
     private void flushNow(ChannelHandlerContext ctx) {
         long sizeBytes = unflushedBytes;
@@ -136,9 +135,9 @@ final class ResponseWriter {
         ctx.flush();
         ChannelOutboundBuffer unsent = ctx.channel().unsafe().outboundBuffer();
         if (sizeBytes > 0 && unsent != null && unsent.totalPendingWriteBytes() > 0) {
-            unreadResponses.add(owner.get(), closeUnread, sizeBytes);
-            ctx.writeAndFlush(Unpooled.EMPTY_BUFFER)
-                    .addListener(sent -> unreadResponses.release(closeUnread, sizeBytes));
+            unread.add(sizeBytes);
+            ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> unread.release(sizeBytes));
+            onUnread.accept(ctx);
         }
     }
 

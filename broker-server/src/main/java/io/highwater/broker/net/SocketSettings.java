@@ -8,7 +8,7 @@ package io.highwater.broker.net;
  * @param receiveBufferBytes {@code socket.receive.buffer.bytes}; -1: chosen by the operating system
  * @param backlog {@code socket.listen.backlog.size}, the maximum number of connections that wait to be accepted
  * @param maxIdleMs {@code connections.max.idle.ms}: an inactive connection is closed after this time; negative: never
- * @param uploadCheckMs the interval for {@link UploadRate}
+ * @param stallMs a connection without progress for so long is closed if others need its memory
  * @param maxLoginMs a client that has not logged in after this time is disconnected
  */
 public record SocketSettings(
@@ -17,14 +17,14 @@ public record SocketSettings(
         int receiveBufferBytes,
         int backlog,
         long maxIdleMs,
-        long uploadCheckMs,
+        long stallMs,
         long maxLoginMs) {
-    private static final long UPLOAD_CHECK_MS = 1_000;
+    static final long STALL_MS = 5_000;
     private static final long MAX_LOGIN_MS = 30_000;
 
-    /** Settings with an upload check every second, and half a minute for a login. */
+    /** Settings with five seconds for a stall, and half a minute for a login. */
     public SocketSettings(
             int maxRequestBytes, int sendBufferBytes, int receiveBufferBytes, int backlog, long maxIdleMs) {
-        this(maxRequestBytes, sendBufferBytes, receiveBufferBytes, backlog, maxIdleMs, UPLOAD_CHECK_MS, MAX_LOGIN_MS);
+        this(maxRequestBytes, sendBufferBytes, receiveBufferBytes, backlog, maxIdleMs, STALL_MS, MAX_LOGIN_MS);
     }
 }

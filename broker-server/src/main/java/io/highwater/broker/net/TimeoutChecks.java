@@ -1,36 +1,32 @@
 package io.highwater.broker.net;
 
 import io.highwater.broker.time.Clock;
-import io.highwater.wire.frame.FrameDecoder;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes a connection whose client is inactive, does not read its responses, or sends a request too slowly. Used on the
+ * Closes a connection whose client is inactive, or has {@link StallCheck stalled}. Used on the
  * event loop of the connection.
  */
 final class TimeoutChecks {
     private final Connection connection;
-    private final FrameDecoder decoder;
     private final Clock clock;
-    private final FrameMemory memory;
+    private final long stallMs;
     private final IdleTimeouts idleTimeouts;
-    private final UploadRate upload;
+    private final StallCheck stall;
     private @Nullable Future<?> nextIdleCheck;
-    private @Nullable Future<?> nextUploadCheck;
+    private @Nullable Future<?> nextStallCheck;
     private boolean ended;
     private boolean hadRequest;
 
-    TimeoutChecks(
-            Connection connection, FrameDecoder decoder, FrameMemory memory, SocketSettings sockets, Clock clock) {
+    TimeoutChecks(Connection connection, StallCheck stall, SocketSettings sockets, Clock clock) {
         this.clock = clock;
         this.connection = connection;
-        this.decoder = decoder;
-        this.memory = memory;
+        this.stall = stall;
         this.idleTimeouts = new IdleTimeouts(sockets, clock.nanos());
-        this.upload = new UploadRate(sockets);
+        this.stallMs = sockets.stallMs();
     }
 
     void start(ChannelHandlerContext ctx) {
@@ -47,7 +43,7 @@ final class TimeoutChecks {
     void end() {
         ended = true;
         cancel(nextIdleCheck);
-        cancel(nextUploadCheck);
+        cancel(nextStallCheck);
     }
 
     private static void cancel(@Nullable Future<?> task) {
@@ -64,7 +60,7 @@ final class TimeoutChecks {
     /** A request is complete. Hot. */
     void onRequest(long nowNanos) {
         idleTimeouts.noteActivity(nowNanos);
-        upload.received();
+        stall.onRequest();
         hadRequest = true;
     }
 
@@ -73,10 +69,10 @@ final class TimeoutChecks {
         return hadRequest;
     }
 
-    /** A part of a request has arrived: a client that sends the rest slowly must not make others wait. */
+    /** A part of a request has arrived. */
     void onPartOfRequest(ChannelHandlerContext ctx) {
         idleTimeouts.noteActivity(clock.nanos());
-        scheduleUploadCheck(ctx);
+        watchProgress(ctx);
     }
 
     private void checkIdle(ChannelHandlerContext ctx) {
@@ -99,25 +95,19 @@ final class TimeoutChecks {
         }
     }
 
-    private void scheduleUploadCheck(ChannelHandlerContext ctx) {
-        if (upload.startInterval(decoder)) {
-            nextUploadCheck = clock.schedule(
-                    ctx.executor(), () -> checkUpload(ctx), upload.intervalNanos(), TimeUnit.NANOSECONDS);
+    /** The connection holds memory that only its client can free. */
+    void watchProgress(ChannelHandlerContext ctx) {
+        if (!ended && stall.start(ctx.channel())) {
+            nextStallCheck = clock.schedule(ctx.executor(), () -> checkProgress(ctx), stallMs, TimeUnit.MILLISECONDS);
         }
     }
 
-    private void checkUpload(ChannelHandlerContext ctx) {
-        boolean tooSlow = upload.endInterval(decoder);
-        if (ended || !decoder.isInsideFrame()) {
-            return;
+    private void checkProgress(ChannelHandlerContext ctx) {
+        String reason = stall.end(ctx.channel());
+        if (reason == null) {
+            watchProgress(ctx);
+        } else {
+            connection.close(ctx, reason);
         }
-        if (tooSlow && memory.isShort()) {
-            connection.close(
-                    ctx,
-                    "it sends a request too slowly while others wait for memory; received " + decoder.receivedBytes()
-                            + " bytes so far");
-            return;
-        }
-        scheduleUploadCheck(ctx);
     }
 }

@@ -74,8 +74,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
         this.timeoutMs = limits.timeoutMs();
         this.channel = vertxHandler.channel();
         this.loop = channel.eventLoop();
-        FrameDecoder decoder =
-                new FrameDecoder(limits.maxAnswerBytes(), (frameBytes, arrivedBytes, first) -> frameBytes);
+        FrameDecoder decoder = new FrameDecoder(limits.maxAnswerBytes(), (frameBytes, isWhole, first) -> true);
         channel.config().setAllocator(PooledByteBufAllocator.DEFAULT);
         if (security.tls() == null) {
             channel.config().setRecvByteBufAllocator(new FrameReceiveAllocator(decoder));

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class LongAnswersTest {
-    private final LongAnswers answers = new LongAnswers();
+class LongWorkTest {
+    private final LongWork answers = new LongWork();
     private final CountDownLatch gate = new CountDownLatch(1);
     private final CountDownLatch begun = new CountDownLatch(2);
     private final Promise<Void> closed = Promise.promise();
@@ -79,7 +79,7 @@ class LongAnswersTest {
         answers.make(request("a"), this::waitForGate);
         answers.make(request("c"), this::waitForGate);
         begun.await(); // both threads are busy
-        for (int i = 0; i < LongAnswers.MAX_WAITING; i++) {
+        for (int i = 0; i < LongWork.MAX_WAITING; i++) {
             answers.make(request("waiting-" + i), HeartbeatResponseData::new);
         }
 
@@ -97,7 +97,7 @@ class LongAnswersTest {
         answers.make(request("b"), this::waitForGate);
         begun.await();
         CountDownLatch otherIsMade = new CountDownLatch(1);
-        for (int i = 0; i < LongAnswers.MAX_WAITING; i++) {
+        for (int i = 0; i < LongWork.MAX_WAITING; i++) {
             answers.make(request("waiting-" + i), () -> waitFor(otherIsMade));
         }
 

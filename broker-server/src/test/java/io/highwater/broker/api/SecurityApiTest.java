@@ -18,7 +18,7 @@ class SecurityApiTest {
 
     private static RequestRouter router() {
         RequestRouter.Builder routes = RequestRouter.builder(ListenerRole.BROKER);
-        SecurityApi.addTo(routes, new FakeControlPlane(ClusterImage.empty()), new LongAnswers());
+        SecurityApi.addTo(routes, new FakeControlPlane(ClusterImage.empty()), new LongWork());
         return routes.build(() -> new BrokerVersions("cluster", 1, Map.of(), Map.of(), -1));
     }
 

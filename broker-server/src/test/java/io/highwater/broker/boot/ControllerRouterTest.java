@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.BrokerVersions;
 import io.highwater.broker.api.FakeControlPlane;
-import io.highwater.broker.api.LongAnswers;
+import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.TestCluster;
@@ -57,7 +57,7 @@ class ControllerRouterTest {
                 new ConfigsServices(
                         TestCluster.config(Map.of()),
                         controlPlane,
-                        new LongAnswers(),
+                        new LongWork(),
                         Runnable::run,
                         ListenerRole.CONTROLLER),
                 () -> new BrokerVersions("c", 1, Map.of(), Map.of(), -1),

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.api.BrokerVersions;
 import io.highwater.broker.api.FakeControlPlane;
-import io.highwater.broker.api.LongAnswers;
+import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.PartitionsPerRequest;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.Requests;
@@ -193,7 +193,7 @@ class RegisteredHandlersTest {
                 new ConfigsServices(
                         TestCluster.config(Map.of()),
                         controlPlane,
-                        new LongAnswers(),
+                        new LongWork(),
                         Runnable::run,
                         ListenerRole.CONTROLLER),
                 RegisteredHandlersTest::versions,

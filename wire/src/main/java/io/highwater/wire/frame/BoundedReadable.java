@@ -28,6 +28,7 @@ final class BoundedReadable implements Readable {
     private int numberCostBytes = NumberCost.MIN_BYTES;
     private long costBytes;
     private long grantedBytes;
+    private long probes;
     private boolean handedOutSlices;
 
     BoundedReadable(ByteBuffer bytes, RequestRoom room) {
@@ -43,6 +44,10 @@ final class BoundedReadable implements Readable {
     /** Whether anything that was read is a view of the bytes rather than a copy. */
     boolean handedOutSlices() {
         return handedOutSlices;
+    }
+
+    long costBytes() {
+        return costBytes;
     }
 
     @Override
@@ -148,6 +153,15 @@ final class BoundedReadable implements Readable {
             throw new IllegalArgumentException(
                     "a field of " + sizeBytes + " bytes where " + bytes.remaining() + " are left");
         }
+    }
+
+    /** Adds work on keyed collections, and returns that of the whole request. */
+    long spendProbes(long more) {
+        probes += more;
+        if (probes > HashCrowding.MAX_QUICK_PROBES) {
+            room.takesLong();
+        }
+        return probes;
     }
 
     /** @throws LimitException if the request may not cost so much more */

@@ -13,9 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Cuts the byte stream of one connection into frames and passes each on as one buffer of exactly its size. Hot.
  *
  * <p>A frame that one read brought whole is a slice of that read's buffer. A larger one gets a buffer of its own, which
- * {@link FrameReceiveAllocator} lets the socket fill directly. The {@link FrameGate} decides how large that buffer is:
- * as large as the frame, so that its bytes are copied at most once, or smaller at first and enlarged when it is full.
- * Nothing is buffered for a frame whose length is wrong, nor before the gate admits the frame: until then the channel
+ * {@link FrameReceiveAllocator} lets the socket fill directly.
+ * Nothing is buffered for a frame whose length is wrong, nor before the {@link FrameGate} admits the frame: until then the channel
  * is not read.
  *
  * <p>Passes on: frames as {@code channelRead}, owned by the next handler; a {@link FrameException} as
@@ -38,10 +37,7 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
     /** Bytes that were read and wait for the gate, oldest first. Null until first needed, empty when nothing waits. */
     private @Nullable ArrayDeque<ByteBuf> waiting;
 
-    /**
-     * The buffer of the frame that is being received, filled up to its writer index. May be smaller than the frame.
-     * Null between frames and before the first byte of a frame.
-     */
+    /** The frame that is being received, filled up to its writer index. Null between frames and before its first byte. */
     private @Nullable ByteBuf filling;
 
     /** The part of {@link #filling} that the socket was last given to fill; compared by identity only. */
@@ -150,9 +146,9 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
         return filling == null ? 0 : filling.writerIndex();
     }
 
-    /** How many bytes the frame being received still needs; 0 between frames, and while reading has stopped. */
+    /** How many bytes the frame being received still needs; 0 between frames. */
     public int missingBytes() {
-        return filling == null || gateClosed ? 0 : frameBytes - filling.writerIndex();
+        return filling == null ? 0 : frameBytes - filling.writerIndex();
     }
 
     @Override
@@ -173,7 +169,7 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
     @Nullable
     ByteBuf nextFillTarget() {
         ByteBuf frame = filling;
-        if (frame == null || !frame.isWritable() || closed) {
+        if (frame == null || closed) {
             fillTarget = null;
             return null;
         }
@@ -232,20 +228,18 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
             return;
         }
         ByteBuf frame = filling;
-        if (frame == null || !frame.isWritable()) {
-            int receivedBytes = frame == null ? 0 : frame.writerIndex();
-            int arrivedBytes = Math.min(frameBytes - receivedBytes, bytes.readableBytes()) + receivedBytes;
-            int roomBytes = gate.admit(frameBytes, arrivedBytes, firstShort(frame == null ? bytes : frame));
-            if (roomBytes == FrameGate.NOT_NOW) {
+        if (frame == null) {
+            int sizeBytes = frameBytes;
+            boolean isWhole = bytes.readableBytes() >= sizeBytes;
+            if (!gate.admit(sizeBytes, isWhole, firstShort(bytes))) {
                 closeGate(ctx);
                 return;
             }
-            if (arrivedBytes == frameBytes && frame == null) {
-                frameBytes = NO_LENGTH;
-                ctx.fireChannelRead(bytes.readRetainedSlice(arrivedBytes));
+            if (isWhole) {
+                passOn(ctx, bytes.readRetainedSlice(sizeBytes));
                 return;
             }
-            frame = enlarged(ctx, frame, roomBytes);
+            frame = gate.newBuffer(ctx.alloc(), sizeBytes);
             filling = frame;
         }
         frame.writeBytes(bytes, Math.min(bytes.readableBytes(), frame.writableBytes()));
@@ -256,15 +250,6 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
     private static int firstShort(ByteBuf bytes) {
         return bytes.readableBytes() < Short.BYTES ? FrameGate.UNKNOWN : bytes.getShort(bytes.readerIndex());
-    }
-
-    private static ByteBuf enlarged(ChannelHandlerContext ctx, @Nullable ByteBuf frame, int roomBytes) {
-        ByteBuf larger = ctx.alloc().directBuffer(roomBytes, roomBytes);
-        if (frame != null) {
-            larger.writeBytes(frame);
-            frame.release();
-        }
-        return larger;
     }
 
     private void passOn(ChannelHandlerContext ctx, ByteBuf frame) {

@@ -3,7 +3,7 @@ package io.highwater.wire.frame;
 import java.util.Arrays;
 
 /**
- * Estimates the work of Kafka's keyed collections. They probe linearly, and each removal, also when they grow, moves all
+ * Limits the work of Kafka's keyed collections. They probe linearly, and each removal, also when they grow, moves all
  * later neighbours again. So the work is cubic in the number of keys with one hash code: 2,000 take seconds.
  */
 final class HashCrowding {
@@ -16,17 +16,20 @@ final class HashCrowding {
     /** Fewer keys are harmless. */
     static final int MIN_CHECKED = 32;
 
-    /** So many probes count as one byte of a request's cost: they take about as long as the work on that byte. */
-    private static final int PROBES_PER_BYTE = 5;
+    /** About 10 ms. */
+    static final long MAX_QUICK_PROBES = 20_000_000;
 
-    /** Counting ends here. */
-    private static final long MAX_PROBES = (long) PROBES_PER_BYTE * RequestReader.MAX_COST_BYTES;
+    /** Of one request, a few seconds. Counting ends here. */
+    private static final long MAX_PROBES = 8_000_000_000L;
+
+    /** No ordinary request repeats a key so often, so such a request gets far less time. */
+    private static final int MAX_EQUAL_KEYS = 1_000;
 
     private static final int EMPTY = -1;
 
     private HashCrowding() {}
 
-    /** Adds to a request's cost what it takes to read keys with these hash codes, and to remove them. */
+    /** Adds to a request's work what it takes to read keys with these hash codes, and to remove them. */
     static void ofRequest(int[] hashCodes, BoundedReadable cost) {
         add(hashCodes, Math.min(2 * hashCodes.length + 1, READER_CAPACITY), cost);
     }
@@ -45,12 +48,26 @@ final class HashCrowding {
             capacity = 2 * capacity + 1;
             probes += toEmpty(hashCodes, capacity);
         }
-        try {
-            cost.spend(probes / PROBES_PER_BYTE);
-        } catch (LimitException e) {
-            throw new LimitException("its " + hashCodes.length
-                    + " keys are equal or have similar hash codes, which counts as heap: " + e.getMessage());
+        if (probes > MAX_QUICK_PROBES && hasTooManyEqual(hashCodes)) {
+            throw new LimitException("over " + MAX_EQUAL_KEYS + " of its " + hashCodes.length
+                    + " keys are equal or have one hash code, the limit for one request");
         }
+        if (cost.spendProbes(probes) > MAX_PROBES) {
+            throw new LimitException("its " + hashCodes.length
+                    + " keys have such similar hash codes that they would need over " + MAX_PROBES / 1_000_000
+                    + " million comparisons, the limit for one request; ask for less at once");
+        }
+    }
+
+    private static boolean hasTooManyEqual(int[] hashCodes) {
+        int[] sorted = hashCodes.clone();
+        Arrays.sort(sorted);
+        for (int i = MAX_EQUAL_KEYS; i < sorted.length; i++) {
+            if (sorted[i] == sorted[i - MAX_EQUAL_KEYS]) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The probes to remove each key from a table that is as full as it gets. */

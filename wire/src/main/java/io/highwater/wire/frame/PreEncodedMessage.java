@@ -31,10 +31,10 @@ public final class PreEncodedMessage implements ApiMessage {
      *
      * @throws LimitException if it is too large
      */
-    public static PreEncodedMessage of(ApiMessage message, short version) {
+    public static PreEncodedMessage of(ApiMessage message, short version, long maxBytes) {
         ObjectSerializationCache cache = new ObjectSerializationCache();
         MessageSizeAccumulator size = new MessageSizeAccumulator();
-        ResponseEncoder.addSize(message, size, cache, version);
+        ResponseEncoder.addSize(message, size, cache, version, maxBytes);
         byte[] bytes = new byte[size.totalSize()];
         message.write(new ByteBufferAccessor(ByteBuffer.wrap(bytes)), cache, version);
         return new PreEncodedMessage(message, version, bytes);

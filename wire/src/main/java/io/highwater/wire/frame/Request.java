@@ -15,6 +15,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
  *     any other request ends the connection
  * @param refersToFrame whether the body has slices of the frame, which must then be kept while the body is in use
  * @param sizeBytes the size of the frame, without the length in front
+ * @param costBytes the heap that it becomes, with the work on it and its response
  */
 public record Request(
         RequestHeaderData header,
@@ -22,7 +23,8 @@ public record Request(
         ApiMessage body,
         boolean versionKnown,
         boolean refersToFrame,
-        int sizeBytes) {
+        int sizeBytes,
+        long costBytes) {
 
     /** The version to encode the answer in: the request's own, or 0 when that is not known. */
     public short answerVersion() {

@@ -72,7 +72,8 @@ public final class RequestReader {
                 header.setClientId("");
             }
             if (!versionKnown) {
-                return new Request(header, api, new ApiVersionsRequestData(), false, false, sizeBytes);
+                return new Request(
+                        header, api, new ApiVersionsRequestData(), false, false, sizeBytes, readable.costBytes());
             }
             KeyedArrays.check(bytes, room, api, version);
             ApiMessage body = api.messageType.newRequest();
@@ -82,7 +83,7 @@ public final class RequestReader {
                 ResponseKeys.check(body, readable);
                 readable.spend(GroupPartitionsCost.costBytes(body));
             }
-            return new Request(header, api, body, true, readable.handedOutSlices(), sizeBytes);
+            return new Request(header, api, body, true, readable.handedOutSlices(), sizeBytes, readable.costBytes());
         } catch (LimitException e) {
             throw new FrameException(
                     Reason.TOO_COSTLY,

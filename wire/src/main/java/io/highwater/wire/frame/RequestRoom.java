@@ -13,4 +13,11 @@ public interface RequestRoom {
      * @throws LimitException if the request is refused
      */
     long growTo(long costBytes);
+
+    /**
+     * The request will take milliseconds or more, whatever its size.
+     *
+     * @throws LimitException if this thread must not spend them
+     */
+    default void takesLong() {}
 }

@@ -11,14 +11,15 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
  * between. Hot: one call for each response. Stateless.
  */
 public final class ResponseEncoder {
-    /** The max size of a response without its records: a quarter of the max heap, from 64 MiB to 1 GiB. */
-    static final long MAX_FIELD_BYTES =
-            Math.min(1L << 30, Math.max(64L << 20, Runtime.getRuntime().maxMemory() / 4));
-
     private ResponseEncoder() {}
 
     /** @throws LimitException if the body or one of its strings is too large */
-    static void addSize(ApiMessage body, MessageSizeAccumulator size, ObjectSerializationCache cache, short version) {
+    static void addSize(
+            ApiMessage body,
+            MessageSizeAccumulator size,
+            ObjectSerializationCache cache,
+            short version,
+            long maxFieldBytes) {
         try {
             body.addSize(size, cache, version);
         } catch (RuntimeException e) {
@@ -29,9 +30,9 @@ public final class ResponseEncoder {
             throw e;
         }
         // A size is negative if it has overflowed.
-        if (size.sizeExcludingZeroCopy() < 0 || size.sizeExcludingZeroCopy() > MAX_FIELD_BYTES) {
-            throw new LimitException("its response would have over " + (MAX_FIELD_BYTES >> 20)
-                    + " MiB without records, a quarter of the max heap; ask for less at once");
+        if (size.sizeExcludingZeroCopy() < 0 || size.sizeExcludingZeroCopy() > maxFieldBytes) {
+            throw new LimitException("its response would have over " + (maxFieldBytes >> 20)
+                    + " MiB without records, the limit for one response on this heap; ask for less at once");
         }
     }
 
@@ -41,18 +42,24 @@ public final class ResponseEncoder {
      * @param allocator for the direct buffer of header and fields
      * @param headerVersion of the response header, as {@link Request#answerHeaderVersion()} says
      * @param version of the body, as {@link Request#answerVersion()} says
+     * @param maxFieldBytes the max size without records
      * @throws LimitException if the response is too large
      * @throws RuntimeException if the body cannot be written in this version, which is a bug of this broker
      */
     public static EncodedResponse encode(
-            ByteBufAllocator allocator, int correlationId, short headerVersion, ApiMessage body, short version) {
+            ByteBufAllocator allocator,
+            int correlationId,
+            short headerVersion,
+            ApiMessage body,
+            short version,
+            long maxFieldBytes) {
         ObjectSerializationCache cache = new ObjectSerializationCache();
         MessageSizeAccumulator size = new MessageSizeAccumulator();
         ResponseHeaderData header = new ResponseHeaderData().setCorrelationId(correlationId);
         ResponsePartsWriter writer = null;
         try {
             header.addSize(size, cache, headerVersion);
-            addSize(body, size, cache, version);
+            addSize(body, size, cache, version, maxFieldBytes);
             writer = new ResponsePartsWriter(allocator.directBuffer(Integer.BYTES + size.sizeExcludingZeroCopy()));
             writer.writeInt(size.totalSize());
             header.write(writer, cache, headerVersion);

@@ -1,6 +1,6 @@
 package io.highwater.broker.api.cluster;
 
-import io.highwater.broker.api.LongAnswers;
+import io.highwater.broker.api.LongWork;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.controlplane.ControlPlane;
 
@@ -12,7 +12,7 @@ import io.highwater.controlplane.ControlPlane;
  * @param controlPlane has the metadata, and changes them
  * @param leaders tells whether the leaders of new topics accept records
  * @param delays runs tasks later
- * @param longAnswers creates large responses
+ * @param longWork creates large responses
  */
 public record ClusterServices(
         String clusterId,
@@ -20,4 +20,4 @@ public record ClusterServices(
         ControlPlane controlPlane,
         LeadersServing leaders,
         Delays delays,
-        LongAnswers longAnswers) {}
+        LongWork longWork) {}

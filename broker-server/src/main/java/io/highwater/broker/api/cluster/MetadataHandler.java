@@ -2,7 +2,7 @@ package io.highwater.broker.api.cluster;
 
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
-import io.highwater.broker.api.LongAnswers;
+import io.highwater.broker.api.LongWork;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
@@ -55,7 +55,7 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
      */
     static final long LONGEST_WAIT_MS = 5_000;
 
-    /** For more topics or partitions, {@link LongAnswers} creates the response. */
+    /** For more topics or partitions, {@link LongWork} creates the response. */
     private static final int FEW = 500;
 
     private static final int NULL_MEANS_ALL_FROM = 1;
@@ -111,7 +111,7 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
 
     private Future<@Nullable ApiMessage> respond(ApiRequest request, MetadataRequestData body) {
         return isLarge(request.version(), body)
-                ? services.longAnswers().make(request, () -> answer(request, body))
+                ? services.longWork().make(request, () -> answer(request, body))
                 : Future.succeededFuture(answer(request, body));
     }
 

@@ -59,7 +59,7 @@ public final class ConfigsApis {
                         ApiKeys.DESCRIBE_CLIENT_QUOTAS,
                         DescribeClientQuotasRequestData.class,
                         AccessRule.cluster(AclOperation.DESCRIBE_CONFIGS),
-                        (request, body) -> services.longAnswers()
+                        (request, body) -> services.longWork()
                                 .make(
                                         request,
                                         () -> services.controlPlane()

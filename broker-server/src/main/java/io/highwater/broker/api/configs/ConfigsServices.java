@@ -1,7 +1,7 @@
 package io.highwater.broker.api.configs;
 
 import io.highwater.broker.api.ApiRequest;
-import io.highwater.broker.api.LongAnswers;
+import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.cluster.Forwarding;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.controlplane.ControlPlane;
@@ -20,7 +20,7 @@ import org.apache.kafka.common.requests.RequestHeader;
  *
  * @param config the configuration of this node
  * @param controlPlane has the metadata, and changes them
- * @param longAnswers creates large responses
+ * @param longWork creates large responses
  * @param checker checks changes of a broker's settings, which waits for files and plugins
  * @param role of the listener
  * @param streamsAssignors the names that streams groups can choose from; the first is the default
@@ -28,21 +28,17 @@ import org.apache.kafka.common.requests.RequestHeader;
 public record ConfigsServices(
         LiveConfig config,
         ControlPlane controlPlane,
-        LongAnswers longAnswers,
+        LongWork longWork,
         Executor checker,
         ListenerRole role,
         List<String> streamsAssignors) {
     /** Finds the names of the assignors, which may load their classes. */
     public ConfigsServices(
-            LiveConfig config,
-            ControlPlane controlPlane,
-            LongAnswers longAnswers,
-            Executor checker,
-            ListenerRole role) {
+            LiveConfig config, ControlPlane controlPlane, LongWork longWork, Executor checker, ListenerRole role) {
         this(
                 config,
                 controlPlane,
-                longAnswers,
+                longWork,
                 checker,
                 role,
                 config.current().getList("group.streams.assignors").stream()

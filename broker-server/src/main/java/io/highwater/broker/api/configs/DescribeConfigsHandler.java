@@ -2,7 +2,7 @@ package io.highwater.broker.api.configs;
 
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
-import io.highwater.broker.api.LongAnswers;
+import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.UnanswerableException;
 import io.highwater.controlplane.ClusterImage;
 import io.vertx.core.Future;
@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Returns settings and their sources. Never waits; for many resources, {@link LongAnswers} creates the response. A
+ * Returns settings and their sources. Never waits; for many resources, {@link LongWork} creates the response. A
  * broker answers only for itself, and for the default of all brokers. v1: sources and synonyms. v3: types;
  * documentation of topic settings on request.
  */
@@ -53,7 +53,7 @@ final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsRequestD
                             + " topics"));
         }
         return body.resources().size() > FEW_RESOURCES
-                ? services.longAnswers().make(request, () -> answer(body))
+                ? services.longWork().make(request, () -> answer(body))
                 : Future.succeededFuture(answer(body));
     }
 

@@ -1,6 +1,5 @@
 package io.highwater.broker.api.fetch;
 
-import io.highwater.broker.api.AbortSearches;
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.PartitionsPerRequest;
@@ -33,8 +32,6 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
     private final FetchServices services;
     private final FetchSessions sessions;
     private final FollowerWatch followers;
-    private final WaitingFetches waiting;
-    private final AbortSearches searches;
     private final PartitionsPerRequest limit;
 
     /**
@@ -43,12 +40,6 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
      * @param links records the progress of followers
      */
     public FetchHandler(FetchServices services, FetchSessions sessions, FollowerLinks links) {
-        this(services, sessions, links, WaitingFetches.ofHeap());
-    }
-
-    FetchHandler(FetchServices services, FetchSessions sessions, FollowerLinks links, WaitingFetches waiting) {
-        this.waiting = waiting;
-        this.searches = new AbortSearches(services.disk());
         this.services = services;
         this.sessions = sessions;
         this.followers = new FollowerWatch(services.partitions(), links);
@@ -81,7 +72,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
         boolean wantsSession = metadata.epoch() != FetchMetadata.FINAL_EPOCH;
         int replicaId = FetchRequest.replicaId(body);
         boolean follower = FetchRequest.isValidBrokerId(replicaId);
-        return new FetchOperation(services, waiting, searches, request, body, asked, answered -> {
+        return new FetchOperation(services, request, body, asked, answered -> {
                     FetchSession session =
                             wantsSession && !asked.isEmpty() ? sessions.create(follower, byTopicId, asked) : null;
                     if (follower && session != null) {
@@ -109,8 +100,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
         List<RequestedPartition> wanted = session.wanted();
         if (wanted.isEmpty()) {
             sessions.close(session.id());
-            return new FetchOperation(services, waiting, searches, request, body, asked, answered -> answered.all(null))
-                    .start();
+            return new FetchOperation(services, request, body, asked, answered -> answered.all(null)).start();
         }
         UnanswerableException refusal = limit.refusal(wanted.size(), 1);
         if (refusal != null) {
@@ -122,9 +112,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
         if (FetchRequest.isValidBrokerId(replicaId)) {
             followers.watch(session, replicaId, request.client());
         }
-        return new FetchOperation(
-                        services, waiting, searches, request, body, wanted, answered -> answered.news(session))
-                .start();
+        return new FetchOperation(services, request, body, wanted, answered -> answered.news(session)).start();
     }
 
     /** If a partition is in the request several times, the last one counts. */

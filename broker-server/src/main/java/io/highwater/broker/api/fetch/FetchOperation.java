@@ -41,8 +41,6 @@ final class FetchOperation {
     private static final int READ_ON_LOOP_MAX = 10_000;
 
     private final FetchServices services;
-    private final WaitingFetches waiting;
-    private final AbortSearches searches;
     private final ApiRequest request;
     private final FetchRequestData body;
     private final List<RequestedPartition> wanted;
@@ -82,15 +80,11 @@ final class FetchOperation {
 
     FetchOperation(
             FetchServices services,
-            WaitingFetches waiting,
-            AbortSearches searches,
             ApiRequest request,
             FetchRequestData body,
             List<RequestedPartition> wanted,
             Function<FetchAnswer, FetchResponseData> conclusion) {
         this.services = services;
-        this.waiting = waiting;
-        this.searches = searches;
         this.request = request;
         this.body = body;
         this.wanted = wanted;
@@ -149,7 +143,7 @@ final class FetchOperation {
             lookups[i] = FetchRequest.isValidBrokerId(replicaId) ? found : visible(i, found);
         }
         if (mayHaveManyAborts()) {
-            decideAfter(searches.run(request.client(), isLate -> read(again, isLate)), again);
+            decideAfter(services.searches().run(request, isLate -> read(again, isLate)), again);
         } else if (lookups.length > READ_ON_LOOP_MAX || isCold()) {
             decideAfter(services.disk().run(() -> readCold(again)), again);
         } else {
@@ -269,16 +263,12 @@ final class FetchOperation {
         boolean awaitsStore = remote != null && remote.isWaiting();
         int minBytes = Math.min(awaitsStore ? Math.max(1, body.minBytes()) : body.minBytes(), budget());
         boolean wantsWait = body.maxWaitMs() > 0 || awaitsStore;
-        if (again || !wantsWait || readable == 0 || urgent || bytesRead >= minBytes || !mayWait()) {
+        if (again || !wantsWait || readable == 0 || urgent || bytesRead >= minBytes) {
             answer();
         } else {
             release();
             park(minBytes);
         }
-    }
-
-    private boolean mayWait() {
-        return waiting.add(lookups.length, FetchRequest.isValidBrokerId(replicaId));
     }
 
     private FetchOutcome read(Partition partition, int at, int limit, boolean again) {
@@ -345,7 +335,6 @@ final class FetchOperation {
         }
         DelayedFetch delayed = new DelayedFetch(outcomes.length, minBytes, services.deadlines(), expired -> {
             services.waits().fetch().answered();
-            waiting.remove(lookups.length);
             if (expired) {
                 services.waits().fetchExpired(FetchRequest.isValidBrokerId(replicaId));
             }
@@ -368,6 +357,7 @@ final class FetchOperation {
             var unused = moved.thenRun(delayed::wake);
         }
         request.whenAbandoned().accept(delayed::wake);
+        request.memory().waits(lookups.length, delayed::wake);
         if (FetchRequest.isValidBrokerId(replicaId)) {
             // This is how a follower says that it wants to fetch more partitions.
             request.whenFollowed().accept(delayed::wake);

@@ -1,5 +1,6 @@
 package io.highwater.broker.api.fetch;
 
+import io.highwater.broker.api.AbortSearches;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.limits.quota.ReplicationThrottle;
 import io.highwater.broker.metrics.TrafficMetrics;
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
  * @param image the latest metadata, for readers that ask the wrong broker
  * @param deadlines of parked fetches
  * @param disk loads records from the disk
+ * @param searches runs long reads of {@code read_committed}
  * @param maxBytes {@code fetch.max.bytes}: the maximum size of a response, except for a single larger batch
  * @param readReplicas chooses the replica that a consumer reads from
  * @param throttle limits what followers get that are not in sync
@@ -30,6 +32,7 @@ public record FetchServices(
         Supplier<ClusterImage> image,
         Deadlines deadlines,
         DiskWorkers disk,
+        AbortSearches searches,
         IntSupplier maxBytes,
         ReadReplicas readReplicas,
         ReplicationThrottle throttle,

@@ -2,10 +2,9 @@ package io.highwater.broker.api.records;
 
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
-import io.highwater.broker.api.Client;
+import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.PartitionsPerRequest;
 import io.highwater.broker.disk.DiskWorkers;
-import io.highwater.broker.disk.Turns;
 import io.highwater.broker.partition.Isolation;
 import io.highwater.broker.partition.OffsetOutcome;
 import io.highwater.broker.partition.Partition;
@@ -49,11 +48,11 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
 
     private final Partitions partitions;
     private final DiskWorkers disk;
-    /** A search may have to inflate a huge batch, so each client gets one disk worker at a time. */
-    private final Turns<Client.Owner> turns = new Turns<>();
+    private final LongWork queue;
 
-    /** Reads from {@code partitions}, on {@code disk} where it may take long. */
-    public ListOffsetsHandler(Partitions partitions, DiskWorkers disk) {
+    /** Reads from {@code partitions}, on {@code disk} and in turns where it may take long. */
+    public ListOffsetsHandler(Partitions partitions, DiskWorkers disk, LongWork queue) {
+        this.queue = queue;
         this.partitions = partitions;
         this.disk = disk;
     }
@@ -67,11 +66,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
         if (!mayTakeLong) {
             return answer(request, body);
         }
-        return Future.fromCompletionStage(turns.run(
-                        request.client().owner(),
-                        () -> disk.submit(() -> answer(request, body))
-                                .toCompletionStage()
-                                .toCompletableFuture()))
+        return queue.search(request, () -> disk.submit(() -> answer(request, body)))
                 .compose(answer -> answer);
     }
 

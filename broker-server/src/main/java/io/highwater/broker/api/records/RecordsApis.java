@@ -1,5 +1,6 @@
 package io.highwater.broker.api.records;
 
+import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.PartitionsPerRequest;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.coordinator.txn.TransactionVerifier;
@@ -64,6 +65,7 @@ public final class RecordsApis {
             Partitions partitions,
             Supplier<ClusterImage> image,
             DiskWorkers disk,
+            LongWork longWork,
             Executor batchWorkers,
             ProducerIds producerIds,
             StateLimit limit,
@@ -100,7 +102,7 @@ public final class RecordsApis {
                                 pauses,
                                 batchWorkers,
                                 NamedPartitions::ofListOffsets,
-                                new ListOffsetsHandler(partitions, disk)))
+                                new ListOffsetsHandler(partitions, disk, longWork)))
                 .handle(
                         ApiKeys.OFFSET_FOR_LEADER_EPOCH,
                         OffsetForLeaderEpochRequestData.class,

@@ -1,6 +1,5 @@
 package io.highwater.broker.api.share;
 
-import io.highwater.broker.api.AbortSearches;
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.coordinator.share.SharePartition;
@@ -38,11 +37,9 @@ final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData> {
     private static final int MAX_REFUSAL_WAIT_MS = 5_000;
 
     private final ShareFetchServices services;
-    private final AbortSearches searches;
 
     ShareFetchHandler(ShareFetchServices services) {
         this.services = services;
-        this.searches = new AbortSearches(services.broker().disk());
     }
 
     @Override
@@ -77,7 +74,7 @@ final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData> {
         AcquireRequest wanted = new AcquireRequest(
                 share.member().id(), body.maxRecords(), body.batchSize(), body.shareAcquireMode() == WHOLE_BATCHES);
         ShareFetchOperation fetch =
-                new ShareFetchOperation(services, searches, request, body, wanted, share.settings(), reads, loop);
+                new ShareFetchOperation(services, request, body, wanted, share.settings(), reads, loop);
         session.onFetch(fetch::endWait);
         CompletableFuture<Void> fetched = fetch.start(answer.namesOtherLeader());
         return Future.fromCompletionStage(

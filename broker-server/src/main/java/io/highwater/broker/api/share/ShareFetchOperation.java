@@ -29,7 +29,6 @@ final class ShareFetchOperation {
     private static final Logger LOG = LoggerFactory.getLogger(ShareFetchOperation.class);
 
     private final ShareFetchServices services;
-    private final AbortSearches searches;
     private final ApiRequest request;
     private final AcquireRequest wanted;
     private final ShareSettings settings;
@@ -46,7 +45,6 @@ final class ShareFetchOperation {
 
     ShareFetchOperation(
             ShareFetchServices services,
-            AbortSearches searches,
             ApiRequest request,
             ShareFetchRequestData body,
             AcquireRequest wanted,
@@ -54,7 +52,6 @@ final class ShareFetchOperation {
             List<SharePartitionRead> reads,
             Executor loop) {
         this.services = services;
-        this.searches = searches;
         this.request = request;
         this.wanted = wanted;
         this.settings = settings;
@@ -96,7 +93,8 @@ final class ShareFetchOperation {
             reads.forEach(SharePartitionRead::look);
             decide();
         } else if (mayHaveManyAborts()) {
-            searches.run(request.client(), isLate -> acquire(true, isLate))
+            services.searches()
+                    .run(request, isLate -> acquire(true, isLate))
                     .onComplete(read -> loop.execute(this::decide));
         } else if (acquire(false, () -> false)) {
             decide();
@@ -188,6 +186,7 @@ final class ShareFetchOperation {
             }
             delayed.park(waitMs);
             parked = delayed;
+            request.memory().waits(reads.size(), ShareFetchOperation.this::endWait);
             for (SharePartitionRead read : reads) {
                 if (!read.hasEnded()) {
                     read.shared().watch(this, read.fetchOffset());

@@ -1,5 +1,6 @@
 package io.highwater.broker.api.share;
 
+import io.highwater.broker.api.AbortSearches;
 import io.highwater.broker.coordinator.share.SharePartitions;
 import io.highwater.broker.coordinator.share.ShareServices;
 import io.highwater.broker.replicas.Partitions;
@@ -19,6 +20,7 @@ public record ShareFetchServices(
         SharePartitions shared,
         ShareSessions sessions,
         ShareServices broker,
+        AbortSearches searches,
         Supplier<ClusterImage> image,
         IntSupplier maxBytes,
         Supplier<Executor> here) {}

@@ -47,8 +47,7 @@ public final class AddressRates {
     /**
      * Counts a new connection.
      *
-     * @return 0 if it may be used; otherwise for how long it should be kept open without an answer, in nanoseconds, so
-     *     that the client does not come again at once
+     * @return 0 if it may be used; otherwise for how long it should wait, in nanoseconds, before it is counted again
      */
     public long connected(InetAddress address, long nowNanos) {
         Active now = active;

@@ -184,6 +184,13 @@ final class NodeFindings {
                         .connections()
                         .forEach(predicate ->
                                 add("CONNECTION_LIMIT", true, "Broker " + broker + " " + predicate + ".")));
+        nodes.facts()
+                .forEach((broker, facts) -> facts.refusals()
+                        .memory()
+                        .forEach(predicate -> add(
+                                "MEMORY_SHORT",
+                                true,
+                                "Broker " + broker + " " + predicate + ". A larger heap gives it more.")));
     }
 
     /** Each broker that a client has asked has the same sentence. */

@@ -3,7 +3,7 @@ package io.highwater.broker.api.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.api.FakeControlPlane;
-import io.highwater.broker.api.LongAnswers;
+import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.TestCluster;
 import io.highwater.controlplane.ClusterImage;
@@ -155,7 +155,7 @@ class CreateHandlersTest {
                 controlPlane,
                 partition -> serving.contains(partition.topic() + "-" + partition.index()),
                 (delayMs, task) -> later.add(task),
-                new LongAnswers()));
+                new LongWork()));
     }
 
     private void lookAgain() {

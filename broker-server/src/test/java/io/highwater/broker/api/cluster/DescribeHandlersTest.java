@@ -3,7 +3,7 @@ package io.highwater.broker.api.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.api.FakeControlPlane;
-import io.highwater.broker.api.LongAnswers;
+import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.TestCluster;
 import io.highwater.broker.config.LiveConfig;
@@ -154,7 +154,7 @@ class DescribeHandlersTest {
     private ClusterServices needs(Map<String, String> settings) {
         LiveConfig config = TestCluster.config(settings);
         return new ClusterServices(
-                "cluster", config, controlPlane, partition -> true, (delay, task) -> {}, new LongAnswers());
+                "cluster", config, controlPlane, partition -> true, (delay, task) -> {}, new LongWork());
     }
 
     private static DescribeTopicPartitionsRequestData named(String... names) {

@@ -3,7 +3,7 @@ package io.highwater.broker.api.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.api.FakeControlPlane;
-import io.highwater.broker.api.LongAnswers;
+import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.TestCluster;
 import io.highwater.broker.api.groups.OneStatePartition;
@@ -344,7 +344,7 @@ class MetadataHandlerTest {
                 controlPlane,
                 leaders,
                 (delayMs, task) -> later.accept(task),
-                new LongAnswers());
+                new LongWork());
         try (GroupCoordination groups = new GroupCoordination(1, Map.of(), new OneStatePartition())) {
             return new MetadataHandler(
                     needs,

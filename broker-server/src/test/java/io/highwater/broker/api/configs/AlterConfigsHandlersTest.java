@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.highwater.broker.api.FakeControlPlane;
-import io.highwater.broker.api.LongAnswers;
+import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.TestCluster;
 import io.highwater.broker.config.LiveConfig;
@@ -48,7 +48,7 @@ class AlterConfigsHandlersTest {
             .config(BROKER, Map.of("log.cleanup.policy", "compact"))
             .build());
     private final ConfigsServices needs =
-            new ConfigsServices(config, controlPlane, new LongAnswers(), Runnable::run, ListenerRole.BROKER);
+            new ConfigsServices(config, controlPlane, new LongWork(), Runnable::run, ListenerRole.BROKER);
     private final IncrementalAlterConfigsHandler handler = new IncrementalAlterConfigsHandler(needs);
 
     @ParameterizedTest(name = "{1} {2}={3} of {0}: {4}")
@@ -149,7 +149,7 @@ class AlterConfigsHandlersTest {
 
         IncrementalAlterConfigsResponseData answer =
                 (IncrementalAlterConfigsResponseData) new IncrementalAlterConfigsHandler(new ConfigsServices(
-                                wide, controlPlane, new LongAnswers(), Runnable::run, ListenerRole.BROKER))
+                                wide, controlPlane, new LongWork(), Runnable::run, ListenerRole.BROKER))
                         .handle(Requests.request(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, body), body)
                         .result();
 
@@ -162,7 +162,7 @@ class AlterConfigsHandlersTest {
         IncrementalAlterConfigsHandler ofClass = new IncrementalAlterConfigsHandler(new ConfigsServices(
                 TestCluster.config(Map.of("group.streams.assignors", sticky)),
                 controlPlane,
-                new LongAnswers(),
+                new LongWork(),
                 Runnable::run,
                 ListenerRole.BROKER));
         controllerSays(ConfigResource.Type.GROUP, "g", Errors.NONE, null);

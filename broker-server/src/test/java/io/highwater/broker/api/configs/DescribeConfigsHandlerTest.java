@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.api.FakeControlPlane;
-import io.highwater.broker.api.LongAnswers;
+import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.TestCluster;
 import io.highwater.broker.api.UnanswerableException;
@@ -58,7 +58,7 @@ class DescribeConfigsHandlerTest {
             .build());
 
     private final DescribeConfigsHandler handler = new DescribeConfigsHandler(
-            new ConfigsServices(config, controlPlane, new LongAnswers(), Runnable::run, ListenerRole.BROKER));
+            new ConfigsServices(config, controlPlane, new LongWork(), Runnable::run, ListenerRole.BROKER));
 
     DescribeConfigsHandlerTest() {
         config.applyDynamic(Map.of("min.insync.replicas", "1"), Map.of());
@@ -138,8 +138,8 @@ class DescribeConfigsHandlerTest {
         body.resources()
                 .add(resource(ConfigResource.Type.GROUP, "g").setConfigurationKeys(List.of("streams.assignor.name")));
 
-        ApiMessage answer = new DescribeConfigsHandler(new ConfigsServices(
-                        ofClass, controlPlane, new LongAnswers(), Runnable::run, ListenerRole.BROKER))
+        ApiMessage answer = new DescribeConfigsHandler(
+                        new ConfigsServices(ofClass, controlPlane, new LongWork(), Runnable::run, ListenerRole.BROKER))
                 .handle(Requests.request(ApiKeys.DESCRIBE_CONFIGS, 4, body), body)
                 .result();
 

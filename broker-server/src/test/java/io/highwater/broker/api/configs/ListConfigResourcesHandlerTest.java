@@ -3,7 +3,7 @@ package io.highwater.broker.api.configs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.api.FakeControlPlane;
-import io.highwater.broker.api.LongAnswers;
+import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.TestCluster;
 import io.highwater.controlplane.ClusterImage;
@@ -50,11 +50,7 @@ class ListConfigResourcesHandlerTest {
                 .setResourceTypes(
                         List.of(types).stream().map(ConfigResource.Type::id).toList());
         return (ListConfigResourcesResponseData) new ListConfigResourcesHandler(new ConfigsServices(
-                        TestCluster.config(Map.of()),
-                        controlPlane,
-                        new LongAnswers(),
-                        Runnable::run,
-                        ListenerRole.BROKER))
+                        TestCluster.config(Map.of()), controlPlane, new LongWork(), Runnable::run, ListenerRole.BROKER))
                 .handle(Requests.request(ApiKeys.LIST_CONFIG_RESOURCES, version, body), body)
                 .result();
     }

@@ -1,0 +1,177 @@
+package io.highwater.broker.api;
+
+import io.highwater.broker.limits.memory.HeapBound;
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.memory.MemoryPool;
+import io.highwater.broker.limits.memory.Pool;
+import io.highwater.broker.limits.queue.TurnQueue;
+import io.highwater.broker.limits.queue.TurnQueue.Turn;
+import io.highwater.wire.frame.PreEncodedMessage;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one queue for work that would hold up an event loop, or whose response may be huge: large requests, descriptions
+ * of state, and searches in logs. Clients take turns, and so do the APIs of one client. A connection has at most one
+ * request here, so the connections limit its length. Any thread.
+ */
+public final class LongWork implements AutoCloseable {
+    /** As many as Kafka has request handlers by default. */
+    public static final int WORKERS = 8;
+
+    /** Work that waits for a disk, a coordinator or another node gives up its place after this time. */
+    private static final long MAX_AWAITED_MS = 250;
+
+    private static final Set<ApiKeys> DESCRIBING = describingApis();
+
+    private final MemoryPool responses;
+    private final long maxResponseBytes;
+    private final Executor placeTimeout;
+    private final TurnQueue queue;
+    private final AtomicInteger threadNumber = new AtomicInteger();
+
+    /** The queue limits their number. */
+    private final ExecutorService workers = Executors.newCachedThreadPool(Worker::new);
+
+    private record Line(Object client, int apiKey) {}
+
+    private final class Worker extends Thread {
+        Worker(Runnable task) {
+            super(task, "highwater-long-work-" + threadNumber.incrementAndGet());
+            setDaemon(true);
+        }
+    }
+
+    /** Starts threads when they are needed. */
+    public LongWork(MemoryBudget memory) {
+        this(memory, CompletableFuture.delayedExecutor(MAX_AWAITED_MS, TimeUnit.MILLISECONDS, Runnable::run));
+    }
+
+    /** @param placeTimeout runs a task when work has waited for too long to keep its place */
+    public LongWork(MemoryBudget memory, Executor placeTimeout) {
+        this.responses = memory.pool(Pool.RESPONSES);
+        this.maxResponseBytes = memory.bytes(HeapBound.ONE_RESPONSE);
+        this.placeTimeout = placeTimeout;
+        this.queue = new TurnQueue(WORKERS, MemoryBudget.NEXT_TICK);
+    }
+
+    /** Whether the requests of an API are small, and nobody knows the size of a response before it is made. */
+    public static boolean describes(ApiKeys api) {
+        return DESCRIBING.contains(api);
+    }
+
+    /** By their names, so that new APIs join. Metadata knows the size of its response. */
+    private static Set<ApiKeys> describingApis() {
+        Set<ApiKeys> apis = EnumSet.allOf(ApiKeys.class);
+        apis.removeIf(api -> !api.name.contains("Describe") && !api.name.startsWith("List"));
+        apis.removeAll(Set.of(ApiKeys.LIST_OFFSETS, ApiKeys.DESCRIBE_QUORUM, ApiKeys.DESCRIBE_CLUSTER));
+        apis.add(ApiKeys.OFFSET_FETCH);
+        return apis;
+    }
+
+    /** What takes turns. */
+    public static Object lineOf(Object client, int apiKey) {
+        return new Line(client, apiKey);
+    }
+
+    /** Runs work on a worker, in the turn of a {@link #lineOf line}. */
+    public void run(Object line, Runnable work) {
+        ask(line, () -> true, turn -> {
+            try {
+                work.run();
+            } finally {
+                turn.end();
+            }
+        });
+    }
+
+    /**
+     * Calls a handler on a worker, when there is room for a large response. It keeps its place until that is written.
+     *
+     * @return completes with null, and without the call, if the connection has ended before
+     */
+    public Future<@Nullable ApiMessage> respond(ApiRequest request, Supplier<Future<@Nullable ApiMessage>> handler) {
+        Client.Owner owner = request.client().owner();
+        Promise<@Nullable ApiMessage> response = Promise.promise();
+        ask(lineOf(owner, request.api().id), () -> responses.hasRoomFor(owner), turn -> {
+            call(() -> request.client().closed().isComplete() ? Future.succeededFuture() : handler.get())
+                    .onComplete(response);
+            request.memory().whenReleased(turn::end);
+            placeTimeout.execute(turn::end);
+        });
+        return response.future();
+    }
+
+    /** The same for a response that is made without waiting, and encoded by the worker too. */
+    public Future<@Nullable ApiMessage> make(ApiRequest request, Supplier<ApiMessage> answer) {
+        Supplier<Future<@Nullable ApiMessage>> encoded =
+                () -> Future.succeededFuture(PreEncodedMessage.of(answer.get(), request.version(), maxResponseBytes));
+        if (request.authorizer().mayWait()) {
+            // It must not occupy the few threads here, which all listeners share.
+            Promise<@Nullable ApiMessage> response = Promise.promise();
+            request.authorizerThreads().execute(() -> call(encoded).onComplete(response));
+            return response.future();
+        }
+        boolean hasTurn = describes(request.api()) && Thread.currentThread() instanceof Worker;
+        return hasTurn ? call(encoded) : respond(request, encoded);
+    }
+
+    /** Begins a search that other threads do, and keeps its place meanwhile. Fails without it if the client has gone. */
+    public <T> Future<T> search(ApiRequest request, Supplier<Future<T>> search) {
+        Promise<T> result = Promise.promise();
+        ask(lineOf(request.client().owner(), request.api().id), () -> true, turn -> {
+            Future<T> searching = request.client().closed().isComplete()
+                    ? Future.failedFuture(new UnanswerableException(Errors.NETWORK_EXCEPTION, "its client has gone"))
+                    : call(search);
+            searching.onComplete(done -> turn.end()).onComplete(result);
+            placeTimeout.execute(turn::end);
+        });
+        return result.future();
+    }
+
+    private void ask(Object line, BooleanSupplier mayBegin, Consumer<Turn> work) {
+        var unused = queue.ask(line, mayBegin, turn -> {
+            try {
+                workers.execute(() -> work.accept(turn));
+            } catch (RejectedExecutionException stopping) {
+                // The connections have ended, so nobody waits for it.
+            }
+        });
+    }
+
+    /** After an error too, such as a stack overflow in a library, the client gets a response. */
+    private static <T extends @Nullable Object> Future<T> call(Supplier<Future<T>> work) {
+        try {
+            return work.get();
+        } catch (Exception | Error e) {
+            return Future.failedFuture(e);
+        }
+    }
+
+    /** The requests that wait for their turn. */
+    public int waiting() {
+        return queue.waiting();
+    }
+
+    /** Stops. Does not wait for work that has begun. */
+    @Override
+    public void close() {
+        workers.shutdown();
+    }
+}

@@ -1,0 +1,66 @@
+package io.highwater.broker.limits.memory;
+
+import java.util.Locale;
+
+/** The table of all that is counted in the {@link MemoryBudget}. The metrics and the manual's table are made from it. */
+@SuppressWarnings("ImmutableEnumChecker") // a share is a record of numbers
+public enum Pool {
+    FRAMES(
+            HeapShare.of(1, 2).atLeastMiB(16),
+            Use.PASSING,
+            "requests of over 4 KiB while they arrive, and their records until they are written",
+            "Connections are not read. `queued.max.request.bytes` sets this pool"),
+    REQUESTS(
+            HeapShare.of(1, 4).atLeastMiB(32),
+            Use.PASSING,
+            "decoded requests until they are answered",
+            "Requests wait, and waiting fetches are answered early"),
+    RESPONSES(
+            HeapShare.of(1, 4).atLeastMiB(16),
+            Use.PASSING,
+            "responses that their clients have not read, without the records",
+            "Requests wait"),
+    HTTP(
+            HeapShare.of(1, 8).atLeastMiB(8),
+            Use.PASSING,
+            "HTTP requests and unread answers",
+            "Answers wait; a long request gets 503"),
+    CONNECTIONS(HeapShare.of(1, 4), Use.LASTING, "open connections", "New connections wait, and idle ones are closed"),
+    LOGINS(HeapShare.of(1, 8), Use.LASTING, "large SASL logins until their connections end", "Large logins wait"),
+    STATE(
+            HeapShare.of(1, 2),
+            Use.LASTING,
+            "partitions, groups, producers and transactional ids",
+            "New ones are refused. `highwater.state.max.bytes` sets this pool");
+
+    /** How long memory is held. */
+    enum Use {
+        /** For a request. Such a pool is smaller while the others fill the budget. */
+        PASSING,
+
+        /** For as long as clients like, so that waiting for other pools would not help. */
+        LASTING
+    }
+
+    final HeapShare share;
+    final Use use;
+    private final String contents;
+    final String whenFull;
+
+    Pool(HeapShare share, Use use, String contents, String whenFull) {
+        this.share = share;
+        this.use = use;
+        this.contents = contents;
+        this.whenFull = whenFull;
+    }
+
+    /** Its name in metrics and messages. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** What it holds, in words. */
+    public String contents() {
+        return contents;
+    }
+}

@@ -1,0 +1,93 @@
+package io.highwater.broker.net;
+
+import io.highwater.broker.api.Client;
+import io.highwater.broker.limits.memory.MemoryPool;
+import io.highwater.broker.limits.memory.MemoryPool.Holding;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the responses of one connection that its socket has not taken, and holds back its next request while their pool
+ * is full. Used on the event loop of the connection. Hot.
+ */
+final class UnreadResponses {
+    /** One waiting request begins for so many bytes that others have read. */
+    private static final int BYTES_PER_TURN = 64 << 10;
+
+    /** The portions of TLS may fill this part of the pool before all have the smallest size. */
+    private static final int PORTIONS_PART = 4;
+
+    /** A new portion takes one of so many parts of what is left of that. */
+    private static final int PORTIONS = 256;
+
+    private final MemoryPool pool;
+    private final Supplier<Client.Owner> owner;
+    private final Runnable retry;
+    private @Nullable Holding unread;
+    private @Nullable Holding turn;
+    private volatile boolean isWaiting;
+
+    /** @param retry runs on any thread when the next request may begin */
+    UnreadResponses(MemoryPool pool, Supplier<Client.Owner> owner, Runnable retry) {
+        this.pool = pool;
+        this.owner = owner;
+        this.retry = retry;
+    }
+
+    /** Whether there is room for the response to another request. If not, ask again after the retry. */
+    boolean hasRoom() {
+        if (turn == null) {
+            if (!pool.isFull()) {
+                return true;
+            }
+            turn = pool.open(owner.get());
+            isWaiting = true; // before the call, because another thread may grant it at once
+            if (turn.takeOrWait(BYTES_PER_TURN, this::onGranted)) {
+                isWaiting = false;
+            }
+        }
+        if (isWaiting) {
+            return false;
+        }
+        turn.releaseAll();
+        turn = null;
+        return true;
+    }
+
+    private void onGranted() {
+        isWaiting = false;
+        retry.run();
+    }
+
+    /** Whether the next request has its turn, or waits for it. */
+    boolean hasAsked() {
+        return turn != null;
+    }
+
+    /** How much of a new response TLS may encrypt at a time: less when there are many readers. */
+    int portionBytes() {
+        long bytes = (pool.maxBytes() / PORTIONS_PART - pool.usedBytes()) / PORTIONS;
+        return (int) Math.max(EncryptionWindow.MIN_PORTION_BYTES, Math.min(EncryptionWindow.MAX_PORTION_BYTES, bytes));
+    }
+
+    void add(long bytes) {
+        if (unread == null) {
+            unread = pool.open(owner.get());
+        }
+        unread.add(bytes);
+    }
+
+    void release(long bytes) {
+        if (unread != null) {
+            unread.release(bytes);
+        }
+    }
+
+    /** The connection ends. */
+    void cleanUp() {
+        release(Long.MAX_VALUE);
+        if (turn != null) {
+            turn.releaseAll();
+        }
+    }
+}
