@@ -2,6 +2,7 @@ package io.highwater.broker.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.wire.api.ListenerRole;
 import java.util.Map;
@@ -18,7 +19,7 @@ class SecurityApiTest {
 
     private static RequestRouter router() {
         RequestRouter.Builder routes = RequestRouter.builder(ListenerRole.BROKER);
-        SecurityApi.addTo(routes, new FakeControlPlane(ClusterImage.empty()), new LongWork());
+        SecurityApi.addTo(routes, new FakeControlPlane(ClusterImage.empty()), new LongWork(MemoryBudget.ofProcess()));
         return routes.build(() -> new BrokerVersions("cluster", 1, Map.of(), Map.of(), -1));
     }
 

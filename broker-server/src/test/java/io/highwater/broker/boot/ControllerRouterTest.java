@@ -11,6 +11,7 @@ import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.TestCluster;
 import io.highwater.broker.api.configs.ConfigsServices;
 import io.highwater.broker.cluster.fencing.ControllerWatch;
+import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
@@ -57,7 +58,7 @@ class ControllerRouterTest {
                 new ConfigsServices(
                         TestCluster.config(Map.of()),
                         controlPlane,
-                        new LongWork(),
+                        new LongWork(MemoryBudget.ofProcess()),
                         Runnable::run,
                         ListenerRole.CONTROLLER),
                 () -> new BrokerVersions("c", 1, Map.of(), Map.of(), -1),

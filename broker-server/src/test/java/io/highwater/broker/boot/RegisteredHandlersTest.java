@@ -14,6 +14,7 @@ import io.highwater.broker.api.configs.ConfigsServices;
 import io.highwater.broker.cluster.fencing.ControllerWatch;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
+import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.metrics.Dialects;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.security.Certificates;
@@ -193,7 +194,7 @@ class RegisteredHandlersTest {
                 new ConfigsServices(
                         TestCluster.config(Map.of()),
                         controlPlane,
-                        new LongWork(),
+                        new LongWork(MemoryBudget.ofProcess()),
                         Runnable::run,
                         ListenerRole.CONTROLLER),
                 RegisteredHandlersTest::versions,

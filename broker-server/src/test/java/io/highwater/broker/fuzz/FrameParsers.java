@@ -100,7 +100,7 @@ final class FrameParsers {
         return !receiver.expected.hasRemaining();
     }
 
-    /** Refuses every third question for room, and else admits twice what has arrived. */
+    /** Refuses every third question for room. */
     private static final class Receiver extends ChannelInboundHandlerAdapter implements FrameGate {
         final ByteBuffer expected;
         final List<Throwable> failure = new ArrayList<>();
@@ -111,8 +111,8 @@ final class FrameParsers {
         }
 
         @Override
-        public int admit(int frameBytes, int arrivedBytes, int apiKey) {
-            return ++questions % 3 == 0 ? NOT_NOW : Math.min(frameBytes, 2 * arrivedBytes);
+        public boolean admit(int frameBytes, boolean isWhole, int apiKey) {
+            return ++questions % 3 != 0;
         }
 
         @Override

@@ -1,6 +1,5 @@
 package io.highwater.broker.net;
 
-import static io.highwater.broker.net.EmbeddedConnections.MAX_ABANDONED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -23,18 +22,22 @@ class AbandonedRequestsTest {
     }
 
     @Test
-    void aClientThatLeavesTooManyBehindIsRefusedUntilTheyEndAndOthersAreNot() throws Exception {
-        for (int i = 0; i < 2 * MAX_ABANDONED; i++) {
+    void aClientThatLeavesTooManyBehindWaitsUntilTheyEndAndOthersDoNot() throws Exception {
+        network.costs.setMaxBytes(400 << 10);
+        for (int i = 0; i < 200; i++) {
             abandon("127.0.0.1");
         }
-        assertThat(network.calls).hasSize(MAX_ABANDONED);
+        int handled = network.calls.size();
+        assertThat(handled).isBetween(50, 100);
 
         abandon("127.0.0.2");
-        assertThat(network.calls).hasSize(MAX_ABANDONED + 1);
+        assertThat(network.calls).hasSize(handled + 1);
 
-        network.nextCall().promise().complete(null);
+        while (!network.calls.isEmpty()) {
+            network.nextCall().promise().complete(null);
+        }
         abandon("127.0.0.1");
-        assertThat(network.calls).hasSize(MAX_ABANDONED + 1);
+        assertThat(network.calls).hasSize(1);
     }
 
     private void abandon(String address) {

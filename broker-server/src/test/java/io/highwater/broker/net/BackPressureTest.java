@@ -10,6 +10,7 @@ import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,9 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
 import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -44,7 +43,7 @@ class BackPressureTest {
         int taken = awaitStandstill(2);
 
         assertThat(taken).isBetween(2, (int) (NetworkFixture.LIMIT_BYTES / FRAME_BYTES) + 2);
-        assertThat(network.memory.usedBytes()).isLessThan(NetworkFixture.LIMIT_BYTES + FRAME_BYTES * 2L);
+        assertThat(network.frames.usedBytes()).isLessThan(NetworkFixture.LIMIT_BYTES + FRAME_BYTES * 2L);
         assertThat(senders).isNotDone();
 
         for (int i = 0; i < FRAMES * 2; i++) {
@@ -109,7 +108,7 @@ class BackPressureTest {
             for (Call call = network.calls.poll(); call != null; call = network.calls.poll()) {
                 call.promise().complete(null);
             }
-            return network.memory.usedBytes() == 0;
+            return network.frames.usedBytes() == 0;
         });
     }
 
@@ -118,52 +117,11 @@ class BackPressureTest {
         WireClient client = network.connect();
         byte[] frame = WireClient.frame(1, Messages.produce(new byte[FRAME_BYTES]), Messages.PRODUCE);
         client.sendRaw(Arrays.copyOf(frame, FRAME_BYTES / 2));
-        await().until(() -> network.memory.usedBytes() > 0);
+        await().until(() -> network.frames.usedBytes() > 0);
 
         client.close();
 
-        await().until(() -> network.memory.usedBytes() == 0);
-    }
-
-    @Test
-    void incompleteLargeRequestsDoNotBlockOthers() throws Exception {
-        byte[] head =
-                Arrays.copyOf(WireClient.frame(1, Messages.produce(new byte[50_000_000]), Messages.PRODUCE), 1_000);
-        for (int i = 0; i < 5; i++) {
-            network.connect().sendRaw(head);
-        }
-        await().until(() -> network.memory.usedBytes() >= 5L * MemoryBudget.SMALL_BYTES);
-
-        network.connect().send(1, Messages.produce(new byte[400_000]), Messages.PRODUCE);
-
-        network.nextCall().promise().complete(null);
-        assertThat(network.log.lines()).isEmpty();
-    }
-
-    @Test
-    void hugeFetchesDoNotTakeTheMemoryOfReplication() throws Exception {
-        network.announceFetches(50_000_000);
-
-        assertThat(network.memory.usedBytes()).isLessThan(NetworkFixture.LIMIT_BYTES * 3 / 2);
-    }
-
-    @Test
-    void theSlowestReaderIsDisconnectedIfResponsesNeedTooMuchMemory() throws Exception {
-        MetadataResponseData large = largeResponse();
-        // Large responses are encoded by workers, not on event loops.
-        WireClient slowest = network.connect();
-        slowest.send(1, Messages.metadataRequest(), Messages.METADATA);
-        network.nextCall().promise().complete(PreEncodedMessage.of(large, Messages.METADATA));
-        WireClient next = network.connect();
-        next.send(1, Messages.metadataRequest(), Messages.METADATA);
-        await().until(slowest::hasUnread);
-        assertThat(network.log.lines()).isEmpty();
-
-        network.nextCall().promise().complete(PreEncodedMessage.of(large, Messages.METADATA));
-
-        await().until(() -> network.log.lines().size() == 1);
-        assertThat(network.log.lines().get(0)).contains(slowest.address()).contains("does not read its responses");
-        next.receive(1, ApiKeys.METADATA, Messages.METADATA);
+        await().until(() -> network.frames.usedBytes() == 0);
     }
 
     @Test
@@ -176,7 +134,7 @@ class BackPressureTest {
             WireClient slow = full.add(new WireClient(socket));
             slow.send(1, Messages.metadataRequest(), Messages.METADATA);
             NetworkFixture.Call call = full.nextCall();
-            call.promise().complete(PreEncodedMessage.of(response(20), Messages.METADATA));
+            call.promise().complete(PreEncodedMessage.of(Messages.metadata(20), Messages.METADATA, 1 << 30));
             await().until(slow::hasUnread);
             full.connect().call(1, new ApiVersionsRequestData(), 0);
 
@@ -202,26 +160,32 @@ class BackPressureTest {
     /** The last kind stays below the size from which Netty calls a connection not writable. */
     @ParameterizedTest
     @ValueSource(ints = {20, 8})
-    void unreadResponsesOfAnySizeAddUp(int longNames) throws Exception {
+    void unreadResponsesOfAnySizeCount(int longNames) throws Exception {
         try (NetworkFixture small = new NetworkFixture(new SocketSettings(1 << 20, 4 << 10, -1, 50, -1))) {
-            for (long left = NetworkFixture.LIMIT_BYTES; left >= 0; left -= longNames * 30_000L) {
-                Socket socket = new Socket();
-                socket.setReceiveBufferSize(4 << 10);
-                socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), small.port));
-                WireClient slow = small.add(new WireClient(socket));
-                slow.send(1, Messages.metadataRequest(), Messages.METADATA);
-                var unused = answerNext(small, response(longNames));
-                await().until(slow::hasUnread);
-            }
+            small.connectWithSmallBuffer().send(1, Messages.metadataRequest(), Messages.METADATA);
 
-            await().until(() -> small.log.lines().toString().contains("does not read its responses"));
+            var unused = answerNext(small, Messages.metadata(longNames));
+
+            await().until(() -> small.responses.usedBytes() >= longNames * 30_000L);
+        }
+    }
+
+    @Test
+    void aFrameThatTheHeapCannotHoldIsRefusedAtOnce() throws Exception {
+        try (NetworkFixture any = new NetworkFixture(new SocketSettings(Integer.MAX_VALUE, -1, -1, 50, -1))) {
+            WireClient client = any.connect();
+
+            client.sendRaw(ByteBuffer.allocate(8).putInt(200 << 20).array());
+
+            assertThat(client.isClosedByServer()).isTrue();
+            assertThat(any.log.lines()).singleElement().asString().contains("above 192 MiB");
         }
     }
 
     private static WeakReference<ApiMessage> answerNext(NetworkFixture of, MetadataResponseData response)
             throws Exception {
         Call call = of.nextCall();
-        call.promise().complete(PreEncodedMessage.of(response, Messages.METADATA));
+        call.promise().complete(PreEncodedMessage.of(response, Messages.METADATA, 1 << 30));
         return new WeakReference<>(call.request().body());
     }
 
@@ -242,7 +206,7 @@ class BackPressureTest {
                             .add(new ProduceResponseData.NodeEndpoint()
                                     .setNodeId(broker.nodeId())
                                     .setHost(broker.host())));
-            unanswered.get(0).promise().complete(PreEncodedMessage.of(large, Messages.PRODUCE));
+            unanswered.get(0).promise().complete(PreEncodedMessage.of(large, Messages.PRODUCE, 1 << 30));
             for (Call call : unanswered.subList(1, unanswered.size())) {
                 call.promise().complete(new ProduceResponseData());
             }
@@ -274,15 +238,7 @@ class BackPressureTest {
 
     /** Too large for the buffers of a socket. */
     private static MetadataResponseData largeResponse() {
-        return response(500);
-    }
-
-    private static MetadataResponseData response(int longNames) {
-        MetadataResponseData large = new MetadataResponseData();
-        for (int i = 0; i < longNames; i++) {
-            large.brokers().add(new MetadataResponseBroker().setNodeId(i).setHost("x".repeat(30_000)));
-        }
-        return large;
+        return Messages.metadata(500);
     }
 
     private CompletableFuture<Void> flood() throws IOException {

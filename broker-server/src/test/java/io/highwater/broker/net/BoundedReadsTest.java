@@ -2,6 +2,8 @@ package io.highwater.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.memory.Pool;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.FixedRecvByteBufAllocator;
@@ -13,7 +15,7 @@ class BoundedReadsTest {
     @Test
     void oneReadOfEachConnectionFitsIntoAnEighthOfTheMemory() {
         long heapBytes = Runtime.getRuntime().maxMemory();
-        int most = ConnectionCapacity.of(Long.MAX_VALUE, 0, heapBytes, false);
+        long most = MemoryBudget.ofProcess().pool(Pool.CONNECTIONS).maxBytes() / AcceptedConnection.PLAIN_BYTES;
 
         for (int connections = 1; connections <= most; connections *= 2) {
             assertThat((long) connections * readBytes(connections, false)).isLessThanOrEqualTo(heapBytes / 8);

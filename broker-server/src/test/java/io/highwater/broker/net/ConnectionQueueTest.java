@@ -3,6 +3,9 @@ package io.highwater.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.memory.MemoryPool;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.net.ConnectionLimits.Limits;
 import io.highwater.broker.net.ConnectionLimits.OfListener;
 import io.highwater.broker.time.ManualClock;
@@ -13,6 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +25,7 @@ class ConnectionQueueTest {
 
     private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
     private final ManualClock clock = new ManualClock();
+    private final MemoryPool memory = new MemoryBudget(1L << 30, clock, tick -> {}).pool(Pool.CONNECTIONS);
 
     @AfterEach
     void stop() {
@@ -30,11 +35,18 @@ class ConnectionQueueTest {
     private final class TestConnection implements ConnectionQueue.QueuedConnection {
         private final long lastUsedNanos;
         private volatile boolean isAdmitted;
-        private boolean isEvicted;
+        private volatile boolean isEvicted;
+        private volatile MemoryPool.Holding held;
         private boolean wasUsed = true;
 
         TestConnection(long lastUsedNanos) {
             this.lastUsedNanos = lastUsedNanos;
+        }
+
+        @Override
+        public void takeMemory(MemoryPool.Holding holding) {
+            holding.add(AcceptedConnection.PLAIN_BYTES);
+            held = holding;
         }
 
         @Override
@@ -59,6 +71,7 @@ class ConnectionQueueTest {
         @Override
         public void evict(String reason) {
             isEvicted = true;
+            held.releaseAll();
         }
 
         @Override
@@ -203,14 +216,32 @@ class ConnectionQueueTest {
     }
 
     @Test
-    void theCapacityLeavesFilesForSegmentsAndHeapForTheRest() {
-        assertThat(ConnectionCapacity.of(20_000, 6_666, 1L << 30, false)).isEqualTo(11_334);
-        assertThat(ConnectionCapacity.of(20_000, 6_666, 1L << 30, true)).isEqualTo(8_192);
-        assertThat(ConnectionCapacity.of(Long.MAX_VALUE, 13_106, 32 << 20, false))
-                .isEqualTo(1_024);
-        assertThat(ConnectionCapacity.of(256, 85, 1L << 30, false)).isEqualTo(32);
-        assertThat(ConnectionCapacity.maxSockets(20_000, 6_666, 8_192)).isEqualTo(10_192);
-        assertThat(ConnectionCapacity.maxSockets(20_000, 6_666, 11_334)).isEqualTo(11_334);
+    void withoutMemoryAClientWaitsUntilAnotherIsIdleAndABrokerDoesNot() {
+        memory.setMaxBytes(8 * AcceptedConnection.PLAIN_BYTES);
+        ConnectionQueue queue = queue(ANY, ANY, Map.of("BROKERS", new OfListener(ANY, ANY, true)));
+        ConnectionQueue.ListenerQueue clients = queue.add("CLIENTS", () -> {});
+        TestConnection oldest = accept(clients);
+        clock.advance(3_000);
+        List<TestConnection> others =
+                Stream.generate(() -> accept(clients)).limit(7).toList();
+
+        TestConnection late = accept(clients);
+        assertThat(late.isAdmitted()).isFalse();
+        assertThat(accept(queue.add("BROKERS", () -> {})).isAdmitted()).isTrue();
+        clock.advance(2_000);
+
+        await().until(late::isAdmitted);
+        assertThat(oldest.isEvicted).isTrue();
+        assertThat(others).noneMatch(each -> each.isEvicted);
+    }
+
+    @Test
+    void theCapacityLeavesFilesForSegments() {
+        assertThat(ConnectionCapacity.of(20_000, 6_666)).isEqualTo(11_334);
+        assertThat(ConnectionCapacity.of(256, 85)).isEqualTo(32);
+        assertThat(ConnectionCapacity.maxSockets(11_334, 8_000 * AcceptedConnection.PLAIN_BYTES))
+                .isEqualTo(10_000);
+        assertThat(ConnectionCapacity.maxSockets(11_334, 256 << 20)).isEqualTo(11_334);
     }
 
     @Test
@@ -232,7 +263,7 @@ class ConnectionQueueTest {
     }
 
     private ConnectionQueue queue(int max, int perSecond, Map<String, OfListener> listeners) {
-        return new ConnectionQueue(limits(max, perSecond, listeners), clock);
+        return new ConnectionQueue(limits(max, perSecond, listeners), memory, clock);
     }
 
     private static Limits limits(int max, int perSecond, Map<String, OfListener> listeners) {

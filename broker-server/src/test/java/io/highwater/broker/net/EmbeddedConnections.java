@@ -19,9 +19,6 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /** Connections to the handlers of a fixture, without sockets or threads. Their time stands still. */
 final class EmbeddedConnections {
-    static final int MAX_ABANDONED = 20;
-
-    private final AbandonedRequests abandoned = new AbandonedRequests(MAX_ABANDONED);
     private final NetworkFixture network;
     private final ClientTimeSlices slices;
     private final List<EmbeddedChannel> channels = new ArrayList<>();
@@ -36,9 +33,7 @@ final class EmbeddedConnections {
                 client(from),
                 network.router(),
                 network.context(NetworkFixture.SOCKETS),
-                Runnable::run,
                 slices,
-                abandoned,
                 new RefusedClientLog("closed"));
         var channel = new EmbeddedChannel(connection.decoder(), connection);
         channel.freezeTime();

@@ -251,6 +251,22 @@ class ListenerTest {
         Assertions.assertThatThrownBy(second::receiveRaw).isInstanceOfAny(EOFException.class, SocketException.class);
     }
 
+    @Test
+    void aConnectionIsServedAfterItsDelayIfTheQuotaHasRoomThen() throws IOException {
+        network.connections
+                .addressRates()
+                .follow(ClientQuotas.of(Map.of(
+                        new ClientQuotaEntity(Map.of(ClientQuotaEntity.IP, "127.0.0.1")),
+                        Map.of("connection_creation_rate", 0.01))));
+        network.connect().call(1, new ApiVersionsRequestData(), 0);
+        WireClient second = network.connect();
+        network.clock.awaitTimer(1_000);
+
+        network.clock.skip(100_000);
+
+        assertThat(second.call(1, new ApiVersionsRequestData(), 0)).isNotNull();
+    }
+
     private static ConnectionLimits.Limits perAddress(int max, Map<InetAddress, Integer> overrides) {
         return new ConnectionLimits.Limits(Integer.MAX_VALUE, Integer.MAX_VALUE, 1, Map.of(), max, overrides);
     }

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.security.RefusedClientLog;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -74,7 +75,9 @@ class LoginFloodTest {
     void clientsWithoutALoginDoNotTakeTheMemoryOfReplication() throws IOException {
         network.announceFetches(500_000);
 
-        assertThat(network.memory.usedBytes()).isLessThan(NetworkFixture.LIMIT_BYTES * 3 / 2);
+        MemoryPool.Holding ofFollower = network.frames.open(MemoryPool.NODES);
+        assertThat(ofFollower.tryTake(NetworkFixture.LIMIT_BYTES / 8)).isTrue();
+        ofFollower.releaseAll();
     }
 
     @Test
@@ -87,7 +90,7 @@ class LoginFloodTest {
             network.connect();
         }
         healthy.call(3, new ApiVersionsRequestData(), 0);
-        assertThat(network.memory.usedBytes()).isZero();
+        assertThat(network.frames.usedBytes()).isZero();
 
         await().until(() -> network.clock.timersOf(HOUR_MS) == 1 + CLIENTS);
         network.clock.skip(HOUR_MS);

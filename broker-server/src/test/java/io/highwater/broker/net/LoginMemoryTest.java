@@ -3,10 +3,10 @@ package io.highwater.broker.net;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.api.Client;
-import java.net.InetAddress;
-import java.util.HashSet;
-import java.util.Set;
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.memory.MemoryPool;
+import io.highwater.broker.limits.memory.Pool;
+import io.highwater.broker.time.Clock;
 import org.junit.jupiter.api.Test;
 
 class LoginMemoryTest {
@@ -37,15 +37,15 @@ class LoginMemoryTest {
     }
 
     private static int staying(String mechanism, String token) {
-        var all = new HeldMemory(LIMIT_BYTES);
-        var owner = new Client.Owner("ANONYMOUS", InetAddress.getLoopbackAddress());
-        Set<Integer> closed = new HashSet<>();
+        MemoryPool pool = new MemoryBudget(1L << 30, Clock.SYSTEM, tick -> {}).pool(Pool.LOGINS);
+        pool.setMaxBytes(LIMIT_BYTES / 9 * 8);
+        int served = 0;
         for (int i = 0; i < CONNECTIONS; i++) {
-            int connection = i;
-            var login = new LoginMemory(all, () -> closed.add(connection));
-            login.onFrame(owner, mechanism.getBytes(UTF_8));
-            login.onFrame(owner, token.getBytes(UTF_8));
+            var login = new LoginMemory(pool.open("client"));
+            if (login.onFrame(mechanism.getBytes(UTF_8), () -> {}) && login.onFrame(token.getBytes(UTF_8), () -> {})) {
+                served++;
+            }
         }
-        return CONNECTIONS - closed.size();
+        return served;
     }
 }

@@ -31,6 +31,18 @@ final class Messages {
         return new MetadataResponseData().setClusterId(clusterId);
     }
 
+    /** A response of 30 KB for each long name. */
+    static MetadataResponseData metadata(int longNames) {
+        MetadataResponseData large = new MetadataResponseData();
+        for (int i = 0; i < longNames; i++) {
+            large.brokers()
+                    .add(new MetadataResponseData.MetadataResponseBroker()
+                            .setNodeId(i)
+                            .setHost("x".repeat(30_000)));
+        }
+        return large;
+    }
+
     static String clusterId(ApiMessage answer) {
         return ((MetadataResponseData) answer).clusterId();
     }

@@ -4,7 +4,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.BrokerVersions;
+import io.highwater.broker.api.Client;
+import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.RequestRouter;
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.memory.MemoryPool;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.limits.quota.ClientRates;
 import io.highwater.broker.limits.quota.QuotaWindows;
 import io.highwater.broker.metrics.Dialects;
@@ -18,8 +23,12 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -51,20 +60,23 @@ final class NetworkFixture implements AutoCloseable {
     /** Kafka's sizes, and timeouts that end only if the test skips time. */
     static final SocketSettings SOCKETS = sockets(DAY_MS, DAY_MS, DAY_MS);
 
+    static final Client.Owner OWNER = new Client.Owner("ANONYMOUS", InetAddress.getLoopbackAddress());
+
     private static final String HOST = "127.0.0.1";
     private static final long TIMEOUT_S = 60;
 
     final Vertx vertx;
     final Metrics metrics = new Metrics(1, Dialects.usual());
-    final MemoryBudget memory = new MemoryBudget(LIMIT_BYTES);
-    final CostAccount costs = new CostAccount(COST_LIMIT_BYTES);
-    final CostAccount nodeCosts = new CostAccount(COST_LIMIT_BYTES);
+    final SkippingClock clock = new SkippingClock();
+    final MemoryBudget memory = new MemoryBudget(4 * COST_LIMIT_BYTES, clock, MemoryBudget.NEXT_TICK);
+    final MemoryPool frames = memory.pool(Pool.FRAMES);
+    final MemoryPool costs = memory.pool(Pool.REQUESTS);
+    final MemoryPool responses = memory.pool(Pool.RESPONSES);
+    final LongWork longWork = new LongWork(memory);
     final ConnectionLimits connections;
     final ClientRates clientRates = new ClientRates(new QuotaWindows(2, 1));
     final LogLines log = new LogLines(Connection.class.getName());
     final LinkedBlockingQueue<Call> calls = new LinkedBlockingQueue<>();
-
-    final AnswerTurns turns = new AnswerTurns();
 
     /** If set, each handler throws it. */
     volatile @Nullable Error handlerError;
@@ -75,7 +87,6 @@ final class NetworkFixture implements AutoCloseable {
     /** The correlation id of requests that get no response, and are done when their handler returns. */
     volatile int doneAtOnce = -1;
 
-    final SkippingClock clock = new SkippingClock();
     final Listener listener;
     final int port;
     final TestSecurity security;
@@ -107,7 +118,10 @@ final class NetworkFixture implements AutoCloseable {
     }
 
     NetworkFixture(SocketSettings sockets, TestSecurity security, boolean prefersEpoll, int capacity) {
-        connections = new ConnectionLimits(ConnectionLimits.Limits.none(), capacity, capacity);
+        connections =
+                new ConnectionLimits(ConnectionLimits.Limits.none(), capacity, memory.pool(Pool.CONNECTIONS), clock);
+        frames.setMaxBytes(LIMIT_BYTES);
+        responses.setMaxBytes(LIMIT_BYTES);
         vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(LOOPS).setPreferNativeTransport(prefersEpoll));
         this.security = security;
         BufferLeaks.track();
@@ -115,8 +129,8 @@ final class NetworkFixture implements AutoCloseable {
         port = wait(listener.start());
     }
 
-    static SocketSettings sockets(long maxIdleMs, long uploadCheckMs, long maxLoginMs) {
-        return new SocketSettings(100 << 20, 100 << 10, 100 << 10, 50, maxIdleMs, uploadCheckMs, maxLoginMs);
+    static SocketSettings sockets(long maxIdleMs, long stallMs, long maxLoginMs) {
+        return new SocketSettings(100 << 20, 100 << 10, 100 << 10, 50, maxIdleMs, stallMs, maxLoginMs);
     }
 
     Listener listener(SocketSettings sockets, int onPort) {
@@ -140,9 +154,7 @@ final class NetworkFixture implements AutoCloseable {
         return new NetworkContext(
                 sockets,
                 memory,
-                costs,
-                nodeCosts,
-                turns,
+                longWork,
                 connections,
                 clientRates,
                 metrics.network(),
@@ -188,16 +200,24 @@ final class NetworkFixture implements AutoCloseable {
         return add(new WireClient(port));
     }
 
+    /** A client whose socket takes little without being read. */
+    WireClient connectWithSmallBuffer() throws IOException {
+        Socket socket = new Socket();
+        socket.setReceiveBufferSize(4 << 10);
+        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        return add(new WireClient(socket));
+    }
+
     /** Sends only the first bytes of fetches of that size, until one of them has to wait for memory. */
     void announceFetches(int sizeBytes) throws IOException {
         byte[] head = ByteBuffer.allocate(Integer.BYTES + Short.BYTES)
                 .putInt(sizeBytes)
                 .putShort(ApiKeys.FETCH.id)
                 .array();
-        for (int i = 0; i < 2 * LIMIT_BYTES / MemoryBudget.SMALL_BYTES; i++) {
+        for (int i = 0; i < 3; i++) {
             connect().sendRaw(head);
         }
-        await().until(memory::isShort);
+        await().until(frames::isShort);
     }
 
     /** Has the client closed after the test. */
@@ -222,9 +242,12 @@ final class NetworkFixture implements AutoCloseable {
         await("memory released, connections closed").until(() -> {
             // Requests that a client sent before it disconnected are still handled.
             promises.forEach(promise -> promise.tryComplete(null));
-            return memory.usedBytes() == 0 && costs.usedBytes() + nodeCosts.usedBytes() == 0 && connections.open() == 0;
+            return Arrays.stream(Pool.values())
+                            .allMatch(pool -> memory.pool(pool).usedBytes() == 0)
+                    && connections.open() == 0;
         });
         wait(listener.close());
+        longWork.close();
         security.close();
         wait(vertx.close());
 

@@ -75,6 +75,6 @@ class QuotaTest {
         client.close();
 
         network.clock.skipUntil(HOUR_MS, () -> network.connections.open() == 0);
-        await().untilAsserted(() -> assertThat(network.memory.usedBytes()).isZero());
+        await().untilAsserted(() -> assertThat(network.frames.usedBytes()).isZero());
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class ReceiveThresholdTest {
     private final List<Object> thresholds = new ArrayList<>();
-    private final FrameDecoder decoder = new FrameDecoder(1 << 20, (frameBytes, arrivedBytes, apiKey) -> frameBytes);
+    private final FrameDecoder decoder = new FrameDecoder(1 << 20, (frameBytes, isWhole, apiKey) -> true);
     private final EmbeddedChannel channel = EmbeddedChannel.builder()
             .config(new DefaultChannelConfig(new EmbeddedChannel()) {
                 @Override

@@ -1,14 +1,11 @@
 package io.highwater.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.highwater.broker.api.Client;
+import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.net.NetworkFixture.Call;
-import io.highwater.wire.frame.LimitException;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.util.Collections;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What unanswered requests become on the heap has a limit, and a client that reaches it fails only itself. */
+/** What unanswered requests become on the heap is counted, and one request has a bound. */
 class RequestCostTest {
     /** About 20 MiB of the 64 MiB of the fixture. */
     private static final MetadataRequestData LARGE = withTopics(30_000);
@@ -34,40 +31,58 @@ class RequestCostTest {
         network.close();
     }
 
-    @Test
-    void aClientThatWouldLeaveOthersTooLittleIsRefusedWithTheLimit() throws Exception {
-        network.connect().send(1, LARGE, Messages.METADATA);
-        Call waiting = network.nextCall();
-        WireClient second = network.connect();
+    @ParameterizedTest(name = "the pool is full: {0}")
+    @ValueSource(booleans = {false, true})
+    void aRequestAboveTheBoundIsRefusedWithIt(boolean isFull) throws Exception {
+        MemoryPool.Holding others = fill(isFull ? NetworkFixture.COST_LIMIT_BYTES : 0);
+        WireClient client = network.connect();
 
-        second.send(1, LARGE, Messages.METADATA);
+        client.send(1, withTopics(60_000), Messages.METADATA);
+        await().until(() -> !isFull || network.costs.isShort());
+        others.releaseAll();
 
-        assertThat(second.isClosedByServer()).isTrue();
-        assertThat(network.log.lines()).singleElement().asString().contains("of the 64 MiB for all requests");
-        waiting.promise().complete(Messages.metadata("cluster"));
-        await().until(() -> network.costs.usedBytes() == 0);
+        assertThat(client.isClosedByServer()).isTrue();
+        assertThat(network.log.lines()).singleElement().asString().contains("over 32 MiB of heap");
         isServed(LARGE);
     }
 
     @Test
-    void itsOrdinaryRequestsStillPass() throws Exception {
-        var self = new Client.Owner("ANONYMOUS", InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
-        long half = NetworkFixture.COST_LIMIT_BYTES / 2;
-        network.costs.take(self, half, half);
+    void aRequestThatWaitsForRoomIsDroppedIfItsClientLeaves() throws Exception {
+        MemoryPool.Holding others = fill(NetworkFixture.COST_LIMIT_BYTES);
+        WireClient client = network.connect();
+        client.send(1, LARGE, Messages.METADATA);
+        await().until(network.costs::isShort);
 
-        isServed(withTopics(1_000));
+        client.close();
 
-        WireClient large = network.connect();
-        large.send(1, withTopics(2_000), Messages.METADATA);
-        assertThat(large.isClosedByServer()).isTrue();
-        network.costs.release(self, half);
+        await().until(() -> network.frames.usedBytes() == 0);
+        others.releaseAll();
+        assertThat(network.calls).isEmpty();
+    }
+
+    @Test
+    void aWriteWithoutAcknowledgementDoesNotWaitForRoom() throws Exception {
+        MemoryPool.Holding others = fill(2 * NetworkFixture.COST_LIMIT_BYTES);
+
+        try (WireClient client = network.connect()) {
+            client.send(1, Messages.produce(new byte[10]).setAcks((short) 0), Messages.PRODUCE);
+        }
+
+        network.nextCall().promise().complete(null);
+        others.releaseAll();
+    }
+
+    /** As small requests of the fixture's clients. */
+    private MemoryPool.Holding fill(long bytes) {
+        MemoryPool.Holding holding = network.costs.open(SizeClass.lineOf(NetworkFixture.OWNER, 1));
+        holding.add(bytes);
+        return holding;
     }
 
     @Test
     void aFollowerIsServedWhileClientsOfItsAddressHaveAllTheirRoom() throws Exception {
-        var self = new Client.Owner("ANONYMOUS", InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
-        long most = NetworkFixture.COST_LIMIT_BYTES / 4 * 3;
-        network.costs.take(self, most, 1);
+        MemoryPool.Holding consumers = network.costs.open(SizeClass.lineOf(NetworkFixture.OWNER, 450_000));
+        consumers.add(2 * NetworkFixture.COST_LIMIT_BYTES);
         var fetch = new FetchRequestData();
         fetch.topics()
                 .add(new FetchRequestData.FetchTopic()
@@ -75,12 +90,12 @@ class RequestCostTest {
         WireClient consumer = network.connect();
 
         consumer.send(1, fetch, Messages.FETCH);
-        assertThat(consumer.isClosedByServer()).isTrue();
+        await().until(network.costs::isShort);
         network.connect()
                 .send(1, fetch.setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(2)), Messages.FETCH);
 
         assertThat(network.nextCall().request().isBetweenNodes()).isTrue();
-        network.costs.release(self, most);
+        consumers.releaseAll();
     }
 
     @Test
@@ -95,20 +110,8 @@ class RequestCostTest {
         Call call = network.nextCall();
         assertThat(call.request().sizeBytes()).isLessThan(RequestDecoding.MAX_ON_LOOP_BYTES);
         assertThat(call.request().body()).isEqualTo(dense);
-        assertThat(call.thread().getName()).startsWith("highwater-large-");
+        assertThat(call.thread().getName()).startsWith("highwater-long-work-");
         call.promise().complete(null);
-    }
-
-    @Test
-    void eachFurtherClientGetsHalfOfWhatIsLeft() throws Exception {
-        CostAccount account = new CostAccount(64 << 20);
-        for (int i = 0, room = 32 << 20; i < 4; i++, room /= 2) {
-            var owner = new Client.Owner("user-" + i, InetAddress.getLoopbackAddress());
-
-            account.take(owner, room, room);
-
-            assertThatThrownBy(() -> account.take(owner, 1, Integer.MAX_VALUE)).isInstanceOf(LimitException.class);
-        }
     }
 
     @Test

@@ -51,7 +51,7 @@ class SocketTransportTest {
         WireClient client = network.connect();
         byte[] large = WireClient.frame(1, Messages.produce(new byte[50_000]), Messages.PRODUCE);
         client.sendRaw(Arrays.copyOf(large, 1000));
-        await().until(() -> network.memory.usedBytes() > 0);
+        await().until(() -> network.frames.usedBytes() > 0);
 
         client.sendRaw(Arrays.copyOfRange(large, 1000, large.length));
         network.nextCall().promise().complete(null);

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.limits.memory.MemoryPool;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.net.NetworkFixture.Call;
 import io.highwater.broker.security.RefusedClientLog;
 import io.highwater.broker.security.TestCertificate;
@@ -229,21 +231,50 @@ class TlsListenerTest {
     }
 
     @Test
-    void encryptedPortionsThatAreNotReadAddUp() throws Exception {
+    void encryptedPortionsCountAndShrinkWithManyReaders() throws Exception {
         ByteBuffer records = Messages.direct(new byte[50_000_000]);
-        long clients = NetworkFixture.LIMIT_BYTES / EncryptionWindow.PORTION_BYTES + 1;
-        try (LogLines ofNetty = new LogLines(SslHandler.class.getName())) {
-            for (int i = 0; i < clients; i++) {
-                connect(null).send(1, new FetchRequestData(), Messages.FETCH);
-                network.nextCall()
-                        .promise()
-                        .complete(Messages.fetch(LeasedRecords.mapped(records.duplicate(), () -> {})));
-            }
+        network.responses.setMaxBytes(256 << 20);
+        long portionBytes = EncryptionWindow.MAX_PORTION_BYTES;
+        MemoryPool.Holding others = network.responses.open("others");
+        for (long expectedBytes :
+                List.of(portionBytes, portionBytes + (64 << 20) + EncryptionWindow.MIN_PORTION_BYTES)) {
+            connect(null).send(1, new FetchRequestData(), Messages.FETCH);
+            network.nextCall().promise().complete(Messages.fetch(LeasedRecords.mapped(records.duplicate(), () -> {})));
 
-            await().until(() -> network.connections.open() < clients);
-            assertThat(network.log.lines().toString()).contains("does not read its responses");
+            await().untilAsserted(() ->
+                    assertThat(network.responses.usedBytes()).isBetween(expectedBytes, expectedBytes + 4_000));
+            others.add(64 << 20);
+        }
+        others.releaseAll();
+    }
+
+    @Test
+    void aReaderThatHasStalledIsClosedWithoutAWait() throws Exception {
+        MemoryPool.Holding other = network.responses.open("other");
+        try (LogLines ofNetty = new LogLines(SslHandler.class.getName())) {
+            connect(null).send(1, new FetchRequestData(), Messages.FETCH);
+            network.nextCall()
+                    .promise()
+                    .complete(Messages.fetch(LeasedRecords.mapped(Messages.direct(new byte[50_000_000]), () -> {})));
+            await().until(() -> network.responses.usedBytes() > 0);
+            other.takeOrWait(NetworkFixture.LIMIT_BYTES, other::releaseAll);
+
+            network.clock.skipUntil(NetworkFixture.DAY_MS, () -> network.connections.open() == 0);
+
+            assertThat(network.log.lines().toString()).contains("its responses");
             assertThat(ofNetty.lines()).as("a wait for the client when closing").isEmpty();
         }
+    }
+
+    @Test
+    void aHandshakeCountsOnlyUntilItEnds() throws Exception {
+        MemoryPool pool = network.memory.pool(Pool.CONNECTIONS);
+        assertThat(principal(connect(null))).isNotNull();
+        await().until(() -> pool.usedBytes() == AcceptedConnection.TLS_BYTES);
+
+        network.connect();
+
+        await().until(() -> pool.usedBytes() == 2 * AcceptedConnection.TLS_BYTES + AcceptedConnection.HANDSHAKE_BYTES);
     }
 
     @ParameterizedTest

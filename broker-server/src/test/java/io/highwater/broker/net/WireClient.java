@@ -138,6 +138,10 @@ public final class WireClient implements AutoCloseable {
         return buffer.array();
     }
 
+    void skip(int bytes) throws IOException {
+        in.skipNBytes(bytes);
+    }
+
     @Override
     public void close() throws IOException {
         socket.close();

@@ -3,6 +3,8 @@ package io.highwater.broker.replicas;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.api.AbortSearches;
+import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.fetch.FetchHandler;
@@ -12,6 +14,7 @@ import io.highwater.broker.api.fetch.ReadReplicas;
 import io.highwater.broker.api.records.RecordsApis;
 import io.highwater.broker.inspection.HealthAnswer;
 import io.highwater.broker.limits.StateLimit;
+import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.limits.quota.ReplicationThrottle;
 import io.highwater.broker.metrics.Dialects;
 import io.highwater.broker.metrics.Metrics;
@@ -79,6 +82,7 @@ class MovePausesTest {
                 node.partitions,
                 node::image,
                 node.disk,
+                new LongWork(MemoryBudget.ofProcess()),
                 Runnable::run,
                 null,
                 new StateLimit(1, () -> 0),
@@ -89,6 +93,7 @@ class MovePausesTest {
                 node::image,
                 node.clock,
                 node.disk,
+                new AbortSearches(new LongWork(MemoryBudget.ofProcess()), node.disk),
                 () -> 50_000_000,
                 ReadReplicas.leadersOnly(),
                 ReplicationThrottle.none(node.clock),

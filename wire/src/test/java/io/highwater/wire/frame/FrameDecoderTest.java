@@ -28,12 +28,9 @@ class FrameDecoderTest {
     private final List<Integer> asked = new ArrayList<>();
     private boolean open = true;
 
-    /** The gate admits at most this many more bytes at a time. */
-    private int stepBytes = MAX_BYTES;
-
-    private final FrameDecoder decoder = new FrameDecoder(MAX_BYTES, (frameBytes, arrivedBytes, apiKey) -> {
+    private final FrameDecoder decoder = new FrameDecoder(MAX_BYTES, (frameBytes, isWhole, apiKey) -> {
         asked.add(frameBytes);
-        return open ? Math.min(frameBytes, arrivedBytes + stepBytes) : FrameGate.NOT_NOW;
+        return open;
     });
     private final EmbeddedChannel channel = new EmbeddedChannel();
 
@@ -192,19 +189,6 @@ class FrameDecoderTest {
     }
 
     @Test
-    void aFrameGetsItsMemoryAsItsBytesArrive() {
-        stepBytes = 1_000;
-        byte[] stream = frame("z".repeat(MAX_BYTES));
-
-        for (int at = 0; at < stream.length; at += 500) {
-            send(stream, at, Math.min(stream.length, at + 500));
-            assertThat(allocator.metric().usedDirectMemory()).isLessThan(at + 2_000);
-        }
-
-        assertThat(received()).containsExactly("z".repeat(MAX_BYTES));
-    }
-
-    @Test
     void theGateIsAskedForTheExactSize() {
         byte[] stream = concat(frame("nine char"), frame("ten  chars"));
 
@@ -229,7 +213,6 @@ class FrameDecoderTest {
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void framesArriveWholeAndInOrderHoweverTheStreamIsCutAndPaused(long seed) {
         Random random = new Random(seed);
-        stepBytes = seed % 2 == 0 ? MAX_BYTES : 50;
         List<String> expected = new ArrayList<>();
         byte[][] frames = new byte[300][];
         for (int i = 0; i < frames.length; i++) {

@@ -30,7 +30,29 @@ class KeyedArraysTest {
     void theAssignmentsOfTenThousandPartitionsPassButNotThoseOfFarMore() {
         assertThatCode(() -> check(topics(1, i -> "orders", 10_000))).doesNotThrowAnyException();
 
-        assertIsRefused(topics(1, i -> "orders", 50_000));
+        assertThatThrownBy(() -> check(topics(1, i -> "orders", 200_000))).hasMessageContaining("million comparisons");
+    }
+
+    @Test
+    void namesWithSimilarHashCodesPassButNotOnAnEventLoop() {
+        String digits = "0123456789bcdefghjkmnpqrstuvwxyz";
+        ByteBuffer geohashes = topics(
+                8_000, i -> "geo-" + digits.charAt(i >> 10) + digits.charAt((i >> 5) & 31) + digits.charAt(i & 31), 0);
+        RequestRoom onLoop = new RequestRoom() {
+            @Override
+            public long growTo(long costBytes) {
+                return Long.MAX_VALUE;
+            }
+
+            @Override
+            public void takesLong() {
+                throw new LimitException("not here");
+            }
+        };
+
+        assertThatCode(() -> check(geohashes)).doesNotThrowAnyException();
+        assertThatThrownBy(() -> KeyedArrays.check(geohashes, onLoop, ApiKeys.CREATE_TOPICS, (short) 4))
+                .hasMessage("not here");
     }
 
     @Test

@@ -67,7 +67,7 @@ class ResponseEncoderTest {
         short headerVersion = each.api().responseHeaderVersion(each.version());
 
         EncodedResponse encoded =
-                ResponseEncoder.encode(allocator, CORRELATION_ID, headerVersion, body, each.version());
+                ResponseEncoder.encode(allocator, CORRELATION_ID, headerVersion, body, each.version(), 1 << 20);
 
         assertThat(encoded.parts()).hasSize(1);
         ByteBuffer bytes = ByteBuffer.wrap(drain(encoded));
@@ -182,7 +182,12 @@ class ResponseEncoderTest {
 
     private EncodedResponse encode(FetchResponseData body) {
         return ResponseEncoder.encode(
-                allocator, CORRELATION_ID, ApiKeys.FETCH.responseHeaderVersion(FETCH_VERSION), body, FETCH_VERSION);
+                allocator,
+                CORRELATION_ID,
+                ApiKeys.FETCH.responseHeaderVersion(FETCH_VERSION),
+                body,
+                FETCH_VERSION,
+                1 << 20);
     }
 
     private LeasedRecords leased(String bytes) {

@@ -6,6 +6,7 @@ import io.highwater.broker.api.FakeControlPlane;
 import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.TestCluster;
+import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.TopicView;
 import io.vertx.core.Future;
@@ -155,7 +156,7 @@ class CreateHandlersTest {
                 controlPlane,
                 partition -> serving.contains(partition.topic() + "-" + partition.index()),
                 (delayMs, task) -> later.add(task),
-                new LongWork()));
+                new LongWork(MemoryBudget.ofProcess())));
     }
 
     private void lookAgain() {

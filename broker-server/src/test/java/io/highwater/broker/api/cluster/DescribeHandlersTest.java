@@ -7,6 +7,7 @@ import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.TestCluster;
 import io.highwater.broker.config.LiveConfig;
+import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.access.AuthorizedOperations;
 import java.util.ArrayList;
@@ -154,7 +155,12 @@ class DescribeHandlersTest {
     private ClusterServices needs(Map<String, String> settings) {
         LiveConfig config = TestCluster.config(settings);
         return new ClusterServices(
-                "cluster", config, controlPlane, partition -> true, (delay, task) -> {}, new LongWork());
+                "cluster",
+                config,
+                controlPlane,
+                partition -> true,
+                (delay, task) -> {},
+                new LongWork(MemoryBudget.ofProcess()));
     }
 
     private static DescribeTopicPartitionsRequestData named(String... names) {

@@ -8,6 +8,7 @@ import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.TestCluster;
 import io.highwater.broker.api.groups.OneStatePartition;
 import io.highwater.broker.limits.StateLimit;
+import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
@@ -344,7 +345,7 @@ class MetadataHandlerTest {
                 controlPlane,
                 leaders,
                 (delayMs, task) -> later.accept(task),
-                new LongWork());
+                new LongWork(MemoryBudget.ofProcess()));
         try (GroupCoordination groups = new GroupCoordination(1, Map.of(), new OneStatePartition())) {
             return new MetadataHandler(
                     needs,

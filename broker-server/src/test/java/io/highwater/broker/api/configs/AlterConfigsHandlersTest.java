@@ -9,6 +9,7 @@ import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.TestCluster;
 import io.highwater.broker.config.LiveConfig;
+import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageChange;
 import io.highwater.controlplane.access.Authorizer;
@@ -47,8 +48,8 @@ class AlterConfigsHandlersTest {
     private final FakeControlPlane controlPlane = new FakeControlPlane(ClusterImage.builder()
             .config(BROKER, Map.of("log.cleanup.policy", "compact"))
             .build());
-    private final ConfigsServices needs =
-            new ConfigsServices(config, controlPlane, new LongWork(), Runnable::run, ListenerRole.BROKER);
+    private final ConfigsServices needs = new ConfigsServices(
+            config, controlPlane, new LongWork(MemoryBudget.ofProcess()), Runnable::run, ListenerRole.BROKER);
     private final IncrementalAlterConfigsHandler handler = new IncrementalAlterConfigsHandler(needs);
 
     @ParameterizedTest(name = "{1} {2}={3} of {0}: {4}")
@@ -149,7 +150,11 @@ class AlterConfigsHandlersTest {
 
         IncrementalAlterConfigsResponseData answer =
                 (IncrementalAlterConfigsResponseData) new IncrementalAlterConfigsHandler(new ConfigsServices(
-                                wide, controlPlane, new LongWork(), Runnable::run, ListenerRole.BROKER))
+                                wide,
+                                controlPlane,
+                                new LongWork(MemoryBudget.ofProcess()),
+                                Runnable::run,
+                                ListenerRole.BROKER))
                         .handle(Requests.request(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, body), body)
                         .result();
 
@@ -162,7 +167,7 @@ class AlterConfigsHandlersTest {
         IncrementalAlterConfigsHandler ofClass = new IncrementalAlterConfigsHandler(new ConfigsServices(
                 TestCluster.config(Map.of("group.streams.assignors", sticky)),
                 controlPlane,
-                new LongWork(),
+                new LongWork(MemoryBudget.ofProcess()),
                 Runnable::run,
                 ListenerRole.BROKER));
         controllerSays(ConfigResource.Type.GROUP, "g", Errors.NONE, null);

@@ -9,6 +9,7 @@ import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.TestCluster;
 import io.highwater.broker.api.UnanswerableException;
 import io.highwater.broker.config.LiveConfig;
+import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.wire.api.ListenerRole;
 import io.highwater.wire.frame.PreEncodedMessage;
@@ -57,8 +58,8 @@ class DescribeConfigsHandlerTest {
             .config(TOPIC, Map.of("retention.ms", "7200000", "segment.bytes", "1048576"))
             .build());
 
-    private final DescribeConfigsHandler handler = new DescribeConfigsHandler(
-            new ConfigsServices(config, controlPlane, new LongWork(), Runnable::run, ListenerRole.BROKER));
+    private final DescribeConfigsHandler handler = new DescribeConfigsHandler(new ConfigsServices(
+            config, controlPlane, new LongWork(MemoryBudget.ofProcess()), Runnable::run, ListenerRole.BROKER));
 
     DescribeConfigsHandlerTest() {
         config.applyDynamic(Map.of("min.insync.replicas", "1"), Map.of());
@@ -138,8 +139,12 @@ class DescribeConfigsHandlerTest {
         body.resources()
                 .add(resource(ConfigResource.Type.GROUP, "g").setConfigurationKeys(List.of("streams.assignor.name")));
 
-        ApiMessage answer = new DescribeConfigsHandler(
-                        new ConfigsServices(ofClass, controlPlane, new LongWork(), Runnable::run, ListenerRole.BROKER))
+        ApiMessage answer = new DescribeConfigsHandler(new ConfigsServices(
+                        ofClass,
+                        controlPlane,
+                        new LongWork(MemoryBudget.ofProcess()),
+                        Runnable::run,
+                        ListenerRole.BROKER))
                 .handle(Requests.request(ApiKeys.DESCRIBE_CONFIGS, 4, body), body)
                 .result();
 

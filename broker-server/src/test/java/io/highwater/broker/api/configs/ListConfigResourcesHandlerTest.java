@@ -6,6 +6,7 @@ import io.highwater.broker.api.FakeControlPlane;
 import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.TestCluster;
+import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.wire.api.ListenerRole;
 import java.util.List;
@@ -50,7 +51,11 @@ class ListConfigResourcesHandlerTest {
                 .setResourceTypes(
                         List.of(types).stream().map(ConfigResource.Type::id).toList());
         return (ListConfigResourcesResponseData) new ListConfigResourcesHandler(new ConfigsServices(
-                        TestCluster.config(Map.of()), controlPlane, new LongWork(), Runnable::run, ListenerRole.BROKER))
+                        TestCluster.config(Map.of()),
+                        controlPlane,
+                        new LongWork(MemoryBudget.ofProcess()),
+                        Runnable::run,
+                        ListenerRole.BROKER))
                 .handle(Requests.request(ApiKeys.LIST_CONFIG_RESOURCES, version, body), body)
                 .result();
     }

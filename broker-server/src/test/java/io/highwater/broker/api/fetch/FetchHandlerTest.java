@@ -2,10 +2,13 @@ package io.highwater.broker.api.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.api.AbortSearches;
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.PartitionsPerRequest;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.UnanswerableException;
+import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.limits.quota.ReplicationThrottle;
 import io.highwater.broker.metrics.Dialects;
 import io.highwater.broker.metrics.Metrics;
@@ -66,7 +69,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class FetchHandlerTest {
     private static final int NO_WAIT = 0;
-    private static final int WAITING_PARTITIONS = 6;
 
     /** {@code highwater.isr.disconnect.grace.ms} */
     private static final int GRACE_MS = 500;
@@ -92,6 +94,7 @@ class FetchHandlerTest {
                         () -> imageIsBroken ? null : node.image(),
                         node.clock,
                         node.disk,
+                        new AbortSearches(new LongWork(MemoryBudget.ofProcess()), node.disk),
                         () -> 50_000_000,
                         ReadReplicas.leadersOnly(),
                         ReplicationThrottle.none(node.clock),
@@ -99,8 +102,7 @@ class FetchHandlerTest {
                         new Metrics(1, Dialects.usual()).waits(),
                         () -> Runnable::run),
                 new FetchSessions(10, node.clock::monotonicMs),
-                new FollowerLinks(),
-                new WaitingFetches(WAITING_PARTITIONS * WaitingFetches.PARTITION_BYTES));
+                new FollowerLinks());
     }
 
     @AfterEach

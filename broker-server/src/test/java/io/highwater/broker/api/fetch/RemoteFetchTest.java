@@ -3,7 +3,10 @@ package io.highwater.broker.api.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.api.AbortSearches;
+import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.Requests;
+import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.limits.quota.ReplicationThrottle;
 import io.highwater.broker.metrics.Dialects;
 import io.highwater.broker.metrics.Metrics;
@@ -100,6 +103,7 @@ class RemoteFetchTest {
                         node::image,
                         node.clock,
                         node.disk,
+                        new AbortSearches(new LongWork(MemoryBudget.ofProcess()), node.disk),
                         () -> 50_000_000,
                         ReadReplicas.leadersOnly(),
                         ReplicationThrottle.none(node.clock),
@@ -107,8 +111,7 @@ class RemoteFetchTest {
                         new Metrics(1, Dialects.usual()).waits(),
                         () -> Runnable::run),
                 new FetchSessions(10, node.clock::monotonicMs),
-                new FollowerLinks(),
-                new WaitingFetches(1 << 20));
+                new FollowerLinks());
     }
 
     @AfterEach

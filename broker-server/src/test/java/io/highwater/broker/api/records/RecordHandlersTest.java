@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.highwater.broker.api.ApiHandler;
+import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.UnanswerableException;
 import io.highwater.broker.inspection.HealthAnswer;
 import io.highwater.broker.limits.StateLimit;
+import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.partition.AppendOutcome;
 import io.highwater.broker.partition.Batches;
 import io.highwater.broker.partition.Partition;
@@ -690,7 +692,7 @@ class RecordHandlersTest {
 
     private ListOffsetsResponseData listOffsets(int version, ListOffsetsRequestData body) {
         return handle(
-                new ListOffsetsHandler(node.partitions, node.disk),
+                new ListOffsetsHandler(node.partitions, node.disk, new LongWork(MemoryBudget.ofProcess())),
                 ApiKeys.LIST_OFFSETS,
                 version,
                 body,

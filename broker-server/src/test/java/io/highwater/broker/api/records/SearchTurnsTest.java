@@ -1,16 +1,19 @@
 package io.highwater.broker.api.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.Client;
+import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.replicas.TestNode;
 import io.highwater.controlplane.access.Authorizer;
+import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -24,13 +27,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Searches by timestamp, while the only disk worker is busy. */
 class SearchTurnsTest {
     @Test
-    void aClientHasOneSearchAtTheDiskAndNoneIsMadeAfterItHasGone(@TempDir Path directory) throws Exception {
+    void aFewSearchesAreAtTheDiskAndNoneIsMadeAfterItsClientHasGone(@TempDir Path directory) throws Exception {
         CompletableFuture<Boolean> free = new CompletableFuture<>();
         CompletableFuture<Boolean> busy = new CompletableFuture<>();
         Promise<Void> closed = Promise.promise();
         try (TestNode node = new TestNode(directory);
-                DiskWorkers disk = new DiskWorkers(1)) {
-            ListOffsetsHandler handler = new ListOffsetsHandler(node.partitions, disk);
+                DiskWorkers disk = new DiskWorkers(1);
+                LongWork queue = new LongWork(MemoryBudget.ofProcess(), neverTimesOut -> {})) {
+            ListOffsetsHandler handler = new ListOffsetsHandler(node.partitions, disk, queue);
             disk.submit(() -> busy.complete(true) && free.get(1, TimeUnit.MINUTES));
             busy.get(1, TimeUnit.MINUTES);
             Client client = Requests.client("one", "PLAINTEXT", Authorizer.ALLOWS_EVERYTHING, closed.future());
@@ -49,18 +53,16 @@ class SearchTurnsTest {
                     () -> {});
 
             var searches = Stream.generate(() -> handler.handle(request, body))
-                    .limit(10)
+                    .limit(20)
                     .toList();
-            int waiting = disk.waiting();
+            await().until(() -> disk.waiting() == LongWork.WORKERS);
+            int waiting = queue.waiting();
             closed.complete();
             free.complete(true);
 
-            assertThat(waiting).isOne();
-            for (var search : searches) {
-                assertThat(search.toCompletionStage())
-                        .succeedsWithin(Duration.ofMinutes(1))
-                        .isNull();
-            }
+            assertThat(waiting).isEqualTo(20 - LongWork.WORKERS);
+            await().until(() -> searches.stream().allMatch(Future::isComplete));
+            assertThat(searches).allMatch(search -> search.result() == null);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.highwater.broker.api.txn;
 
+import io.highwater.broker.api.RequestMemory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.api.ApiRequest;
@@ -83,7 +84,7 @@ class WriteTxnMarkersHandlerTest {
                 0,
                 () -> {},
                 action -> {},
-                isGone ? Runnable::run : action -> {});
+                isGone ? Runnable::run : action -> {}, RequestMemory.NONE);
         var answer = (WriteTxnMarkersResponseData)
                 new WriteTxnMarkersHandler(new MarkerWriter(node.partitions, groups, 1_000))
                         .handle(request, body)

@@ -1,4 +1,4 @@
-package io.highwater.broker.net;
+package io.highwater.broker.limits.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,8 +6,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class ClientQueuesTest {
-    private final ClientQueues<String> queues = new ClientQueues<>();
+class FairQueueTest {
+    private final FairQueue<String> queues = new FairQueue<>();
 
     private void add(String... items) {
         for (String item : items) {

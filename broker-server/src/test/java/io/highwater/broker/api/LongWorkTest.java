@@ -1,17 +1,22 @@
 package io.highwater.broker.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.memory.MemoryPool;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
 import io.highwater.wire.frame.PreEncodedMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -24,9 +29,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class LongWorkTest {
-    private final LongWork answers = new LongWork();
+    private final MemoryBudget memory = MemoryBudget.ofProcess();
+    private final Queue<Runnable> timeouts = new ConcurrentLinkedQueue<>();
+    private final LongWork answers = new LongWork(memory, timeouts::add);
     private final CountDownLatch gate = new CountDownLatch(1);
-    private final CountDownLatch begun = new CountDownLatch(2);
+    private final CountDownLatch begun = new CountDownLatch(LongWork.WORKERS);
     private final Promise<Void> closed = Promise.promise();
 
     @AfterEach
@@ -75,29 +82,54 @@ class LongWorkTest {
     }
 
     @Test
-    void beyondTheBoundThereIsNoAnswer() throws InterruptedException {
-        answers.make(request("a"), this::waitForGate);
-        answers.make(request("c"), this::waitForGate);
-        begun.await(); // both threads are busy
-        for (int i = 0; i < LongWork.MAX_WAITING; i++) {
-            answers.make(request("waiting-" + i), HeartbeatResponseData::new);
+    void oneClientGetsAllWorkersAndThousandsOfItsRequestsCanWait() throws InterruptedException {
+        List<Future<@Nullable ApiMessage>> all = IntStream.range(0, 3_000)
+                .mapToObj(i -> answers.make(request("fleet-" + i), this::waitForGate))
+                .toList();
+        begun.await();
+        assertThat(answers.waiting()).isEqualTo(3_000 - LongWork.WORKERS);
+
+        gate.countDown();
+
+        await().until(() -> all.stream().allMatch(Future::succeeded));
+    }
+
+    @Test
+    void aSearchThatHangsGivesUpItsPlace() {
+        for (int i = 0; i < LongWork.WORKERS; i++) {
+            answers.search(request("hangs"), () -> Promise.promise().future());
         }
+        Future<@Nullable ApiMessage> other = answers.make(request("other"), HeartbeatResponseData::new);
+        await().until(() -> timeouts.size() == LongWork.WORKERS);
+        assertThat(other.isComplete()).isFalse();
 
-        Future<@Nullable ApiMessage> refused = answers.make(request("b"), HeartbeatResponseData::new);
+        timeouts.remove().run();
 
-        assertThatThrownBy(() -> {
-                    throw refused.cause();
-                })
-                .isInstanceOf(UnanswerableException.class);
+        await().until(other::succeeded);
+    }
+
+    @Test
+    void whileItsResponsesAreNotReadOnlyThatClientWaits() {
+        MemoryPool pool = memory.pool(Pool.RESPONSES);
+        MemoryPool.Holding unread = pool.open(request("a").client().owner());
+        unread.add(2 * pool.maxBytes());
+
+        Future<@Nullable ApiMessage> own = answers.make(request("a"), HeartbeatResponseData::new);
+        await().until(answers.make(requestOf("other"), HeartbeatResponseData::new)::succeeded);
+        assertThat(own.isComplete()).isFalse();
+
+        unread.releaseAll();
+        await().until(own::succeeded);
     }
 
     @Test
     void aClientWithManyConnectionsNeitherDelaysAnotherNorTakesItsPlace() throws InterruptedException {
-        answers.make(request("a"), this::waitForGate);
-        answers.make(request("b"), this::waitForGate);
+        for (int i = 0; i < LongWork.WORKERS; i++) {
+            answers.make(request("first-" + i), this::waitForGate);
+        }
         begun.await();
         CountDownLatch otherIsMade = new CountDownLatch(1);
-        for (int i = 0; i < LongWork.MAX_WAITING; i++) {
+        for (int i = 0; i < 100; i++) {
             answers.make(request("waiting-" + i), () -> waitFor(otherIsMade));
         }
 
@@ -105,6 +137,7 @@ class LongWorkTest {
         gate.countDown();
 
         await().until(other::isComplete);
+        otherIsMade.countDown();
         assertThat(other.succeeded()).isTrue();
     }
 
