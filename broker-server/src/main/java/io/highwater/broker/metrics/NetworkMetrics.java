@@ -244,7 +244,7 @@ public final class NetworkMetrics implements SeriesSource, MeterBinder {
         out.gauge(SOCKET_SERVER + "expiredconnectionskilledcount", "Connections closed after the end of their session")
                 .sample(logins.expired());
         long usedBytes = memoryUsedBytes.getAsLong();
-        out.gauge(SOCKET_SERVER + "memorypoolused", "Bytes of requests being received or handled")
+        out.gauge(SOCKET_SERVER + "memorypoolused", "Bytes of requests that arrive in pieces, until they are handled")
                 .sample(usedBytes);
         out.gauge(SOCKET_SERVER + "memorypoolavailable", "Bytes of requests for which there is room")
                 .sample(memoryLimitBytes.getAsLong() - usedBytes);

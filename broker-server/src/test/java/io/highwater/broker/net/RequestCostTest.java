@@ -37,7 +37,7 @@ class RequestCostTest {
         MemoryPool.Holding others = fill(isFull ? NetworkFixture.COST_LIMIT_BYTES : 0);
         WireClient client = network.connect();
 
-        client.send(1, withTopics(60_000), Messages.METADATA);
+        client.send(1, withTopics(80_000), Messages.METADATA);
         await().until(() -> !isFull || network.costs.isShort());
         others.releaseAll();
 
@@ -162,9 +162,9 @@ class RequestCostTest {
         assertThat(network.costs.usedBytes()).isGreaterThan(60_000);
         if (leaves) {
             client.close();
-        } else {
-            first.promise().complete(new ProduceResponseData());
+            await().until(() -> network.costs.usedBytes() < 60_000);
         }
+        first.promise().complete(new ProduceResponseData());
         await().until(() -> network.costs.usedBytes() == 0);
     }
 

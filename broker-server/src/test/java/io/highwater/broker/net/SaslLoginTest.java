@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.limits.memory.MemoryPool;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.net.NetworkFixture.Call;
 import io.highwater.broker.security.RefusedClientLog;
 import java.io.EOFException;
@@ -15,7 +17,6 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
@@ -102,26 +103,31 @@ class SaslLoginTest {
     }
 
     @Test
-    void largeLoginsAddUpAndOrdinaryOnesStay() throws Exception {
+    void aLargeLoginWaitsForRoomAndOrdinaryOnesDoNot() throws Exception {
         network.close();
         TestSecurity security = security("0");
         security.users
                 .createCache("SCRAM-SHA-256", ScramCredential.class)
                 .put("alice", new ScramFormatter(ScramMechanism.SCRAM_SHA_256).generateCredential("secret", 4_096));
         network = fixture(security);
+        MemoryPool pool = network.memory.pool(Pool.LOGINS);
+        pool.setMaxBytes(500_000);
+        var first =
+                new SaslAuthenticateRequestData().setAuthBytes(("n,,n=alice,r=" + "x".repeat(50_000)).getBytes(UTF_8));
+        WireClient holding = network.connect();
+        holding.call(1, handshake("SCRAM-SHA-256"), 1);
+        holding.call(2, first, 2);
+        WireClient waiting = network.connect();
+        waiting.call(1, handshake("SCRAM-SHA-256"), 1);
+
+        waiting.send(2, first, 2);
+        await().until(pool::isShort);
         WireClient ordinary = network.connect();
         logIn(ordinary);
-        byte[] first = ("n,,n=alice,r=" + "x".repeat(50_000)).getBytes(UTF_8);
-        List<WireClient> large = List.of(network.connect(), network.connect());
+        holding.close();
 
-        for (WireClient client : large) {
-            client.call(1, handshake("SCRAM-SHA-256"), 1);
-            var challenge = client.call(2, new SaslAuthenticateRequestData().setAuthBytes(first), 2);
-            assertThat(((SaslAuthenticateResponseData) challenge).errorCode()).isZero();
-        }
-
-        assertThat(large.get(0).isClosedByServer()).isTrue();
-        assertThat(log.lines()).singleElement().asString().contains("its login is large");
+        var challenge = (SaslAuthenticateResponseData) waiting.receive(2, ApiKeys.SASL_AUTHENTICATE, 2);
+        assertThat(challenge.errorCode()).isZero();
         assertThat(principal(ordinary).getName()).isEqualTo("alice");
     }
 

@@ -1,6 +1,7 @@
 package io.highwater.itests.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.itests.Clients;
@@ -17,17 +18,21 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -53,13 +58,13 @@ final class BusyNode implements AutoCloseable {
     static final String TRANSACTION = "open";
 
     private static final String SMALL_TOPIC = "small";
-    private static final Pattern NO_REQUESTS = Pattern.compile("\nhighwater_network_request_heap_bytes\\S* 0(\\.0)?\n");
-    private static final String TOKEN = "a-token-for-this-test";
+    static final String SCRAM_USER = "scram";
+    static final String TOKEN = "a-token-for-this-test";
     private static final int HOUR_MS = 3_600_000;
     private static final String LOGIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
 
-    /** For clients, of the controller, and for HTTP. */
-    final List<Integer> ports = Ports.free(3);
+    /** For clients, of the controller, for HTTP, and for TLS. */
+    final List<Integer> ports = Ports.free(4);
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final Path directory;
@@ -84,9 +89,34 @@ final class BusyNode implements AutoCloseable {
     }
 
     void start() throws Exception {
+        start("");
+    }
+
+    /** With small buffers for sending, so that the node holds what is not read. */
+    void startWithTlsAndScram(Path key) throws Exception {
+        start("""
+            listeners=CLIENTS://127.0.0.1:%d,CONTROLLER://127.0.0.1:%d,TLS://127.0.0.1:%d
+            listener.security.protocol.map=CLIENTS:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT,TLS:SSL
+            listener.name.clients.sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256
+            listener.name.clients.scram-sha-256.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;
+            ssl.keystore.type=PEM
+            ssl.keystore.location=%s
+            socket.send.buffer.bytes=8192
+            socket.listen.backlog.size=500
+            """.formatted(ports.get(0), ports.get(1), ports.get(3), key));
+        var credential = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4_096);
+        admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(SCRAM_USER, credential, "secret")))
+                .all()
+                .get();
+    }
+
+    /** @param overrides lines of settings */
+    private void start(String overrides) throws Exception {
         String users = LOGIN + " username=\"node\" password=\"node\" user_node=\"node\" user_admin=\"admin\""
                 + " user_nobody=\"nobody\" user_bystander=\"bystander\";";
-        process.startHighwater(Files.writeString(directory.resolve("server.properties"), """
+        process.startHighwater(Files.writeString(
+                directory.resolve("server.properties"),
+                """
             process.roles=broker,controller
             node.id=1
             listeners=CLIENTS://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d
@@ -124,7 +154,14 @@ final class BusyNode implements AutoCloseable {
             highwater.http.token=%7$s
             log.dirs=%3$s
             """.formatted(
-                        ports.get(0), ports.get(1), directory.resolve("data"), users, HOUR_MS, ports.get(2), TOKEN)));
+                                        ports.get(0),
+                                        ports.get(1),
+                                        directory.resolve("data"),
+                                        users,
+                                        HOUR_MS,
+                                        ports.get(2),
+                                        TOKEN)
+                        + overrides));
         await().atMost(Duration.ofSeconds(90))
                 .until(() -> process.console().contains("serves after") || !process.isRunning());
         assertThat(process.isRunning()).as(process.console()).isTrue();
@@ -132,7 +169,7 @@ final class BusyNode implements AutoCloseable {
                 List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1), new NewTopic(SMALL_TOPIC, 1, (short) 1)));
         created.all().get();
         topicId = created.topicId(TOPIC).get();
-        commitOffsets();
+        commit(groupFor(ApiKeys.OFFSET_FETCH), "x".repeat(4_000)).get();
         openTransaction();
         try (RawConnection raw = new RawConnection(ports.get(0), ALL_RIGHTS)) {
             joinGroups(raw);
@@ -159,17 +196,54 @@ final class BusyNode implements AutoCloseable {
 
     /** Until the work on all large requests has ended. */
     void awaitNoRequests() {
-        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(2) + "/metrics"))
-                .header("Authorization", "Bearer " + TOKEN)
-                .build();
         await("the requests of closed connections end")
                 .atMost(Duration.ofSeconds(90))
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(200))
-                .until(() -> NO_REQUESTS
-                        .matcher(http.send(request, HttpResponse.BodyHandlers.ofString())
-                                .body())
-                        .find());
+                .until(() -> metric("highwater_network_request_heap_bytes") == 0);
+    }
+
+    /** The value of the first series that begins so. */
+    double metric(String start) throws IOException, InterruptedException {
+        assertAlive();
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(2) + "/metrics"))
+                .header("Authorization", "Bearer " + TOKEN)
+                .build();
+        String metrics =
+                http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+        String line = metrics.lines()
+                .filter(each -> each.startsWith(start))
+                .findFirst()
+                .orElseThrow();
+        return Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1));
+    }
+
+    /** They make an answer of megabytes over HTTP. */
+    void commitOffsetsOfManyGroups() throws Exception {
+        KafkaFuture.allOf(IntStream.range(0, 60)
+                        .mapToObj(group -> commit("group-" + group, ""))
+                        .toArray(KafkaFuture<?>[]::new))
+                .get();
+    }
+
+    /** With text that needs two bytes for each character. */
+    void fillState() {
+        assertThatThrownBy(() -> {
+                    for (int group = 0; group < 1_000; group++) {
+                        commit("full-" + group, "\u0101" + "x".repeat(4_000)).get();
+                    }
+                })
+                .hasCauseInstanceOf(PolicyViolationException.class);
+    }
+
+    String memoryInWords() throws Exception {
+        try (JvmMemory memory = new JvmMemory(process.pid())) {
+            return (memory.heapBytes() >> 20) + " MiB of heap, " + (memory.directBytes() >> 20) + " MiB direct";
+        }
+    }
+
+    String log() {
+        return process.console();
     }
 
     void assertAlive() {
@@ -215,14 +289,12 @@ final class BusyNode implements AutoCloseable {
                 "sasl.jaas.config", LOGIN + " username=\"bystander\" password=\"bystander\";"));
     }
 
-    private void commitOffsets() throws Exception {
+    private KafkaFuture<Void> commit(String group, String metadata) {
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         for (int i = 0; i < PARTITIONS; i++) {
-            offsets.put(new TopicPartition(TOPIC, i), new OffsetAndMetadata(0, "x".repeat(4_000)));
+            offsets.put(new TopicPartition(TOPIC, i), new OffsetAndMetadata(0, metadata));
         }
-        admin.alterConsumerGroupOffsets(groupFor(ApiKeys.OFFSET_FETCH), offsets)
-                .all()
-                .get();
+        return admin.alterConsumerGroupOffsets(group, offsets).all();
     }
 
     private void openTransaction() {

@@ -45,13 +45,17 @@ final class RawConnection implements Closeable {
 
     @SuppressWarnings("TypeParameterUnusedInFormals")
     <A extends ApiMessage> A call(ApiMessage body, int version) throws IOException {
+        send(frame(body, version));
+        return receive(ApiKeys.forId(body.apiKey()), (short) version);
+    }
+
+    static ByteBuffer frame(ApiMessage body, int version) {
         RequestHeader header = new RequestHeader(ApiKeys.forId(body.apiKey()), (short) version, "raw", 1);
         ByteBuffer request = RequestUtils.serialize(header.data(), header.headerVersion(), body, (short) version);
-        send(ByteBuffer.allocate(Integer.BYTES + request.remaining())
+        return ByteBuffer.allocate(Integer.BYTES + request.remaining())
                 .putInt(request.remaining())
                 .put(request)
-                .flip());
-        return receive(header.apiKey(), (short) version);
+                .flip();
     }
 
     /** If the node has closed the connection, the next read shows that. */

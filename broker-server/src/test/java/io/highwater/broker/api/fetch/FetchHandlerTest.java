@@ -6,6 +6,7 @@ import io.highwater.broker.api.AbortSearches;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.PartitionsPerRequest;
+import io.highwater.broker.api.RequestMemory;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.UnanswerableException;
 import io.highwater.broker.limits.memory.MemoryBudget;
@@ -37,6 +38,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -267,18 +269,28 @@ class FetchHandlerTest {
     }
 
     @Test
-    void onlySoManyPartitionsAreWaitedForAtATime() {
-        Future<FetchResponseData> first = fetch(request(500, 1, want(0, 0), want(1, 0), want(2, 0), want(3, 0)));
-        Future<FetchResponseData> tooMuch = fetch(request(500, 1, want(0, 0), want(1, 0), want(2, 0)));
-        assertThat(first.isComplete()).isFalse();
-        assertThat(tooMuch.isComplete()).isTrue();
+    void aWaitingFetchCountsItsPartitionsAndCanBeAnsweredEarly() {
+        Map<Integer, Runnable> waits = new HashMap<>();
+        RequestMemory memory = new RequestMemory() {
+            @Override
+            public void waits(int partitions, Runnable answerEarly) {
+                waits.put(partitions, answerEarly);
+            }
 
-        produce(0, "a");
+            @Override
+            public void whenReleased(Runnable action) {}
+        };
+        FetchRequestData body = request(500, 1, want(0, 0), want(1, 0), want(2, 0));
+        ApiRequest usual = Requests.request(ApiKeys.FETCH, 17, body);
+        var answer = handler.handle(
+                new ApiRequest(
+                        usual.api(), usual.header(), body, 0, usual.client(), 0, () -> {}, no -> {}, no -> {}, memory),
+                body);
+        assertThat(answer.isComplete()).isFalse();
 
-        assertThat(first.isComplete()).isTrue();
-        Future<FetchResponseData> next = fetch(request(500, 1, want(1, 0), want(2, 0), want(3, 0)));
-        assertThat(next.isComplete()).isFalse();
-        node.clock.advance(500);
+        waits.get(3).run();
+
+        assertThat(answer.succeeded()).isTrue();
     }
 
     @Test

@@ -1,9 +1,9 @@
 package io.highwater.broker.api.txn;
 
-import io.highwater.broker.api.RequestMemory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.RequestMemory;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.groups.OneStatePartition;
 import io.highwater.broker.coordinator.txn.MarkerWriter;
@@ -84,7 +84,8 @@ class WriteTxnMarkersHandlerTest {
                 0,
                 () -> {},
                 action -> {},
-                isGone ? Runnable::run : action -> {}, RequestMemory.NONE);
+                isGone ? Runnable::run : action -> {},
+                RequestMemory.NONE);
         var answer = (WriteTxnMarkersResponseData)
                 new WriteTxnMarkersHandler(new MarkerWriter(node.partitions, groups, 1_000))
                         .handle(request, body)
