@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -38,15 +39,22 @@ public final class LongWork implements AutoCloseable {
     /** Work that waits for a disk, a coordinator or another node gives up its place after this time. */
     private static final long MAX_AWAITED_MS = 250;
 
+    /** Searches run on the disk workers, and must leave some of them for flushes and replication. */
+    public static final int SEARCHES = 4;
+
+    /** A search that takes longer waits for a disk that hangs, and gives up its place. */
+    private static final long MAX_SEARCH_MS = 10_000;
+
     private static final Set<ApiKeys> DESCRIBING = describingApis();
 
     private final MemoryPool responses;
     private final long maxResponseBytes;
-    private final Executor placeTimeout;
-    private final TurnQueue queue;
+    private final LongFunction<Executor> after;
+    private final TurnQueue queue = new TurnQueue(WORKERS, MemoryBudget.NEXT_TICK);
+    private final TurnQueue searches = new TurnQueue(SEARCHES, MemoryBudget.NEXT_TICK);
     private final AtomicInteger threadNumber = new AtomicInteger();
 
-    /** The queue limits their number. */
+    /** The queues limit their number. */
     private final ExecutorService workers = Executors.newCachedThreadPool(Worker::new);
 
     private record Line(Object client, int apiKey) {}
@@ -60,15 +68,14 @@ public final class LongWork implements AutoCloseable {
 
     /** Starts threads when they are needed. */
     public LongWork(MemoryBudget memory) {
-        this(memory, CompletableFuture.delayedExecutor(MAX_AWAITED_MS, TimeUnit.MILLISECONDS, Runnable::run));
+        this(memory, ms -> CompletableFuture.delayedExecutor(ms, TimeUnit.MILLISECONDS, Runnable::run));
     }
 
-    /** @param placeTimeout runs a task when work has waited for too long to keep its place */
-    public LongWork(MemoryBudget memory, Executor placeTimeout) {
+    /** @param after gives what runs a task after so many milliseconds */
+    public LongWork(MemoryBudget memory, LongFunction<Executor> after) {
         this.responses = memory.pool(Pool.RESPONSES);
         this.maxResponseBytes = memory.bytes(HeapBound.ONE_RESPONSE);
-        this.placeTimeout = placeTimeout;
-        this.queue = new TurnQueue(WORKERS, MemoryBudget.NEXT_TICK);
+        this.after = after;
     }
 
     /** Whether the requests of an API are small, and nobody knows the size of a response before it is made. */
@@ -92,7 +99,7 @@ public final class LongWork implements AutoCloseable {
 
     /** Runs work on a worker, in the turn of a {@link #lineOf line}. */
     public void run(Object line, Runnable work) {
-        ask(line, () -> true, turn -> {
+        ask(queue, line, () -> true, turn -> {
             try {
                 work.run();
             } finally {
@@ -109,11 +116,11 @@ public final class LongWork implements AutoCloseable {
     public Future<@Nullable ApiMessage> respond(ApiRequest request, Supplier<Future<@Nullable ApiMessage>> handler) {
         Client.Owner owner = request.client().owner();
         Promise<@Nullable ApiMessage> response = Promise.promise();
-        ask(lineOf(owner, request.api().id), () -> responses.hasRoomFor(owner), turn -> {
+        ask(queue, lineOf(owner, request.api().id), () -> responses.hasRoomFor(owner), turn -> {
             call(() -> request.client().closed().isComplete() ? Future.succeededFuture() : handler.get())
                     .onComplete(response);
             request.memory().whenReleased(turn::end);
-            placeTimeout.execute(turn::end);
+            after.apply(MAX_AWAITED_MS).execute(turn::end);
         });
         return response.future();
     }
@@ -135,18 +142,18 @@ public final class LongWork implements AutoCloseable {
     /** Begins a search that other threads do, and keeps its place meanwhile. Fails without it if the client has gone. */
     public <T> Future<T> search(ApiRequest request, Supplier<Future<T>> search) {
         Promise<T> result = Promise.promise();
-        ask(lineOf(request.client().owner(), request.api().id), () -> true, turn -> {
+        ask(searches, lineOf(request.client().owner(), request.api().id), () -> true, turn -> {
             Future<T> searching = request.client().closed().isComplete()
                     ? Future.failedFuture(new UnanswerableException(Errors.NETWORK_EXCEPTION, "its client has gone"))
                     : call(search);
             searching.onComplete(done -> turn.end()).onComplete(result);
-            placeTimeout.execute(turn::end);
+            after.apply(MAX_SEARCH_MS).execute(turn::end);
         });
         return result.future();
     }
 
-    private void ask(Object line, BooleanSupplier mayBegin, Consumer<Turn> work) {
-        var unused = queue.ask(line, mayBegin, turn -> {
+    private void ask(TurnQueue in, Object line, BooleanSupplier mayBegin, Consumer<Turn> work) {
+        var unused = in.ask(line, mayBegin, turn -> {
             try {
                 workers.execute(() -> work.accept(turn));
             } catch (RejectedExecutionException stopping) {
@@ -166,7 +173,7 @@ public final class LongWork implements AutoCloseable {
 
     /** The requests that wait for their turn. */
     public int waiting() {
-        return queue.waiting();
+        return queue.waiting() + searches.waiting();
     }
 
     /** Stops. Does not wait for work that has begun. */

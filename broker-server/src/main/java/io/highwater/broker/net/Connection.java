@@ -66,6 +66,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
     private final RequestRouter router;
     private final NetworkMetrics metrics;
     private final Clock clock;
+    private final MemoryBudget budget;
     private final FrameMemory memory;
     private final MemoryPool costs;
     private final long maxFrameBytes;
@@ -117,7 +118,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
             NetworkContext network,
             ClientTimeSlices slices,
             RefusedClientLog refusals) {
-        MemoryBudget budget = network.memory();
+        this.budget = network.memory();
         this.slices = slices;
         this.refusals = refusals;
         this.clock = network.clock();
@@ -135,7 +136,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         this.longWork = network.longWork();
         this.quota = new ConnectionQuota(network.clientRates(), clock);
         this.decoder = new FrameDecoder(network.sockets().maxRequestBytes(), this);
-        this.timeouts = new TimeoutChecks(this, new StallCheck(decoder, budget), network.sockets(), clock);
+        this.timeouts = new TimeoutChecks(this, new StallCheck(decoder, unread, budget), network.sockets(), clock);
         this.writer = new ResponseWriter(
                 metrics, unread, budget.bytes(HeapBound.ONE_RESPONSE), timeouts::watchProgress, clock);
         this.maxFrameBytes = budget.bytes(HeapBound.ONE_FRAME);
@@ -158,8 +159,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
 
     // ---- login
 
-    /** The client has to log in, until {@link #loggedIn}. */
+    /** The client has to log in. Until {@link #loggedIn}, it takes no memory from those who write. */
     void mustLogIn() {
+        memory.use(budget.pool(Pool.LOGINS));
         mayBeNode = false;
     }
 
@@ -168,6 +170,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         client = known;
         owner = known.owner();
         mayBeNode = known.privileged();
+        memory.use(budget.pool(Pool.FRAMES));
     }
 
     /** Whether to stop reading, because the last frame belongs to a login and is still being handled. */

@@ -10,8 +10,15 @@ import org.jspecify.annotations.Nullable;
  * @param memory null if they do not count, see {@link FrameMemory}
  */
 record Frame(ByteBuf bytes, @Nullable Holding memory) {
+    private static final int MAX_READ_BYTES = 64 << 10;
+
     short apiKey() {
         return bytes.getShort(bytes.readerIndex());
+    }
+
+    /** A frame that has arrived whole keeps the buffer of that read. */
+    int uncountedBytes() {
+        return memory == null ? MAX_READ_BYTES : 0;
     }
 
     /** Once. Any thread. */

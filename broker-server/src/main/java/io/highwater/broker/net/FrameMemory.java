@@ -22,9 +22,9 @@ final class FrameMemory {
 
     private static final int PLENTIFUL_PART = 4;
 
-    private final MemoryPool pool;
     private final NetworkMetrics metrics;
     private final Runnable retry;
+    private MemoryPool pool;
     private @Nullable Holding receiving;
     private volatile boolean isWaiting;
 
@@ -52,6 +52,11 @@ final class FrameMemory {
             }
         }
         return !isWaiting;
+    }
+
+    /** Later frames count there. */
+    void use(MemoryPool other) {
+        pool = other;
     }
 
     private void onGranted() {

@@ -158,7 +158,8 @@ final class InFlightRequest
 
     /** The connection has ended before the response. */
     void onAbandoned() {
-        cost.onAbandoned();
+        Frame held = frame.get();
+        cost.onAbandoned(held == null ? 0 : held.uncountedBytes());
         isAbandoned = true;
         Runnable action = abandonedAction;
         if (action != null) {

@@ -205,11 +205,13 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         stepFrame = frame;
-        // A copy, because the connection may end while a login thread reads it.
-        ByteBuffer token = ByteBuffer.wrap(ByteBufUtil.getBytes(bytes));
         connection.hold(true);
-        Runnable begin = () -> onLoginThread(() -> step(token, isFirstOfRepeated));
-        if (memory.onFrame(token.array(), () -> connection.onLoop(() -> runIfOpen(begin)))) {
+        // A copy, because the connection may end while a login thread reads it.
+        Runnable begin = () -> {
+            ByteBuffer token = ByteBuffer.wrap(ByteBufUtil.getBytes(bytes));
+            onLoginThread(() -> step(token, isFirstOfRepeated));
+        };
+        if (memory.onFrame(ByteBufUtil.getBytes(bytes), () -> connection.onLoop(() -> runIfOpen(begin)))) {
             begin.run();
         }
     }

@@ -43,12 +43,13 @@ final class LoginMemory {
      * @param granted runs on any thread when it may, if this has returned false
      */
     boolean onFrame(byte[] frame, Runnable granted) {
-        long before = countedBytes();
         String text = new String(frame, StandardCharsets.ISO_8859_1);
         isScram |= text.contains("SCRAM-SHA-"); // the handshake names the mechanism
         receivedBytes += frame.length;
         receivedFields += text.chars().filter(each -> each == '=').count();
-        return countedBytes() == before || holding.takeOrWait(countedBytes() - before, granted);
+        // A repeated login has the room of the one that it replaces, so it need not wait for that.
+        long missingBytes = countedBytes() - holding.bytes();
+        return missingBytes <= 0 || holding.takeOrWait(missingBytes, granted);
     }
 
     /** The login is complete, so the one that it repeats is dropped. */

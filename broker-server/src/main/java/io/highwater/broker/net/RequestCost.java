@@ -99,8 +99,12 @@ final class RequestCost implements RequestRoom {
         return isLarge;
     }
 
-    /** The request is decoded. False if it must {@link #awaitRoom} and be decoded again. */
-    synchronized boolean settle(long bytes, boolean ofNode, boolean cannotWait) {
+    /**
+     * The request is decoded. False if it must {@link #awaitRoom} and be decoded again.
+     *
+     * @param isUrgent whether it passes those who wait, unless nothing is left
+     */
+    synchronized boolean settle(long bytes, boolean ofNode, boolean isUrgent) {
         costBytes = bytes;
         if (isOfNode && !ofNode) {
             giveBack();
@@ -110,7 +114,7 @@ final class RequestCost implements RequestRoom {
             return true;
         }
         long heldBytes = countedBytes();
-        if (bytes <= heldBytes || cannotWait) {
+        if (bytes <= heldBytes || (isUrgent && !pool.isFull())) {
             holding(bytes).resize(bytes);
         } else if (!holding(bytes).tryTake(bytes - heldBytes)) {
             missingBytes = bytes;
@@ -155,10 +159,14 @@ final class RequestCost implements RequestRoom {
         }
     }
 
-    /** The request goes on although its connection has ended. */
-    synchronized void onAbandoned() {
+    /**
+     * The request goes on although its connection has ended.
+     *
+     * @param readBytes of the connection's last read, if the request keeps that
+     */
+    synchronized void onAbandoned(int readBytes) {
         if (!isReleased) {
-            holding(costBytes).add(CONNECTION_BYTES);
+            holding(costBytes).add((long) CONNECTION_BYTES + readBytes);
         }
     }
 

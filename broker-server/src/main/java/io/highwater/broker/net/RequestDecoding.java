@@ -90,9 +90,9 @@ final class RequestDecoding {
     }
 
     private void onDecoded(Undecoded next, Request request) {
-        // Its producer may close at any time, which would lose it. And it needs its room only for a moment.
-        boolean cannotWait = request.body() instanceof ProduceRequestData produce && produce.acks() == 0;
-        if (next.cost.settle(request.costBytes(), connection.isOfNode(request), cannotWait)) {
+        // Its producer may close at any time, which would lose it. So it does not stand in line.
+        boolean isUrgent = request.body() instanceof ProduceRequestData produce && produce.acks() == 0;
+        if (next.cost.settle(request.costBytes(), connection.isOfNode(request), isUrgent)) {
             connection.take(next.frame, request, next.cost, next.arrivalNanos);
         } else {
             awaitRoom(next);

@@ -17,6 +17,7 @@ final class StallCheck {
     static final int MIN_RECEIVED_BYTES = 16 << 10;
 
     private final FrameDecoder decoder;
+    private final UnreadResponses unread;
     private final MemoryPool frames;
     private final MemoryPool responses;
     private long requests;
@@ -25,7 +26,8 @@ final class StallCheck {
     /** @param portions that TLS has sent, whose recycled buffers can look the same */
     private record Mark(long requests, boolean isReceiving, int receivedBytes, SendProgress sent, long portions) {}
 
-    StallCheck(FrameDecoder decoder, MemoryBudget memory) {
+    StallCheck(FrameDecoder decoder, UnreadResponses unread, MemoryBudget memory) {
+        this.unread = unread;
         this.decoder = decoder;
         this.frames = memory.pool(Pool.FRAMES);
         this.responses = memory.pool(Pool.RESPONSES);
@@ -62,7 +64,7 @@ final class StallCheck {
         }
         boolean readsNothing =
                 now.sent.unsentBytes() > 0 && now.sent.equals(then.sent) && now.portions == then.portions;
-        return readsNothing && responses.isShort()
+        return readsNothing && unread.areLarge() && responses.isShort()
                 ? "it does not read its responses, and " + responses.whyFull()
                 : null;
     }

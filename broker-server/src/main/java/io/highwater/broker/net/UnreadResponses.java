@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * is full. Used on the event loop of the connection. Hot.
  */
 final class UnreadResponses {
-    /** One waiting request begins for so many bytes that others have read. */
+    /** A waiting request is woken when so much is free, and keeps it until its loop has let it begin. */
     private static final int BYTES_PER_TURN = 64 << 10;
 
     /** The portions of TLS may fill this part of the pool before all have the smallest size. */
@@ -68,6 +68,11 @@ final class UnreadResponses {
     int portionBytes() {
         long bytes = (pool.maxBytes() / PORTIONS_PART - pool.usedBytes()) / PORTIONS;
         return (int) Math.max(EncryptionWindow.MIN_PORTION_BYTES, Math.min(EncryptionWindow.MAX_PORTION_BYTES, bytes));
+    }
+
+    /** Whether closing the connection would free more than any connection may have. */
+    boolean areLarge() {
+        return unread != null && unread.bytes() > SizeClass.SMALL_BYTES;
     }
 
     void add(long bytes) {

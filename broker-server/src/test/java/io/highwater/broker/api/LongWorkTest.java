@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class LongWorkTest {
     private final MemoryBudget memory = MemoryBudget.ofProcess();
     private final Queue<Runnable> timeouts = new ConcurrentLinkedQueue<>();
-    private final LongWork answers = new LongWork(memory, timeouts::add);
+    private final LongWork answers = new LongWork(memory, ms -> timeouts::add);
     private final CountDownLatch gate = new CountDownLatch(1);
     private final CountDownLatch begun = new CountDownLatch(LongWork.WORKERS);
     private final Promise<Void> closed = Promise.promise();
@@ -96,11 +96,12 @@ class LongWorkTest {
 
     @Test
     void aSearchThatHangsGivesUpItsPlace() {
-        for (int i = 0; i < LongWork.WORKERS; i++) {
+        for (int i = 0; i < LongWork.SEARCHES; i++) {
             answers.search(request("hangs"), () -> Promise.promise().future());
         }
-        Future<@Nullable ApiMessage> other = answers.make(request("other"), HeartbeatResponseData::new);
-        await().until(() -> timeouts.size() == LongWork.WORKERS);
+        Future<String> other = answers.search(request("other"), () -> Future.succeededFuture("found"));
+        await().until(() -> timeouts.size() == LongWork.SEARCHES);
+        await().until(answers.make(request("no search"), HeartbeatResponseData::new)::succeeded);
         assertThat(other.isComplete()).isFalse();
 
         timeouts.remove().run();

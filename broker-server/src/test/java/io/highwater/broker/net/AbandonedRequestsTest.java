@@ -6,6 +6,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -40,9 +41,24 @@ class AbandonedRequestsTest {
         assertThat(network.calls).hasSize(1);
     }
 
+    @Test
+    void writesWithoutAcknowledgementThatHangCountWithTheirReads() {
+        network.costs.setMaxBytes(1 << 20);
+
+        for (int i = 0; i < 100; i++) {
+            abandon("127.0.0.1", Messages.produce(new byte[10]).setAcks((short) 0));
+        }
+
+        assertThat(network.calls).hasSizeBetween(15, 17);
+    }
+
     private void abandon(String address) {
+        abandon(address, new HeartbeatRequestData());
+    }
+
+    private void abandon(String address, ApiMessage request) {
         EmbeddedChannel connection = connections.open(new InetSocketAddress(address, 1));
-        EmbeddedConnections.send(connection, 1, new HeartbeatRequestData());
+        EmbeddedConnections.send(connection, 1, request);
         loop.runScheduledPendingTasks();
         connection.close().syncUninterruptibly();
     }

@@ -6,9 +6,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.highwater.broker.limits.memory.MemoryPool;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.security.RefusedClientLog;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -72,12 +73,11 @@ class LoginFloodTest {
     }
 
     @Test
-    void clientsWithoutALoginDoNotTakeTheMemoryOfReplication() throws IOException {
-        network.announceFetches(500_000);
+    void clientsWithoutALoginTakeNoMemoryFromThoseWhoWrite() throws IOException {
+        network.connect().sendRaw(ByteBuffer.allocate(8).putInt(500_000).array());
 
-        MemoryPool.Holding ofFollower = network.frames.open(MemoryPool.NODES);
-        assertThat(ofFollower.tryTake(NetworkFixture.LIMIT_BYTES / 8)).isTrue();
-        ofFollower.releaseAll();
+        await().until(() -> network.memory.pool(Pool.LOGINS).usedBytes() == 500_000);
+        assertThat(network.frames.usedBytes()).isZero();
     }
 
     @Test

@@ -26,7 +26,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -206,18 +205,6 @@ final class NetworkFixture implements AutoCloseable {
         socket.setReceiveBufferSize(4 << 10);
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         return add(new WireClient(socket));
-    }
-
-    /** Sends only the first bytes of fetches of that size, until one of them has to wait for memory. */
-    void announceFetches(int sizeBytes) throws IOException {
-        byte[] head = ByteBuffer.allocate(Integer.BYTES + Short.BYTES)
-                .putInt(sizeBytes)
-                .putShort(ApiKeys.FETCH.id)
-                .array();
-        for (int i = 0; i < 3; i++) {
-            connect().sendRaw(head);
-        }
-        await().until(frames::isShort);
     }
 
     /** Has the client closed after the test. */

@@ -61,15 +61,19 @@ class RequestCostTest {
     }
 
     @Test
-    void aWriteWithoutAcknowledgementDoesNotWaitForRoom() throws Exception {
-        MemoryPool.Holding others = fill(2 * NetworkFixture.COST_LIMIT_BYTES);
+    void aWriteWithoutAcknowledgementPassesThoseWhoWait() throws Exception {
+        MemoryPool.Holding others = fill(NetworkFixture.COST_LIMIT_BYTES - 1);
+        MemoryPool.Holding reserve = network.costs.open(SizeClass.lineOf(NetworkFixture.OWNER, 100_000));
+        assertThat(reserve.tryTake(NetworkFixture.COST_LIMIT_BYTES / 32)).isTrue();
 
         try (WireClient client = network.connect()) {
-            client.send(1, Messages.produce(new byte[10]).setAcks((short) 0), Messages.PRODUCE);
+            var write = Messages.produce(new byte[10]).setAcks((short) 0).setTransactionalId("x".repeat(30_000));
+            client.send(1, write, Messages.PRODUCE);
         }
 
         network.nextCall().promise().complete(null);
         others.releaseAll();
+        reserve.releaseAll();
     }
 
     /** As small requests of the fixture's clients. */

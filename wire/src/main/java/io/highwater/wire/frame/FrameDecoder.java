@@ -121,8 +121,14 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
         }
         gateClosed = false;
         ByteBuf next;
-        while (!gateClosed && waiting != null && (next = waiting.poll()) != null) {
-            cut(ctx, next);
+        try {
+            while (!gateClosed && waiting != null && (next = waiting.poll()) != null) {
+                cut(ctx, next);
+            }
+        } catch (OutOfMemoryError noDirectMemory) {
+            // As during a read. Otherwise nobody would read or close the channel.
+            close();
+            ctx.fireExceptionCaught(noDirectMemory);
         }
         ctx.fireChannelReadComplete();
         if (!gateClosed && !closed) {

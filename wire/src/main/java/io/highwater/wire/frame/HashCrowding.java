@@ -19,8 +19,11 @@ final class HashCrowding {
     /** About 10 ms. */
     static final long MAX_QUICK_PROBES = 20_000_000;
 
-    /** Of one request, a few seconds. Counting ends here. */
-    private static final long MAX_PROBES = 8_000_000_000L;
+    /** About a second. The controller reads a forwarded request again, on a thread that has other work. */
+    private static final long MAX_REQUEST_PROBES = 1_500_000_000L;
+
+    /** A few seconds of a worker. Counting ends here. */
+    private static final long MAX_PROBES = 4_000_000_000L;
 
     /** No ordinary request repeats a key so often, so such a request gets far less time. */
     private static final int MAX_EQUAL_KEYS = 1_000;
@@ -31,30 +34,31 @@ final class HashCrowding {
 
     /** Adds to a request's work what it takes to read keys with these hash codes, and to remove them. */
     static void ofRequest(int[] hashCodes, BoundedReadable cost) {
-        add(hashCodes, Math.min(2 * hashCodes.length + 1, READER_CAPACITY), cost);
+        add(hashCodes, Math.min(2 * hashCodes.length + 1, READER_CAPACITY), true, cost);
     }
 
-    /** The same for keys that are added to a response. */
+    /** The same for keys that are added to a response, and stay there. */
     static void ofResponse(int[] hashCodes, BoundedReadable cost) {
         if (hashCodes.length >= MIN_CHECKED) {
-            add(hashCodes, LEAST_CAPACITY, cost);
+            add(hashCodes, LEAST_CAPACITY, false, cost);
         }
     }
 
-    private static void add(int[] hashCodes, int firstCapacity, BoundedReadable cost) {
+    private static void add(int[] hashCodes, int firstCapacity, boolean isOfRequest, BoundedReadable cost) {
         int capacity = firstCapacity;
-        long probes = toEmpty(hashCodes, capacity);
-        while (capacity / 2 < hashCodes.length && probes <= MAX_PROBES) {
-            capacity = 2 * capacity + 1;
+        long probes = 0;
+        for (; capacity / 2 < hashCodes.length && probes <= MAX_PROBES; capacity = 2 * capacity + 1) {
             probes += toEmpty(hashCodes, capacity);
         }
+        probes += isOfRequest && probes <= MAX_PROBES ? toEmpty(hashCodes, capacity) : 0;
+        long maxProbes = isOfRequest ? MAX_REQUEST_PROBES : MAX_PROBES;
         if (probes > MAX_QUICK_PROBES && hasTooManyEqual(hashCodes)) {
             throw new LimitException("over " + MAX_EQUAL_KEYS + " of its " + hashCodes.length
                     + " keys are equal or have one hash code, the limit for one request");
         }
-        if (cost.spendProbes(probes) > MAX_PROBES) {
+        if (cost.spendProbes(probes) > maxProbes) {
             throw new LimitException("its " + hashCodes.length
-                    + " keys have such similar hash codes that they would need over " + MAX_PROBES / 1_000_000
+                    + " keys have such similar hash codes that they would need over " + maxProbes / 1_000_000
                     + " million comparisons, the limit for one request; ask for less at once");
         }
     }

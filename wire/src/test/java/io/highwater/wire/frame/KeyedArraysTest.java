@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.IntFunction;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.types.Type;
 import org.junit.jupiter.api.Test;
@@ -30,14 +31,12 @@ class KeyedArraysTest {
     void theAssignmentsOfTenThousandPartitionsPassButNotThoseOfFarMore() {
         assertThatCode(() -> check(topics(1, i -> "orders", 10_000))).doesNotThrowAnyException();
 
-        assertThatThrownBy(() -> check(topics(1, i -> "orders", 200_000))).hasMessageContaining("million comparisons");
+        assertThatThrownBy(() -> check(topics(1, i -> "orders", 50_000))).hasMessageContaining("million comparisons");
     }
 
     @Test
     void namesWithSimilarHashCodesPassButNotOnAnEventLoop() {
-        String digits = "0123456789bcdefghjkmnpqrstuvwxyz";
-        ByteBuffer geohashes = topics(
-                8_000, i -> "geo-" + digits.charAt(i >> 10) + digits.charAt((i >> 5) & 31) + digits.charAt(i & 31), 0);
+        ByteBuffer geohashes = topics(5_000, KeyedArraysTest::geohash, 0);
         RequestRoom onLoop = new RequestRoom() {
             @Override
             public long growTo(long costBytes) {
@@ -77,6 +76,25 @@ class KeyedArraysTest {
         var cost = new BoundedReadable(ByteBuffer.allocate(0), RequestRoom.ANY);
 
         assertThatThrownBy(() -> ResponseKeys.check(repeated, cost)).hasMessageContaining("2000 keys are equal");
+    }
+
+    @Test
+    void metadataForTenThousandSuchNamesPassesButNotForSoManyThatItTakesHalfAMinute() {
+        assertThatCode(() -> checkMetadata(10_000)).doesNotThrowAnyException();
+        assertThatThrownBy(() -> checkMetadata(16_000)).hasMessageContaining("million comparisons");
+    }
+
+    private static void checkMetadata(int topics) {
+        var request = new MetadataRequestData();
+        for (int i = 0; i < topics; i++) {
+            request.topics().add(new MetadataRequestData.MetadataRequestTopic().setName(geohash(i)));
+        }
+        ResponseKeys.check(request, new BoundedReadable(ByteBuffer.allocate(0), RequestRoom.ANY));
+    }
+
+    private static String geohash(int number) {
+        String digits = "0123456789bcdefghjkmnpqrstuvwxyz";
+        return "geo-" + digits.charAt(number >> 10) + digits.charAt((number >> 5) & 31) + digits.charAt(number & 31);
     }
 
     private static void assertIsRefused(ByteBuffer body) {

@@ -33,7 +33,7 @@ class SearchTurnsTest {
         Promise<Void> closed = Promise.promise();
         try (TestNode node = new TestNode(directory);
                 DiskWorkers disk = new DiskWorkers(1);
-                LongWork queue = new LongWork(MemoryBudget.ofProcess(), neverTimesOut -> {})) {
+                LongWork queue = new LongWork(MemoryBudget.ofProcess(), ms -> neverRuns -> {})) {
             ListOffsetsHandler handler = new ListOffsetsHandler(node.partitions, disk, queue);
             disk.submit(() -> busy.complete(true) && free.get(1, TimeUnit.MINUTES));
             busy.get(1, TimeUnit.MINUTES);
@@ -55,12 +55,12 @@ class SearchTurnsTest {
             var searches = Stream.generate(() -> handler.handle(request, body))
                     .limit(20)
                     .toList();
-            await().until(() -> disk.waiting() == LongWork.WORKERS);
+            await().until(() -> disk.waiting() == LongWork.SEARCHES);
             int waiting = queue.waiting();
             closed.complete();
             free.complete(true);
 
-            assertThat(waiting).isEqualTo(20 - LongWork.WORKERS);
+            assertThat(waiting).isEqualTo(20 - LongWork.SEARCHES);
             await().until(() -> searches.stream().allMatch(Future::isComplete));
             assertThat(searches).allMatch(search -> search.result() == null);
         }
