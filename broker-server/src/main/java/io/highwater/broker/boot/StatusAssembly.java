@@ -130,7 +130,13 @@ final class StatusAssembly {
     /** The HTTP side of this node. */
     HttpEndpoint http(Supplier<@Nullable String> notReadyBecause) {
         HttpEndpoint http = new HttpEndpoint(
-                node.vertx(), node.metrics(), notReadyBecause, security, rights, routes(notReadyBecause));
+                node.vertx(),
+                node.metrics(),
+                notReadyBecause,
+                security,
+                rights,
+                routes(notReadyBecause),
+                node.network().memory());
         onNewCertificates(http::renewCertificates);
         return http;
     }

@@ -24,9 +24,6 @@ final class LiveStream {
     /** More often is refused. */
     static final int MOST_HZ = 10;
 
-    /** A reader that takes nothing for so long is disconnected. */
-    static final long DEAF_MS = 30_000;
-
     private static final long FULL_MS = 5_000;
     private static final long EVENTS_MS = 400;
     private static final long SLOW_MS = 1_000;
@@ -45,7 +42,6 @@ final class LiveStream {
     private boolean eventsBegun;
     private long toldAllAtMs;
     private long lastSentMs;
-    private long lastTakenMs;
     private volatile boolean closed;
 
     /**
@@ -63,14 +59,12 @@ final class LiveStream {
 
     /** Where the news go. */
     interface Sink {
-        /** Whether the reader has not taken the last news yet. */
+        /** Whether the reader has not taken the last news yet, or there is no room for more. */
         boolean isBusy();
 
         void send(String event, Object data);
 
         void stillHere();
-
-        void end();
     }
 
     LiveStream(ClusterView view, Wanted wanted, Sink sink, LongSupplier monotonicMs) {
@@ -80,7 +74,6 @@ final class LiveStream {
         this.sink = sink;
         this.monotonicMs = monotonicMs;
         this.lastSentMs = nowMs();
-        this.lastTakenMs = nowMs();
         if (wanted.cluster) {
             parts.add(new Part(SLOW_MS, this::cluster));
         }
@@ -116,18 +109,10 @@ final class LiveStream {
 
     /** Time has passed. */
     void tick() {
-        if (closed) {
+        if (closed || sink.isBusy()) {
             return;
         }
         long nowMs = nowMs();
-        if (sink.isBusy()) {
-            if (nowMs - lastTakenMs > DEAF_MS) {
-                close();
-                sink.end();
-            }
-            return;
-        }
-        lastTakenMs = nowMs;
         for (Part part : parts) {
             if (!part.underWay && part.dueMs <= nowMs) {
                 begin(part, nowMs);

@@ -39,7 +39,7 @@ public final class LiveStreams {
         LiveStream stream = new LiveStream(
                 view,
                 wanted,
-                new EventStream(request.response(), client),
+                new EventStream(request.response(), client, thread),
                 () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         open.put(stream, address);
         Future<?> ticking = thread.every(stream.periodMs(), stream::tick);

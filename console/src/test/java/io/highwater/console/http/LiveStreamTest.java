@@ -132,18 +132,18 @@ class LiveStreamTest {
     }
 
     @Test
-    void aReaderThatTakesNothingIsToldNothingAndGivenUpInTheEnd() {
+    void aReaderThatTakesNothingIsToldNothingUntilItReadsAgain() {
         LiveStream stream =
                 stream(new LiveStream.Wanted(List.of(new PartitionName("orders", 0)), false, NEWEST, false, false, 5));
         stream.tick();
         page.busy = true;
 
-        pass(stream, LiveStream.DEAF_MS);
+        pass(stream, 60_000);
         assertThat(page.sent).hasSize(1);
-        assertThat(page.ended).isFalse();
 
+        page.busy = false;
         pass(stream, 1);
-        assertThat(page.ended).isTrue();
+        assertThat(page.sent).hasSize(2);
     }
 
     @Test
@@ -184,7 +184,6 @@ class LiveStreamTest {
     private static final class Page implements LiveStream.Sink {
         final List<String> sent = new ArrayList<>();
         boolean busy;
-        boolean ended;
         int signsOfLife;
 
         String last() {
@@ -204,11 +203,6 @@ class LiveStreamTest {
         @Override
         public void stillHere() {
             signsOfLife++;
-        }
-
-        @Override
-        public void end() {
-            ended = true;
         }
     }
 }

@@ -9,6 +9,7 @@ import io.highwater.itests.Ports;
 import io.highwater.itests.limits.HttpCrowd.Head;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,13 +41,13 @@ class HttpCostIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final long MIB = 1 << 20;
 
-    /** More than may work and wait on one route. */
+    /** Far more than may work on one route. */
     private static final int CROWD = 150;
 
     /** A crowd asks for no more than this. It is more than {@link #MOST_HELD_BYTES}. */
     private static final long UNREAD_BYTES = 150 * MIB;
 
-    /** The limits of HTTP are 48 MiB on this heap. The rest is for work under way, and for the pools of buffers. */
+    /** HTTP has two pools of 32 MiB on this heap. The rest is for work under way, and for the pools of buffers. */
     private static final long MOST_HELD_BYTES = 110 * MIB;
 
     /** The authorizer has a line for each request that it denies. */
@@ -128,12 +129,31 @@ class HttpCostIT {
                     .repeat(ahead)
                     .getBytes(ISO_8859_1));
 
-            assertThat(crowd.heads()).as("%s", asks).noneMatch(head -> head.status() == 500);
+            await().atMost(TIMEOUT)
+                    .pollInSameThread()
+                    .pollDelay(Duration.ZERO)
+                    .until(() -> crowd.isAnswered(1_000) || answersFillTheirPool());
             if (user.equals(ADMIN)) {
                 assertLittleIsHeld(asks.get(0));
             }
             assertBystanderIsServed();
+            assertThat(crowd.headsInTurn()).as("%s", asks).noneMatch(head -> head.status() == 500);
         }
+    }
+
+    /** Then the rest of a crowd waits. */
+    private boolean answersFillTheirPool() throws IOException {
+        String metrics = wholeAnswer("/metrics");
+        return ofAnswers(metrics, "highwater_memory_pool_bytes")
+                >= ofAnswers(metrics, "highwater_memory_pool_max_bytes");
+    }
+
+    private static double ofAnswers(String metrics, String name) {
+        return metrics.lines()
+                .filter(line -> line.startsWith(name + "{pool=\"http\"}"))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Nearly as many connections as there may be, each with a long request that does not end. */
@@ -219,13 +239,19 @@ class HttpCostIT {
 
     /** The router lists them in its answer to an unknown path. */
     private List<String> routes() throws IOException {
-        try (HttpCrowd one = new HttpCrowd(http)) {
-            String request = new String(new HttpAsk("GET", "/unknown", "").bytes(ADMIN), ISO_8859_1);
-            Socket socket = one.send(request.replace("HTTP/1.1", "HTTP/1.0").getBytes(ISO_8859_1));
-            String answer = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
-            String list = new JsonObject(answer.substring(answer.indexOf('{'))).getString("error");
-            assertThat(list).startsWith("there are ").doesNotContain("...");
-            return List.of(list.substring("there are ".length()).split(", ", -1));
+        String answer = wholeAnswer("/unknown");
+        String list = new JsonObject(answer.substring(answer.indexOf('{'))).getString("error");
+        assertThat(list).startsWith("there are ").doesNotContain("...");
+        return List.of(list.substring("there are ".length()).split(", ", -1));
+    }
+
+    private String wholeAnswer(String path) throws IOException {
+        String request = new String(new HttpAsk("GET", path, "").bytes(ADMIN), ISO_8859_1);
+        try (Socket socket = new Socket("127.0.0.1", http, InetAddress.getByName("127.0.0.2"), 0)) {
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
+            socket.getOutputStream()
+                    .write(request.replace("HTTP/1.1", "HTTP/1.0").getBytes(ISO_8859_1));
+            return new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
         }
     }
 

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -18,11 +19,15 @@ final class HttpCrowd implements AutoCloseable {
     /** In place of a status: the node has closed the connection. */
     static final int CLOSED = 0;
 
+    private static final int TIMEOUT_MS = 90_000;
     private static final Pattern LENGTH = Pattern.compile("(?i)content-length: (\\d+)");
 
     private final int port;
     private final String address;
     private final List<Socket> sockets = new ArrayList<>();
+
+    /** Of so many sockets the first byte has been read. */
+    private int answered;
 
     /** @param bytes of the body; 0 if it is not announced */
     record Head(int status, long bytes) {}
@@ -42,7 +47,7 @@ final class HttpCrowd implements AutoCloseable {
         Socket socket = new Socket();
         sockets.add(socket);
         socket.setReceiveBufferSize(4 << 10);
-        socket.setSoTimeout(90_000);
+        socket.setSoTimeout(TIMEOUT_MS);
         socket.bind(new InetSocketAddress(address, 0));
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         try {
@@ -62,6 +67,35 @@ final class HttpCrowd implements AutoCloseable {
         return heads;
     }
 
+    /** The same, and hangs up after each head, which makes room for the answers that wait. */
+    List<Head> headsInTurn() throws IOException {
+        List<Head> heads = new ArrayList<>();
+        for (Socket each : sockets) {
+            try (each) {
+                heads.add(head(each));
+            }
+        }
+        return heads;
+    }
+
+    /** Whether each connection has the first byte of an answer, or is closed. False if one is silent for so long. */
+    boolean isAnswered(int silentMs) throws IOException {
+        for (; answered < sockets.size(); answered++) {
+            Socket next = sockets.get(answered);
+            next.setSoTimeout(silentMs);
+            try {
+                int unused = next.getInputStream().read();
+            } catch (SocketTimeoutException silent) {
+                return false;
+            } catch (SocketException reset) {
+                // Its head tells.
+            } finally {
+                next.setSoTimeout(TIMEOUT_MS);
+            }
+        }
+        return true;
+    }
+
     static Head head(Socket socket) throws IOException {
         StringBuilder text = new StringBuilder();
         try {
@@ -78,7 +112,10 @@ final class HttpCrowd implements AutoCloseable {
             return new Head(CLOSED, 0);
         }
         Matcher length = LENGTH.matcher(text);
-        return new Head(Integer.parseInt(text.substring(9, 12)), length.find() ? Long.parseLong(length.group(1)) : 0);
+        int status = text.indexOf(" ") + 1;
+        return new Head(
+                Integer.parseInt(text.substring(status, status + 3)),
+                length.find() ? Long.parseLong(length.group(1)) : 0);
     }
 
     @Override

@@ -23,8 +23,13 @@ public enum Pool {
     HTTP(
             HeapShare.of(1, 8).atLeastMiB(8),
             Use.PASSING,
-            "HTTP requests and unread answers",
-            "Answers wait; a long request gets 503"),
+            "HTTP answers that their clients have not read",
+            "Answers wait"),
+    HTTP_REQUESTS(
+            HeapShare.of(1, 8).atLeastMiB(8),
+            Use.PASSING,
+            "HTTP requests until they are answered",
+            "A request of over 8 KiB gets 503"),
     CONNECTIONS(HeapShare.of(1, 4), Use.LASTING, "open connections", "New connections wait, and idle ones are closed"),
     LOGINS(HeapShare.of(1, 8), Use.LASTING, "large SASL logins until their connections end", "Large logins wait"),
     STATE(

@@ -1,10 +1,11 @@
 package io.highwater.broker.observe.http;
 
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.queue.TurnQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,7 +18,7 @@ public final class AnswerThread implements Executor, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AnswerThread.class);
 
     private final ScheduledThreadPoolExecutor executor;
-    private final Semaphore placesToWait = new Semaphore(AnswerQueue.MOST_WAITING_IN_ALL);
+    private final TurnQueue writes = new TurnQueue(1, MemoryBudget.NEXT_TICK);
 
     /** No thread yet. */
     public AnswerThread() {
@@ -39,9 +40,21 @@ public final class AnswerThread implements Executor, AutoCloseable {
         }
     }
 
-    /** For the requests of one route. */
-    AnswerQueue newQueue() {
-        return new AnswerQueue(this, placesToWait);
+    /**
+     * Runs a task that writes an answer, in its client's turn and when there is room or the client has gone. Many
+     * answers are computed at once, so without this they could all be added to a pool that had room for one.
+     */
+    public void whenRoom(ClientAccount client, Runnable write) {
+        var unused = writes.ask(
+                client.line(),
+                () -> client.isGone() || client.hasRoom(),
+                turn -> execute(() -> {
+                    try {
+                        write.run();
+                    } finally {
+                        turn.end();
+                    }
+                }));
     }
 
     /** Runs it again and again, that long after the end of each run, until it is cancelled or this is closed. */

@@ -17,7 +17,6 @@ public final class Answers {
     /** A sentence may repeat a client's text. A longer one loses its middle. */
     private static final int LONGEST_SENTENCE = 1_500;
 
-    private static final int UNAVAILABLE = 503;
     private static final Logger LOG = LoggerFactory.getLogger(Answers.class);
 
     private Answers() {}
@@ -37,17 +36,14 @@ public final class Answers {
         return "{\"error\":\"" + new String(JsonStringEncoder.getInstance().quoteAsString(shown)) + "\"}";
     }
 
-    /** Sends {@code body}, unless the connection is gone. Without room for it, the answer is 503. */
+    /** Sends {@code body}, unless the connection is gone. */
     public static void end(HttpServerRequest request, int status, String type, Buffer body) {
         ClientAccount client = ClientAccount.of(request);
         int bytes = request.method().equals(HttpMethod.HEAD) ? 0 : body.length();
-        if (client.take(bytes)) {
-            client.onLoop(() -> send(request, status, type, body)
-                    .onFailure(Answers::wentAway)
-                    .onComplete(written -> client.give(bytes)));
-        } else {
-            error(request, UNAVAILABLE, client.noRoom());
-        }
+        client.add(bytes);
+        client.onLoop(() -> send(request, status, type, body)
+                .onFailure(Answers::wentAway)
+                .onComplete(written -> client.release(bytes)));
     }
 
     private static Future<Void> send(HttpServerRequest request, int status, String type, Buffer body) {

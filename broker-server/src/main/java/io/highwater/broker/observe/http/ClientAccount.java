@@ -1,5 +1,12 @@
 package io.highwater.broker.observe.http;
 
+import io.highwater.broker.limits.memory.HeapBound;
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.memory.MemoryPool;
+import io.highwater.broker.limits.memory.MemoryPool.Holding;
+import io.highwater.broker.limits.memory.Pool;
+import io.highwater.broker.limits.queue.TurnQueue;
+import io.highwater.broker.limits.queue.TurnQueue.Turn;
 import io.highwater.broker.security.RefusedClientLog;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -8,37 +15,62 @@ import io.netty.util.AttributeKey;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What one HTTP connection costs, and whether its client is still there. A request counts from its first byte until its
- * answer is written, and an answer until the socket has taken it. Any thread, unless a method says otherwise.
+ * answer is written, and an answer until the socket has taken it. They have a pool each: otherwise requests, which need
+ * no rights, could take the room that answers wait for. Any thread, unless a method says otherwise.
  */
 public final class ClientAccount {
+    /** So much is never refused: an ordinary request. */
+    static final int FREE_BYTES = 8 << 10;
+
     private static final AttributeKey<ClientAccount> KEY = AttributeKey.valueOf(ClientAccount.class, "account");
 
+    final InetAddress address;
+
     private final Channel channel;
-    private final InetSocketAddress client;
     private final Context context = Objects.requireNonNull(Vertx.currentContext());
-    private final HttpMemory.Holding holding;
+    private final MemoryPool requestPool;
+    private final MemoryPool answerPool;
+    private final long maxAnswerBytes;
     private final RefusedClientLog closings;
 
-    /** The bytes of each request without an answer; the first is being answered. The event loop, as the next two. */
+    /** Who takes turns: the address, or {@link MemoryPool#NODES}. */
+    private volatile Object line;
+
+    /** Guarded by this. */
+    private Holding ofAnswers;
+
+    /** The event loop, as all that follow. */
+    private Holding ofRequests;
+
+    /** The bytes of each request without an answer; the first is being answered. */
     private final Deque<Long> requests = new ArrayDeque<>();
 
     private boolean isBodyTaken;
     private @Nullable Runnable onGone;
+    private @Nullable Turn lastTurn;
 
     /** On the event loop of the connection. */
-    ClientAccount(Channel channel, HttpMemory memory, RefusedClientLog closings) {
+    ClientAccount(Channel channel, MemoryBudget memory, RefusedClientLog closings) {
         this.channel = channel;
-        this.client = (InetSocketAddress) channel.remoteAddress();
+        this.address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
         this.closings = closings;
-        this.holding = memory.open(this::close);
+        this.requestPool = memory.pool(Pool.HTTP_REQUESTS);
+        this.answerPool = memory.pool(Pool.HTTP);
+        this.maxAnswerBytes = memory.bytes(HeapBound.ONE_HTTP_ANSWER);
+        this.line = address;
+        this.ofRequests = requestPool.open(address);
+        this.ofAnswers = answerPool.open(address);
         channel.attr(KEY).set(this);
     }
 
@@ -47,24 +79,31 @@ public final class ClientAccount {
         return HttpConnections.context(request.connection()).channel().attr(KEY).get();
     }
 
-    /** Counts bytes until they are {@link #give given} back. False if there is no room for them. */
-    public boolean take(long bytes) {
-        return holding.take(bytes);
+    /** Whether an answer may be made now. If not, ask again within a second. */
+    public boolean hasRoom() {
+        return answerPool.hasRoomFor(line);
     }
 
-    /** Gives back what was taken. */
-    public void give(long bytes) {
-        holding.give(bytes);
+    /** Counts bytes of an answer, whether or not there is room, until they are {@link #release released}. */
+    public synchronized void add(long bytes) {
+        if (!isGone()) {
+            ofAnswers.add(bytes);
+        }
     }
 
-    /** More is refused even if nobody else holds anything. */
-    public long mostBytes() {
-        return holding.mostBytes();
+    /** Gives back what was added. */
+    public synchronized void release(long bytes) {
+        ofAnswers.release(bytes);
     }
 
-    /** Why bytes were refused, with the limit. */
-    public String noRoom() {
-        return holding.limit() + ", and this does not fit now; a larger heap gives more";
+    /** The bound on one answer or event. */
+    public long maxAnswerBytes() {
+        return maxAnswerBytes;
+    }
+
+    /** Why an answer is refused, with the bound. */
+    public String whyTooLong() {
+        return "the answer is longer than " + (maxAnswerBytes >> 20) + " MiB; a larger heap allows more";
     }
 
     /** Whether the connection is closed. */
@@ -86,7 +125,7 @@ public final class ClientAccount {
         if (isGone()) {
             return;
         }
-        closings.add(client.getAddress(), client.getAddress().getHostAddress(), reason);
+        closings.add(address, address.getHostAddress(), reason);
         // Past all handlers: those of Vert.x and TLS would first wait until their bytes are written.
         ChannelHandlerContext first = channel.pipeline().firstContext();
         if (first != null) {
@@ -104,12 +143,51 @@ public final class ClientAccount {
         }
     }
 
-    /** A request has shown its rights. False if there is no room for it; then the connection must be closed. */
-    boolean admit() {
-        return holding.admit();
+    Object line() {
+        return line;
     }
 
-    /** On the event loop, as all that follow. False if there is no room for the head of another request. */
+    /** On the event loop, as all that follow. Waits in a queue, and leaves it if the connection closes. */
+    void inTurn(TurnQueue queue, BooleanSupplier mayBegin, Consumer<Turn> begin) {
+        if (!isGone()) {
+            lastTurn = queue.ask(line, mayBegin, begin);
+        }
+    }
+
+    /** A request has its rights, and is from another node. From now on the connection has the reserves of nodes. */
+    synchronized void onNode() {
+        if (!line.equals(MemoryPool.NODES)) {
+            line = MemoryPool.NODES;
+            ofRequests = moved(ofRequests, requestPool.open(line));
+            ofAnswers = moved(ofAnswers, answerPool.open(line));
+        }
+    }
+
+    private static Holding moved(Holding from, Holding to) {
+        long bytes = from.bytes();
+        from.releaseAll();
+        to.add(bytes);
+        return to;
+    }
+
+    /** Counts bytes of requests. False if there is no room for them. */
+    boolean take(long bytes) {
+        if (isGone()) {
+            return false;
+        }
+        if (ofRequests.bytes() + bytes > FREE_BYTES) {
+            return ofRequests.tryTake(bytes);
+        }
+        ofRequests.add(bytes);
+        return true;
+    }
+
+    /** Why {@link #take} has refused. */
+    String noRoom() {
+        return requestPool.whyFull();
+    }
+
+    /** False if there is no room for the head of another request. */
     boolean onHead(long bytes) {
         return take(bytes) && requests.add(bytes);
     }
@@ -141,15 +219,36 @@ public final class ClientAccount {
         return !requests.isEmpty();
     }
 
-    /** Returns the bytes of its request, to be given back when the answer is written. */
-    long onAnswerEnds() {
+    /** Returns what gives back the bytes of its request, to be run when the answer is written. */
+    Runnable onAnswerEnds() {
         onGone = null;
         isBodyTaken = false;
-        return Objects.requireNonNullElse(requests.poll(), 0L);
+        long bytes = Objects.requireNonNullElse(requests.poll(), 0L);
+        return () -> ofRequests.release(bytes);
+    }
+
+    /** Whether the socket has yet to take an answer. */
+    synchronized boolean holdsAnswer() {
+        return ofAnswers.bytes() > 0;
+    }
+
+    /** Why others need the memory of this connection; null if they do not. */
+    @Nullable
+    String whyWanted() {
+        if (holdsAnswer() && answerPool.isShort()) {
+            return answerPool.whyFull();
+        }
+        return ofRequests.bytes() > FREE_BYTES && requestPool.isShort() ? noRoom() : null;
     }
 
     void onClosed() {
-        holding.close();
+        synchronized (this) {
+            ofAnswers.releaseAll();
+        }
+        ofRequests.releaseAll();
+        if (lastTurn != null) {
+            boolean unused = lastTurn.withdraw(); // work that has begun keeps its place until it has ended
+        }
         Runnable task = onGone;
         onGone = null;
         if (task != null) {

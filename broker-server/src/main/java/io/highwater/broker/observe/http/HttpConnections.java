@@ -1,33 +1,49 @@
 package io.highwater.broker.observe.http;
 
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.peer.SendProgress;
 import io.highwater.broker.security.RefusedClientLog;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The open connections. Their number is limited, and so is the time without a request: the connection of a client that
- * sends its request byte by byte, or nothing, is closed. So is that of a client that does not read its answer. One
- * connection too many replaces the one that has been without a whole request for longest. Each has a
- * {@link ClientAccount}. Event loops.
+ * The open connections. Their number is limited, which also limits every queue of requests. One too many replaces the
+ * one that has been without a whole request for longest. A connection that makes no progress is closed after a long
+ * time, or after a short one if others need its memory. Each has a {@link ClientAccount}. The event loop of the port.
  */
 final class HttpConnections {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnections.class);
 
+    /** By its name, because the classes of epoll may be missing. */
+    private static final ChannelOption<Long> MAX_UNSENT =
+            ChannelOption.valueOf("io.netty.channel.epoll.EpollChannelOption#TCP_NOTSENT_LOWAT");
+
+    /** The system would take megabytes for a socket, and then for long show no progress of a slow reader. */
+    private static final int SOCKET_BYTES = 128 << 10;
+
+    /** These go on when the other paths have taken all connections that they may. */
+    private static final Set<String> VITAL_PATHS = Set.of(MetricsRoute.PATH, LocalRoute.PATH);
+
+    /** An address with fewer requests under way is not the one that has taken the connections. */
+    private static final int FEW_REQUESTS = 4;
+
     private final Limits limits;
     private final LongSupplier monotonicMs;
-    private final HttpMemory memory;
+    private final MemoryBudget memory;
     private final RefusedClientLog closings = new RefusedClientLog(LOG, "closed an HTTP connection of");
     private final LoopShares shares = new LoopShares(closings);
     private final Map<HttpConnection, Use> open = new ConcurrentHashMap<>();
@@ -38,30 +54,42 @@ final class HttpConnections {
      *
      * @param most connections at once
      * @param firstRequestMs from the connection to the end of the first request's head
-     * @param idleMs from the end of an answer to the end of the next request's head
-     * @param unreadMs how long the socket may stay full because the client does not read
+     * @param idleMs from the end of an answer to the end of the next request's head, and for a client that reads nothing
+     * @param stallMs without progress, if others need the connection's memory
      * @param lookMs how often connections are checked
      */
-    record Limits(int most, long firstRequestMs, long idleMs, long unreadMs, long lookMs) {
+    record Limits(int most, long firstRequestMs, long idleMs, long stallMs, long lookMs) {
         /**
          * Prometheus sends its next request within a minute, and brokers close connections that they have not used for
          * as long.
          */
-        static final Limits USUAL = new Limits(512, 10_000, 120_000, 30_000, 2_000);
+        static final Limits USUAL = new Limits(512, 10_000, 120_000, 5_000, 1_000);
     }
 
     /** One connection. */
     private static final class Use {
+        final ClientAccount account;
+        final RequestMeter meter;
+
         /** The request that is being answered, if any. */
         volatile @Nullable HttpServerRequest request;
-
-        /** Since when its socket has been seen full each time; -1 if it was not. */
-        long fullSinceMs = -1;
 
         volatile long idleSinceMs;
         volatile long mostIdleMs;
 
-        Use(long nowMs, long mostIdleMs) {
+        /** The path of its last request if that is vital, or else empty. */
+        String kind = "";
+
+        /** As of the last check, as the next two. */
+        @Nullable
+        Object progress;
+
+        long progressMs;
+        boolean hasStalled;
+
+        Use(ClientAccount account, RequestMeter meter, long nowMs, long mostIdleMs) {
+            this.account = account;
+            this.meter = meter;
             this.idleSinceMs = nowMs;
             this.mostIdleMs = mostIdleMs;
         }
@@ -70,22 +98,18 @@ final class HttpConnections {
             return request == null;
         }
 
-        /** Also while a request waits for its body or for the check of its rights, which anybody can bring about. */
-        boolean mayBeReplaced() {
+        /** Not while it waits for its body or for the check of its rights, which anybody can bring about. */
+        boolean hasWholeRequest() {
             HttpServerRequest current = request;
-            return current == null || !current.isEnded();
+            return current != null && current.isEnded();
+        }
+
+        boolean mayBeReplaced() {
+            return hasStalled || !(hasWholeRequest() || account.holdsAnswer());
         }
     }
 
-    HttpConnections(Limits limits) {
-        this(limits, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-    }
-
-    HttpConnections(Limits limits, LongSupplier monotonicMs) {
-        this(limits, HttpMemory.ofHeap(Runtime.getRuntime().maxMemory(), monotonicMs), monotonicMs);
-    }
-
-    HttpConnections(Limits limits, HttpMemory memory, LongSupplier monotonicMs) {
+    HttpConnections(Limits limits, MemoryBudget memory, LongSupplier monotonicMs) {
         this.memory = memory;
         this.limits = limits;
         this.monotonicMs = monotonicMs;
@@ -93,7 +117,7 @@ final class HttpConnections {
 
     /** Begins to check them. */
     void watch(Vertx vertx) {
-        timer = vertx.setPeriodic(limits.lookMs, now -> closeIdle());
+        timer = vertx.setPeriodic(limits.lookMs, now -> checkAll());
     }
 
     /** Ends the checks. */
@@ -117,12 +141,17 @@ final class HttpConnections {
                 cause -> LOG.debug("{} broke its connection: {}", connection.remoteAddress(), cause.toString()));
         ChannelHandlerContext context = context(connection);
         shares.meterAnswers(context);
-        RequestMeter.install(context, new ClientAccount(context.channel(), memory, closings));
+        Channel channel = context.channel();
+        if (!channel.config().setOption(MAX_UNSENT, (long) SOCKET_BYTES)) {
+            channel.config().setOption(ChannelOption.SO_SNDBUF, SOCKET_BYTES);
+        }
+        ClientAccount account = new ClientAccount(channel, memory, closings);
+        RequestMeter meter = RequestMeter.install(context, account);
         if (open.size() >= limits.most && !makeRoom()) {
             close(connection, "there are " + limits.most + " connections already, and all are in use");
             return;
         }
-        open.put(connection, new Use(monotonicMs.getAsLong(), limits.firstRequestMs));
+        open.put(connection, new Use(account, meter, monotonicMs.getAsLong(), limits.firstRequestMs));
         connection.closeHandler(closed -> open.remove(connection));
     }
 
@@ -133,6 +162,8 @@ final class HttpConnections {
             return; // too many: it is being closed
         }
         use.request = request;
+        use.kind = kindOf(request);
+        use.hasStalled = false;
         request.response().endHandler(ended -> {
             use.idleSinceMs = monotonicMs.getAsLong();
             use.mostIdleMs = limits.idleMs;
@@ -143,24 +174,62 @@ final class HttpConnections {
         });
     }
 
-    /** How many there are. */
-    int count() {
-        return open.size();
+    /**
+     * Whether a request may keep its connection in use. The last 1/8 of the connections is for addresses with few
+     * requests, the last 1/16 for their scrapes and questions, and the last 1/32 for health, which does not ask here.
+     */
+    boolean hasPlaceFor(HttpServerRequest request) {
+        if (open.size() <= limits.most - limits.most / 8) {
+            return true;
+        }
+        ClientAccount client = ClientAccount.of(request);
+        String kind = kindOf(request);
+        int free = limits.most;
+        int alike = 0;
+        for (Use use : open.values()) {
+            if (!use.account.equals(client) && !use.mayBeReplaced()) {
+                free--;
+                alike += use.account.address.equals(client.address) && use.kind.equals(kind) ? 1 : 0;
+            }
+        }
+        return free > limits.most / (alike >= FEW_REQUESTS ? 8 : kind.isEmpty() ? 16 : 32);
     }
 
-    private void closeIdle() {
+    private static String kindOf(HttpServerRequest request) {
+        String path = String.valueOf(request.path());
+        return VITAL_PATHS.contains(path) ? path : "";
+    }
+
+    String whyNoPlace() {
+        return "nearly all " + limits.most + " HTTP connections of this node are in use";
+    }
+
+    void checkAll() {
+        open.forEach((connection, use) -> use.account.onLoop(() -> check(connection, use)));
+    }
+
+    private void check(HttpConnection connection, Use use) {
         long nowMs = monotonicMs.getAsLong();
-        open.forEach((connection, use) -> {
-            if (use.isIdle() && nowMs - use.idleSinceMs >= use.mostIdleMs) {
-                close(connection, "no request for " + use.mostIdleMs + " ms");
-            } else if (context(connection).channel().isWritable()) {
-                use.fullSinceMs = -1;
-            } else if (use.fullSinceMs < 0) {
-                use.fullSinceMs = nowMs;
-            } else if (nowMs - use.fullSinceMs >= limits.unreadMs) {
-                close(connection, "it has not read its answer for " + limits.unreadMs + " ms");
-            }
-        });
+        SendProgress sent = SendProgress.of(context(connection).channel());
+        // Without a message, the bytes wait for LoopShares and not for the client.
+        boolean mustRead = sent.message() != 0;
+        boolean mustSend = sent.unsentBytes() == 0 && !use.hasWholeRequest();
+        Object progress = mustRead ? sent : use.meter.receivedBytes();
+        if (!(mustRead || mustSend) || !progress.equals(use.progress)) {
+            use.progress = progress;
+            use.progressMs = nowMs;
+        }
+        long stalledMs = nowMs - use.progressMs;
+        use.hasStalled = stalledMs >= limits.stallMs;
+        String wanted = use.hasStalled ? use.account.whyWanted() : null;
+        if (wanted != null) {
+            use.account.close(
+                    "it has " + (mustRead ? "read" : "sent") + " nothing for " + limits.stallMs + " ms, and " + wanted);
+        } else if (mustRead && stalledMs >= limits.idleMs) {
+            close(connection, "it has not read its answer for " + limits.idleMs + " ms");
+        } else if (!mustRead && use.isIdle() && nowMs - use.idleSinceMs >= use.mostIdleMs) {
+            close(connection, "no request for " + use.mostIdleMs + " ms");
+        }
     }
 
     private boolean makeRoom() {

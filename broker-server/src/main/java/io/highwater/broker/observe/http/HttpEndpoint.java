@@ -1,8 +1,10 @@
 package io.highwater.broker.observe.http;
 
+import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.peer.HostResolver;
 import io.highwater.broker.security.LogText;
+import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.Hosts;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
@@ -44,6 +46,7 @@ public final class HttpEndpoint {
     private final HttpSecurity security;
     private final HttpGuard guard;
     private final Router router;
+    private final MetricsRoute scrapes;
     private final HttpConnections connections;
     private final @Nullable HttpRights rights;
     private @Nullable HttpServer server;
@@ -69,17 +72,18 @@ public final class HttpEndpoint {
             Supplier<@Nullable String> notReadyBecause,
             HttpSecurity security,
             List<HttpRoutes> routes) {
-        this(vertx, metrics, notReadyBecause, security, null, routes);
+        this(vertx, metrics, notReadyBecause, security, null, routes, MemoryBudget.ofProcess());
     }
 
-    /** With the rights of users; null if everybody may ask everything. */
+    /** With the node's memory, and the rights of users; null if everybody may ask everything. */
     public HttpEndpoint(
             Vertx vertx,
             Metrics metrics,
             Supplier<@Nullable String> notReadyBecause,
             HttpSecurity security,
             @Nullable HttpRights rights,
-            List<HttpRoutes> routes) {
+            List<HttpRoutes> routes,
+            MemoryBudget memory) {
         this(
                 vertx,
                 metrics,
@@ -87,7 +91,7 @@ public final class HttpEndpoint {
                 security,
                 rights,
                 routes,
-                new HttpConnections(HttpConnections.Limits.USUAL));
+                new HttpConnections(HttpConnections.Limits.USUAL, memory, Clock.SYSTEM::monotonicMs));
     }
 
     HttpEndpoint(
@@ -105,7 +109,8 @@ public final class HttpEndpoint {
         this.security = security;
         this.guard = new HttpGuard(security);
         List<HttpRoutes> all = new ArrayList<>(routes);
-        all.add(new MetricsRoute(vertx, metrics));
+        this.scrapes = new MetricsRoute(metrics);
+        all.add(scrapes);
         all.add(() -> List.of(Route.get("/healthz", this::healthy), Route.get("/readyz", this::ready)));
         this.router = new Router(all);
         this.connections = connections;
@@ -189,6 +194,7 @@ public final class HttpEndpoint {
         HttpServer open = server;
         server = null;
         connections.stop(vertx);
+        scrapes.close();
         return open == null ? Future.succeededFuture() : open.close();
     }
 
@@ -276,12 +282,15 @@ public final class HttpEndpoint {
     private void route(HttpServerRequest request) {
         ClientAccount client = ClientAccount.of(request);
         client.onBodyTaken();
-        if (HttpGuard.isForEverybody(request) || client.admit()) {
+        if (HttpGuard.isForEverybody(request)) {
+            router.route(request);
+        } else if (connections.hasPlaceFor(request)) {
+            if (request.headers().contains(WrongNode.HEADER)) {
+                client.onNode();
+            }
             router.route(request);
         } else {
-            request.response().putHeader("Connection", "close");
-            Answers.error(request, UNAVAILABLE, client.noRoom());
-            client.close(client.noRoom());
+            Answers.error(request, UNAVAILABLE, connections.whyNoPlace());
         }
     }
 

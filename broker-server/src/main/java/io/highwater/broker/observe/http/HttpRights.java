@@ -1,5 +1,7 @@
 package io.highwater.broker.observe.http;
 
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.queue.TurnQueue;
 import io.highwater.broker.security.HttpLogins;
 import io.highwater.broker.security.RefusedClientLog;
 import io.highwater.controlplane.access.Access;
@@ -9,12 +11,10 @@ import io.highwater.controlplane.access.ClientRequest;
 import io.highwater.controlplane.access.PluginThreads;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.WorkerExecutor;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.SocketAddress;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out who sends a request, and whether that user may: records need READ on their topic, commands of step mode ALTER on the
- * cluster, and all else DESCRIBE on it. Logins may wait for plugins, so this runs on worker threads. Those that check a password are few and do nothing
- * else, so that guessing leaves the others free. Wrong passwords are answered late.
+ * cluster, and all else DESCRIBE on it. Logins may wait for plugins, so this runs on worker threads. Only a few of them check passwords, for one
+ * address after the other, so that guessing leaves the others free. Wrong passwords are answered late.
  */
 public final class HttpRights {
     /** Followed by the topic, a slash and the partition. */
@@ -48,7 +48,7 @@ public final class HttpRights {
     private static final Refusal WRONG_PASSWORD = new Refusal(UNAUTHORIZED, "nobody has this name and password");
     private static final Refusal NOT_LOADED =
             new Refusal(UNAVAILABLE, "this node has not loaded its users and ACLs yet");
-    private static final int PASSWORD_THREADS = 2;
+    private static final int PASSWORDS_AT_ONCE = 2;
 
     private final Vertx vertx;
     private final HttpLogins logins;
@@ -56,12 +56,11 @@ public final class HttpRights {
     private final BooleanSupplier isLoaded;
     private final long failureDelayMs;
     private final boolean clientsLogIn;
-    private final WorkerExecutor passwordThreads;
 
     /** Not the workers of Vert.x, which connect to other brokers. */
     private final Executor pluginThreads = PluginThreads.pool("http-rights", PluginThreads.MAX_THREADS);
 
-    private final PasswordLimit passwords = new PasswordLimit();
+    private final TurnQueue passwords = new TurnQueue(PASSWORDS_AT_ONCE, MemoryBudget.NEXT_TICK);
     private final RefusedClientLog failures = new RefusedClientLog("refused a request over HTTP from");
 
     /** Why a request is refused. */
@@ -87,14 +86,14 @@ public final class HttpRights {
         this.authorizer = authorizer;
         this.isLoaded = isLoaded;
         this.failureDelayMs = failureDelayMs;
-        this.passwordThreads = vertx.createSharedWorkerExecutor("highwater-http-passwords", PASSWORD_THREADS);
     }
 
-    /** Completes on the event loop of the request, with null if it may be answered. */
+    /** Completes on the event loop of the request, with null if it may be answered; perhaps never if its client goes. */
     Future<@Nullable Refusal> check(HttpServerRequest request) {
         String authorization = request.getHeader("Authorization");
         SSLSession session = request.isSSL() ? request.connection().sslSession() : null;
-        InetAddress from = address(request);
+        ClientAccount account = ClientAccount.of(request);
+        InetAddress from = account.address;
         SocketAddress client = request.remoteAddress();
         Access needed = neededFor(request);
         Callable<@Nullable Refusal> check = () -> mayDo(
@@ -105,7 +104,16 @@ public final class HttpRights {
                         session == null ? SecurityProtocol.PLAINTEXT : SecurityProtocol.SSL),
                 needed);
         Refusal ifUnknown = isLoaded.getAsBoolean() ? WRONG_PASSWORD : NOT_LOADED;
-        return run(check, logins.mustCheckPassword(authorization, from), from).recover(cause -> {
+        CompletableFuture<@Nullable Refusal> result = new CompletableFuture<>();
+        if (logins.mustCheckPassword(authorization, from)) {
+            account.inTurn(passwords, () -> true, turn -> {
+                var unused = result.whenComplete((refusal, failure) -> turn.end());
+                run(check, result);
+            });
+        } else {
+            run(check, result);
+        }
+        return Future.fromCompletionStage(result, vertx.getOrCreateContext()).recover(cause -> {
             if (cause instanceof AuthorizerNotReadyException) {
                 return Future.succeededFuture(NOT_LOADED);
             }
@@ -130,21 +138,7 @@ public final class HttpRights {
         return Access.toCluster(commands ? AclOperation.ALTER : AclOperation.DESCRIBE);
     }
 
-    private Future<@Nullable Refusal> run(
-            Callable<@Nullable Refusal> check, boolean mustCheckPassword, InetAddress from) {
-        if (!mustCheckPassword) {
-            return onPluginThread(check);
-        }
-        return passwords.begin(from)
-                ? passwordThreads.executeBlocking(check, false).onComplete(done -> passwords.end(from))
-                : Future.succeededFuture(new Refusal(
-                        UNAVAILABLE,
-                        "too many passwords are being checked: at most " + PasswordLimit.IN_ALL + ", and "
-                                + PasswordLimit.FOR_ONE_ADDRESS + " from one address"));
-    }
-
-    private Future<@Nullable Refusal> onPluginThread(Callable<@Nullable Refusal> check) {
-        CompletableFuture<@Nullable Refusal> result = new CompletableFuture<>();
+    private void run(Callable<@Nullable Refusal> check, CompletableFuture<@Nullable Refusal> result) {
         try {
             pluginThreads.execute(() -> {
                 try {
@@ -156,20 +150,11 @@ public final class HttpRights {
         } catch (RejectedExecutionException e) {
             result.complete(new Refusal(UNAVAILABLE, "too many requests wait for the authorizer"));
         }
-        return Future.fromCompletionStage(result, vertx.getOrCreateContext());
     }
 
     private Future<@Nullable Refusal> refuseLate(InetAddress from, SocketAddress client, Refusal refusal) {
         failures.add(from, client, refusal.sentence);
         return vertx.timer(Math.max(1, failureDelayMs), TimeUnit.MILLISECONDS).map(late -> refusal);
-    }
-
-    private static InetAddress address(HttpServerRequest request) {
-        try {
-            return InetAddress.getByName(request.remoteAddress().hostAddress());
-        } catch (UnknownHostException e) {
-            throw new IllegalStateException("it is an IP address, which needs no DNS", e);
-        }
     }
 
     private @Nullable Refusal mayDo(Caller caller, Access access) {

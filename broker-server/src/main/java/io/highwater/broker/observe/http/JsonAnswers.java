@@ -1,9 +1,11 @@
 package io.highwater.broker.observe.http;
 
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.queue.TurnQueue;
+import io.highwater.broker.limits.queue.TurnQueue.Turn;
 import io.highwater.broker.security.LogText;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -15,11 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the requests of one route with JSON, in the turns of an {@link AnswerQueue}. The answer thread computes and
- * writes it; event loops only receive and send. Nothing more is begun for a client that has gone.
+ * Answers the requests of one route with JSON, a few at a time and while there is room for answers. Each route has its
+ * own queue, so that no broker waits for another one that waits for it. The answer thread computes and writes; event
+ * loops only receive and send. Nothing more is begun for a client that has gone.
  */
 public final class JsonAnswers {
-    /** For the wait and the work together. */
+    static final int PLACES = 4;
+
+    /** For the work, without the wait for its turn. */
     private static final long MOST_SECONDS = 30;
 
     private static final int OK = 200;
@@ -28,12 +33,11 @@ public final class JsonAnswers {
     private static final Logger LOG = LoggerFactory.getLogger(JsonAnswers.class);
 
     private final AnswerThread thread;
-    private final AnswerQueue queue;
+    private final TurnQueue queue = new TurnQueue(PLACES, MemoryBudget.NEXT_TICK);
 
     /** Answers are computed on {@code thread}. */
     public JsonAnswers(AnswerThread thread) {
         this.thread = thread;
-        this.queue = thread.newQueue();
     }
 
     /**
@@ -43,79 +47,68 @@ public final class JsonAnswers {
      *     sentence, and a result of null not at all: it has sent its own answer, or passed the request on
      */
     public void answer(HttpServerRequest request, Supplier<? extends @Nullable CompletionStage<?>> question) {
-        Turn turn = new Turn(request, question);
-        if (!queue.add(turn, request.remoteAddress().hostAddress())) {
-            Answers.error(request, UNAVAILABLE, AnswerQueue.FULL);
-            return;
-        }
-        // Work that has begun keeps its place until it has ended.
-        turn.client.whenGone(() -> {
-            if (queue.withdraw(turn)) {
-                turn.body.complete(null);
-            }
-        });
-        var unused = turn.body.orTimeout(MOST_SECONDS, TimeUnit.SECONDS).whenComplete(turn::end);
+        ClientAccount client = ClientAccount.of(request);
+        client.inTurn(queue, client::hasRoom, turn -> new Work(request, client, turn).begin(question));
     }
 
-    private final class Turn implements Runnable {
+    private final class Work {
         private final HttpServerRequest request;
         private final ClientAccount client;
-        private final Supplier<? extends @Nullable CompletionStage<?>> question;
+        private final Turn turn;
 
         /** Null if nothing is to be sent. */
-        private final CompletableFuture<@Nullable Buffer> body = new CompletableFuture<>();
+        private final CompletableFuture<@Nullable Object> value = new CompletableFuture<>();
 
-        Turn(HttpServerRequest request, Supplier<? extends @Nullable CompletionStage<?>> question) {
+        Work(HttpServerRequest request, ClientAccount client, Turn turn) {
             this.request = request;
-            this.client = ClientAccount.of(request);
-            this.question = question;
+            this.client = client;
+            this.turn = turn;
         }
 
-        @Override
-        public void run() {
+        void begin(Supplier<? extends @Nullable CompletionStage<?>> question) {
+            var unused = value.orTimeout(MOST_SECONDS, TimeUnit.SECONDS).whenComplete(this::onComputed);
+            thread.execute(() -> compute(question));
+        }
+
+        private void compute(Supplier<? extends @Nullable CompletionStage<?>> question) {
             try {
-                CompletionStage<?> answer = isUnwanted() ? null : question.get();
+                CompletionStage<?> answer = client.isGone() || value.isDone() ? null : question.get();
                 if (answer == null) {
-                    body.complete(null);
+                    value.complete(null);
                 } else {
-                    var unused = answer.thenAcceptAsync(this::write, thread).exceptionally(this::fail);
+                    var unused = answer.thenApply(value::complete).exceptionally(value::completeExceptionally);
                 }
             } catch (RuntimeException e) {
-                fail(e);
+                value.completeExceptionally(e);
             }
         }
 
-        private boolean isUnwanted() {
-            return client.isGone() || body.isDone();
-        }
-
-        private void write(@Nullable Object value) {
-            if (isUnwanted()) {
-                body.complete(null);
+        private void onComputed(@Nullable Object answer, @Nullable Throwable failure) {
+            if (answer != null && !client.isGone()) {
+                thread.whenRoom(client, () -> write(answer));
                 return;
             }
-            Buffer text = Json.write("", Objects.requireNonNull(value), "", client.mostBytes());
-            if (text == null) {
-                fail(new BadRequestException(UNAVAILABLE, client.noRoom()));
-            } else {
-                body.complete(text);
-            }
-        }
-
-        private @Nullable Void fail(Throwable failure) {
-            body.completeExceptionally(failure);
-            return null;
-        }
-
-        void end(@Nullable Buffer text, @Nullable Throwable failure) {
-            queue.end(this);
-            if (text != null) {
-                Answers.end(request, OK, Answers.JSON, text);
-            } else if (failure != null && !client.isGone()) {
+            turn.end();
+            if (failure != null && !client.isGone()) {
                 refuse(
                         failure instanceof CompletionException && failure.getCause() != null
                                 ? failure.getCause()
                                 : failure);
+            }
+        }
+
+        private void write(Object answer) {
+            try {
+                Buffer text = client.isGone() ? Buffer.buffer() : Json.write("", answer, "", client.maxAnswerBytes());
+                if (text == null) {
+                    Answers.error(request, UNAVAILABLE, client.whyTooLong());
+                } else {
+                    Answers.end(request, OK, Answers.JSON, text);
+                }
+            } catch (RuntimeException e) {
+                refuse(e);
+            } finally {
+                turn.end();
             }
         }
 

@@ -264,7 +264,7 @@ final class LoopShares extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Answers are encrypted when they are flushed. Until then they count in {@link HttpMemory}. */
+    /** Answers are encrypted when they are flushed. Until then they count in their {@link ClientAccount}. */
     private final class FlushMeter extends ChannelOutboundHandlerAdapter {
         private final InetAddress address;
         private boolean isWaiting;

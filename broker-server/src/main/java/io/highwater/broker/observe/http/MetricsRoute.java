@@ -1,58 +1,77 @@
 package io.highwater.broker.observe.http;
 
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.queue.TurnQueue;
 import io.highwater.broker.metrics.Metrics;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code /metrics} in Prometheus' text format. A worker writes each scrape. Event loops. */
-final class MetricsRoute implements HttpRoutes {
+/** {@code /metrics} in Prometheus' text format. Each scrape is written by a thread of its own. Event loops. */
+final class MetricsRoute implements HttpRoutes, AutoCloseable {
+    static final String PATH = "/metrics";
+    static final int PLACES = 8;
+
     private static final Logger LOG = LoggerFactory.getLogger(MetricsRoute.class);
     private static final String PROMETHEUS_TEXT = "text/plain; version=0.0.4; charset=utf-8";
     private static final int OK = 200;
     private static final int FAILED = 500;
-    private static final int UNAVAILABLE = 503;
 
-    private final Vertx vertx;
     private final Metrics metrics;
-    private final Scrapes scrapes = new Scrapes();
+    private final TurnQueue queue = new TurnQueue(PLACES, MemoryBudget.NEXT_TICK);
+    private final AtomicInteger underWay = new AtomicInteger();
 
-    MetricsRoute(Vertx vertx, Metrics metrics) {
-        this.vertx = vertx;
+    /** Not the workers of Vert.x, which connect to other brokers. */
+    private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "highwater-scrape");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    MetricsRoute(Metrics metrics) {
         this.metrics = metrics;
     }
 
     @Override
     public List<Route> routes() {
-        return List.of(Route.get("/metrics", this::scrape));
+        return List.of(Route.get(PATH, this::scrape));
     }
 
-    private void scrape(HttpServerRequest request) throws BadRequestException {
+    private void scrape(HttpServerRequest request) {
         if (request.method().equals(HttpMethod.HEAD)) {
             Answers.end(request, OK, PROMETHEUS_TEXT, Buffer.buffer());
             return;
         }
-        HttpServerResponse response = request.response();
-        ScrapeStream stream = new ScrapeStream(response, ClientAccount.of(request));
-        if (!scrapes.begin(stream, request.remoteAddress().hostAddress())) {
-            throw new BadRequestException(UNAVAILABLE, Scrapes.MOST + " scrapes are under way already");
+        HttpServerResponse response = request.response().setChunked(true).putHeader("Content-Type", PROMETHEUS_TEXT);
+        ClientAccount client = ClientAccount.of(request);
+        // Scrapes go on, however full the other routes keep the pool.
+        client.inTurn(queue, () -> underWay.get() == 0 || client.hasRoom(), turn -> {
+            underWay.incrementAndGet();
+            try {
+                threads.execute(() -> write(request, client, new ScrapeStream(response, client, turn)));
+            } catch (RejectedExecutionException e) {
+                LOG.debug("a scrape comes too late: the broker stops");
+            }
+        });
+    }
+
+    private void write(HttpServerRequest request, ClientAccount client, ScrapeStream stream) {
+        try {
+            stream.send(metrics::scrape);
+            client.onLoop(() -> request.response().end().onFailure(Answers::wentAway));
+        } catch (Exception | Error e) {
+            client.onLoop(() -> broken(request, e));
+        } finally {
+            underWay.decrementAndGet();
         }
-        response.setChunked(true).putHeader("Content-Type", PROMETHEUS_TEXT);
-        // Not in order: otherwise a scrape would wait for the slow client of the one before it.
-        vertx.executeBlocking(
-                        () -> {
-                            stream.send(metrics::scrape);
-                            return null;
-                        },
-                        false)
-                .onComplete(done -> scrapes.end(stream))
-                .onSuccess(done -> response.end().onFailure(Answers::wentAway))
-                .onFailure(cause -> broken(request, cause));
     }
 
     private static void broken(HttpServerRequest request, Throwable cause) {
@@ -62,14 +81,17 @@ final class MetricsRoute implements HttpRoutes {
         } else {
             LOG.error("metrics cannot be written", cause);
         }
-        if (request.response().headWritten()) {
+        if (isBrokenOff || request.response().headWritten()) {
             HttpConnections.abort(request.connection());
         } else {
             request.response().setChunked(false);
-            Answers.error(
-                    request,
-                    isBrokenOff ? UNAVAILABLE : FAILED,
-                    "metrics cannot be written: " + (isBrokenOff ? cause.getMessage() : cause));
+            Answers.error(request, FAILED, "metrics cannot be written: " + cause);
         }
+    }
+
+    /** Scrapes that are under way end with their connections. */
+    @Override
+    public void close() {
+        threads.shutdown();
     }
 }

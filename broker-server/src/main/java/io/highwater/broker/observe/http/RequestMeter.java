@@ -47,6 +47,7 @@ final class RequestMeter extends ChannelDuplexHandler {
     /** The decoder has two buffers for a line. One of them never shrinks, so this only grows. */
     private long decoderBytes;
 
+    private long receivedBytes;
     private boolean isRefused;
 
     private RequestMeter(ClientAccount account) {
@@ -54,18 +55,26 @@ final class RequestMeter extends ChannelDuplexHandler {
     }
 
     /** @param ofVertx the last handler of the connection */
-    static void install(ChannelHandlerContext ofVertx, ClientAccount account) {
+    static RequestMeter install(ChannelHandlerContext ofVertx, ClientAccount account) {
         ChannelPipeline pipeline = ofVertx.pipeline();
         RequestMeter meter = new RequestMeter(account);
         pipeline.addBefore(ofVertx.name(), null, meter);
         pipeline.addBefore(pipeline.context(HttpRequestDecoder.class).name(), null, meter.new BeforeDecoder());
         ofVertx.channel().closeFuture().addListener(closed -> account.onClosed());
+        return meter;
+    }
+
+    /** All that has arrived on the connection. */
+    long receivedBytes() {
+        return receivedBytes;
     }
 
     private final class BeforeDecoder extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
-            undecodedBytes += message instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
+            int arrived = message instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
+            receivedBytes += arrived;
+            undecodedBytes += arrived;
             context.fireChannelRead(message);
             if (!isRefused && !coverDecoder(undecodedBytes)) {
                 refuse(context.pipeline().context(RequestMeter.this));
@@ -150,8 +159,8 @@ final class RequestMeter extends ChannelDuplexHandler {
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         if (message instanceof LastHttpContent) {
-            long bytes = account.onAnswerEnds();
-            context.write(message, promise.unvoid()).addListener(written -> account.give(bytes));
+            Runnable release = account.onAnswerEnds();
+            context.write(message, promise.unvoid()).addListener(written -> release.run());
         } else {
             ChannelFuture unused = context.write(message, promise);
         }

@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.metrics.Dialects;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.observe.http.HttpConnections.Limits;
+import io.highwater.broker.time.Clock;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -71,8 +73,8 @@ class HttpConnectionsTest {
     void whoWaitsForAnAnswerIsNotClosed() throws Exception {
         AtomicLong nowMs = new AtomicLong();
         AtomicLong stepMs = new AtomicLong(); // no time passes until the request has arrived
-        int port =
-                start(new HttpConnections(new Limits(10, 50, 50, NEVER_MS, 10), () -> nowMs.addAndGet(stepMs.get())));
+        int port = start(new HttpConnections(
+                new Limits(10, 50, 50, NEVER_MS, 10), MemoryBudget.ofProcess(), () -> nowMs.addAndGet(stepMs.get())));
         Socket waiting = connect(port);
         send(waiting, "GET /later HTTP/1.1\r\nHost: localhost\r\n\r\n");
         HttpServerResponse response = unanswered.poll(10, TimeUnit.SECONDS);
@@ -88,7 +90,7 @@ class HttpConnectionsTest {
     /** Its connection and the memory of the answer would be in use for ever. */
     @Test
     void aClientThatDoesNotReadItsAnswerIsClosed() throws Exception {
-        Socket socket = connect(start(new Limits(10, NEVER_MS, NEVER_MS, 50, 10)));
+        Socket socket = connect(start(new Limits(10, NEVER_MS, 50, NEVER_MS, 10)));
         send(socket, "GET /later HTTP/1.1\r\nHost: localhost\r\n\r\n");
         HttpServerResponse response = unanswered.poll(10, TimeUnit.SECONDS);
 
@@ -133,7 +135,7 @@ class HttpConnectionsTest {
     }
 
     private int start(Limits limits) {
-        return start(new HttpConnections(limits));
+        return start(new HttpConnections(limits, MemoryBudget.ofProcess(), Clock.SYSTEM::monotonicMs));
     }
 
     private int start(HttpConnections connections) {

@@ -2,8 +2,6 @@ package io.highwater.broker.observe.http;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatNoException;
-import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.metrics.Dialects;
 import io.highwater.broker.metrics.Metrics;
@@ -22,13 +20,10 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -95,47 +90,27 @@ class HttpEndpointTest {
         }
     }
 
-    @Test
-    void oneScrapeMoreThanTheBoundIsRefused() throws Exception {
-        CountDownLatch go = new CountDownLatch(1);
-        metrics.add(out -> assertThatNoException().isThrownBy(() -> go.await(10, TimeUnit.SECONDS)));
-        HttpClient client = HttpClient.newHttpClient();
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/metrics"))
-                .build();
-
-        List<CompletableFuture<Integer>> answers = IntStream.rangeClosed(0, Scrapes.MOST)
-                .mapToObj(i -> client.sendAsync(request, HttpResponse.BodyHandlers.ofString())
-                        .thenApply(HttpResponse::statusCode))
-                .toList();
-
-        assertThat(CompletableFuture.anyOf(answers.toArray(new CompletableFuture<?>[0]))
-                        .get(10, TimeUnit.SECONDS))
-                .isEqualTo(503);
-        go.countDown();
-        assertThat(answers.stream().filter(answer -> answer.join() == 200)).hasSize(Scrapes.MOST);
-    }
-
     /** As many as there may be at once: none of them keeps a scrape from its answer. */
     @Test
     void readersThatStopInTheMiddleHoldUpNoScrape() throws Exception {
         AtomicInteger scrapes = new AtomicInteger();
         metrics.add(out -> {
             out.gauge("many", "More than sockets take for a reader that does not read");
-            int lines = scrapes.getAndIncrement() < Scrapes.MOST ? 1_000_000 : 1;
+            int lines = scrapes.getAndIncrement() < MetricsRoute.PLACES ? 1_000_000 : 1;
             for (int i = 0; i < lines; i++) {
                 out.partition("a-topic-with-a-name", i, i);
             }
         });
         List<Socket> slow = new ArrayList<>();
         try {
-            for (int i = 0; i < Scrapes.MOST; i++) {
+            for (int i = 0; i < MetricsRoute.PLACES; i++) {
                 slow.add(new Socket(InetAddress.getLoopbackAddress(), port));
                 slow.get(i).setSoTimeout(10_000);
                 slow.get(i).getOutputStream().write("GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(US_ASCII));
                 assertThat(slow.get(i).getInputStream().read()).isEqualTo('H');
             }
 
-            await().until(() -> get("/metrics").statusCode() == 200);
+            assertThat(get("/metrics").statusCode()).isEqualTo(200);
         } finally {
             for (Socket each : slow) {
                 each.close();

@@ -1,9 +1,11 @@
 package io.highwater.broker.observe.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.metrics.Dialects;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.net.LogLines;
@@ -20,6 +22,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -35,6 +38,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -100,7 +104,8 @@ class HttpRightsTest {
                         () -> null,
                         security,
                         new HttpRights(vertx, logins, new ByName(), () -> isLoaded, 1, true),
-                        List.of(() -> List.of(Route.get("/broken", HttpRightsTest::failOnPurpose))))
+                        List.of(() -> List.of(Route.get("/broken", HttpRightsTest::failOnPurpose))),
+                        MemoryBudget.ofProcess())
                 .start("127.0.0.1", 0)
                 .toCompletionStage()
                 .toCompletableFuture()
@@ -187,20 +192,33 @@ class HttpRightsTest {
     }
 
     @Test
-    void whileManyPasswordsAreCheckedMoreAreRefusedAndCertificatesAreNot() throws Exception {
-        List<CompletableFuture<Integer>> guesses = new ArrayList<>();
-        for (int i = 0; i <= PasswordLimit.FOR_ONE_ADDRESS; i++) {
-            guesses.add(send(null, SlowPasswords.USER + ":guessed", "/metrics", "GET"));
+    void aHundredLoginsFromOneAddressWaitAndHoldUpNoRequestThatNeedsNoCheck() throws Exception {
+        AtomicInteger arrived = new AtomicInteger();
+        try (SmallEndpoint node = new SmallEndpoint()) {
+            node.start(
+                    () -> List.of(Route.get("/", request -> HttpEndpoint.answerReadiness(request, null))),
+                    new HttpRights(node.vertx, logins, new ByName(), () -> arrived.incrementAndGet() > 0, 1, true));
+            List<Socket> fleet = new ArrayList<>();
+            for (int i = 0; i < 100; i++) {
+                String login = "Authorization: " + basic(SlowPasswords.USER + ":" + i) + "\r\nHost:";
+                fleet.add(node.send(SmallEndpoint.get("/").replace("Host:", login)));
+            }
+            await().until(() -> arrived.get() == fleet.size());
+
+            assertThat(SmallEndpoint.answer(node.send(SmallEndpoint.get("/")))).startsWith("401");
+            SlowPasswords.release.countDown();
+
+            for (Socket each : fleet) {
+                assertThat(SmallEndpoint.answer(each)).startsWith("200");
+            }
         }
-
-        Object first = CompletableFuture.anyOf(guesses.toArray(CompletableFuture[]::new))
-                .get(30, TimeUnit.SECONDS);
-
-        assertThat(first).isEqualTo(503);
-        assertThat(status(alice, "", "/metrics", "GET")).isEqualTo(200);
     }
 
-    /** Thinks about the password of one user for as long as a test likes. */
+    private static String basic(String login) {
+        return "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Thinks about the password of one user for as long as a test likes, and then accepts it. */
     public static final class SlowPasswords extends PlainServerCallbackHandler {
         static final String USER = "slow";
         static volatile CountDownLatch release = new CountDownLatch(1);
@@ -213,7 +231,7 @@ class HttpRightsTest {
                 } catch (InterruptedException e) {
                     throw new InterruptedIOException();
                 }
-                return false;
+                return true;
             }
             return super.authenticate(username, password);
         }
@@ -260,8 +278,7 @@ class HttpRightsTest {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(base + path)).method(method, HttpRequest.BodyPublishers.noBody());
         if (!login.isEmpty()) {
-            String encoded = Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8));
-            request.header("Authorization", "Basic " + encoded);
+            request.header("Authorization", basic(login));
         }
         return HttpClient.newBuilder()
                 .sslContext(context)
@@ -283,7 +300,9 @@ class HttpRightsTest {
             }
             String name = request.caller().principal().getName();
             return access.type() == ResourceType.CLUSTER
-                    && (name.equals("carol") || (name.equals("alice") && access.operation() == AclOperation.DESCRIBE));
+                    && (name.equals("carol")
+                            || (Set.of("alice", SlowPasswords.USER).contains(name)
+                                    && access.operation() == AclOperation.DESCRIBE));
         }
 
         @Override

@@ -1,7 +1,6 @@
 package io.highwater.broker.observe.http;
 
-import static io.highwater.broker.observe.http.AnswerQueue.MOST_RUNNING;
-import static io.highwater.broker.observe.http.AnswerQueue.MOST_WAITING;
+import static io.highwater.broker.observe.http.JsonAnswers.PLACES;
 import static io.highwater.broker.observe.http.SmallEndpoint.answer;
 import static io.highwater.broker.observe.http.SmallEndpoint.get;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,9 +16,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class JsonAnswersTest {
-    /** More than a socket takes, and more than half of the memory. */
-    private static final int LARGE = SmallEndpoint.MAIN_BYTES * 9 / 10;
-
     private final SmallEndpoint node = new SmallEndpoint();
     private final CompletableFuture<Object> value = new CompletableFuture<>();
     private final AtomicInteger arrived = new AtomicInteger();
@@ -41,7 +37,7 @@ class JsonAnswersTest {
     void nothingIsHeldWhenAllClientsHaveGone() throws IOException {
         try (node) {
             node.hangUp();
-            await().until(() -> node.memory.usedBytes() == 0);
+            await().until(() -> node.usedBytes() == 0);
         }
     }
 
@@ -54,42 +50,26 @@ class JsonAnswersTest {
 
     @Test
     void anAnswerThatCanNeverFitIsRefusedWithTheLimit() throws IOException {
-        value.complete("x".repeat(SmallEndpoint.MAIN_BYTES));
+        value.complete("x".repeat(SmallEndpoint.POOL_BYTES));
 
-        assertThat(ask()).startsWith("503").contains("10240 KiB");
+        assertThat(ask()).startsWith("503").contains("longer than 8 MiB");
     }
 
     @Test
-    void anUnreadAnswerKeepsItsRoomUntilItHasStalled() throws IOException {
-        value.complete("x".repeat(LARGE));
-        Socket slow = node.send(get("/value"));
-        assertThat(slow.getInputStream().read()).isEqualTo('H');
-
-        assertThat(ask()).startsWith("503").contains("10240 KiB");
-        assertThat(answer(node.send(get("/readyz")))).startsWith("200");
-
-        node.nowMs.addAndGet(HttpMemory.STALLED_MS);
-        assertThat(ask().length()).isEqualTo(LARGE + "200 \"\"".length());
-        assertThat(slow.getInputStream().readAllBytes().length).isLessThan(LARGE);
-        await().until(() -> node.memory.usedBytes() < HttpMemory.FREE_BYTES);
-    }
-
-    @Test
-    void oneRequestTooManyIsRefusedAndAbandonedOnesAreNeverBegun() throws IOException {
-        for (int i = 0; i < MOST_RUNNING + MOST_WAITING; i++) {
+    void abandonedRequestsAreNeverBegun() throws IOException {
+        for (int i = 0; i < 3 * PLACES; i++) {
             node.send(get("/value"));
         }
-        await().until(() -> arrived.get() == MOST_RUNNING + MOST_WAITING && begun.get() == MOST_RUNNING);
-        assertThat(ask()).startsWith("503").contains("at most " + MOST_WAITING);
+        await().until(() -> arrived.get() == 3 * PLACES && begun.get() == PLACES);
 
         node.hangUp();
-        await().until(() -> node.memory.usedBytes() == 0);
+        await().until(() -> node.usedBytes() == 0);
         Socket patient = node.send(get("/value"));
-        await().until(() -> arrived.get() == MOST_RUNNING + MOST_WAITING + 2);
+        await().until(() -> arrived.get() == 3 * PLACES + 1);
         value.complete("done");
 
         assertThat(answer(patient)).isEqualTo("200 \"done\"");
-        assertThat(begun).hasValue(MOST_RUNNING + 1);
+        assertThat(begun).hasValue(PLACES + 1);
     }
 
     private String ask() throws IOException {

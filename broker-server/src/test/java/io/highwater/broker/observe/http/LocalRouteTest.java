@@ -2,13 +2,13 @@ package io.highwater.broker.observe.http;
 
 import static io.highwater.broker.observe.http.QuestionReader.MOST_BYTES;
 import static io.highwater.broker.observe.http.SmallEndpoint.answer;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.inspection.InspectionRequest;
 import io.highwater.broker.inspection.journal.IsrHistory;
 import io.highwater.broker.inspection.journal.Journal;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.observe.status.BrokerStatus;
 import java.io.IOException;
 import java.net.Socket;
@@ -73,19 +73,19 @@ class LocalRouteTest {
     }
 
     @Test
-    void anUnfinishedQuestionMakesRoomForAnother() throws IOException {
+    void anUnfinishedQuestionIsClosedWhenAnotherHadNoRoom() throws IOException {
         Socket stalled = post(MOST_BYTES, LONGEST.substring(0, MOST_BYTES - 1));
-        await().until(() -> node.memory.usedBytes() > MOST_BYTES);
-        node.nowMs.addAndGet(HttpMemory.STALLED_MS);
-        Socket next = post(MOST_BYTES, LONGEST.substring(0, MOST_BYTES - 1));
+        await().until(() -> node.usedBytes() > MOST_BYTES);
+        node.memory.pool(Pool.HTTP_REQUESTS).open("another").add(MOST_BYTES / 2);
 
-        await().until(() -> node.memory.usedBytes() > 2L * MOST_BYTES);
-
-        assertThat(ask(LONGEST)).startsWith("200");
+        assertThat(ask(LONGEST)).startsWith("503").contains("http_requests is full");
+        await().until(() -> {
+            node.pass(SmallEndpoint.STALL_MS);
+            return node.usedBytes() < MOST_BYTES * 3 / 4;
+        });
 
         assertThat(stalled.getInputStream().read()).isEqualTo(-1);
-        next.getOutputStream().write(" ".getBytes(UTF_8));
-        assertThat(answer(next)).startsWith("200");
+        assertThat(ask(LONGEST)).startsWith("200");
     }
 
     private String ask(String question) throws IOException {

@@ -6,7 +6,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.limits.memory.Pool;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,11 +23,8 @@ class RequestMeterTest {
 
     @BeforeEach
     void start() {
-        node.start(() -> List.of(Route.get("/never", request -> {
-            ClientAccount client = ClientAccount.of(request);
-            client.whenGone(() -> gone.complete(true));
-            assertThat(client.take(SmallEndpoint.MAIN_BYTES - (32 << 10))).isTrue();
-        })));
+        node.start(() ->
+                List.of(Route.get("/never", request -> ClientAccount.of(request).whenGone(() -> gone.complete(true)))));
     }
 
     @AfterEach
@@ -35,26 +34,33 @@ class RequestMeterTest {
 
     @Test
     void aRequestCountsAsWhatItBecomes() throws IOException {
+        fillCommonPart();
         String manyParameters = "a&".repeat(2_000);
 
         assertThat(answer(node.send(get("/readyz?" + "a".repeat(4_000))))).startsWith("200");
         assertThat(answer(node.send(get("/readyz?" + manyParameters))))
                 .startsWith("503")
-                .contains("256 KiB");
+                .contains("http_requests is full");
     }
 
     @Test
     void halfAHeadCountsUntilItsConnectionCloses() throws IOException {
         node.send("GET /" + "a".repeat(60_000));
-        await().until(() -> node.memory.usedBytes() >= 60_000);
+        await().until(() -> node.usedBytes() >= 60_000);
 
         node.hangUp();
 
-        await().until(() -> node.memory.usedBytes() == 0);
+        await().until(() -> node.usedBytes() == 0);
     }
 
     @Test
     void requestsThatAreSentAheadCount() throws IOException {
+        fillCommonPart();
+        node.memory
+                .pool(Pool.HTTP_REQUESTS)
+                .open(InetAddress.getLoopbackAddress())
+                .add((256 - 32) << 10);
+
         node.send(get("/never") + get("/readyz").repeat(30));
 
         assertThat(gone).succeedsWithin(60, TimeUnit.SECONDS);
@@ -69,19 +75,20 @@ class RequestMeterTest {
             assertThat(answer(socket)).startsWith("200");
         }
 
-        await().until(() -> node.memory.usedBytes() < 100);
+        await().until(() -> node.usedBytes() < 100);
     }
 
     @Test
-    void aScrapeCountsAndSoTakesTheRoomOfALargerHolder() throws IOException {
-        node.send(get("/never"));
-        await().until(() -> node.memory.usedBytes() > SmallEndpoint.MAIN_BYTES / 2);
+    void requestsTakeNoRoomFromAnswers() throws IOException {
+        node.send("GET /" + "a".repeat(60_000));
+        await().until(() -> node.usedBytes() >= 60_000);
 
-        node.metrics.add(out -> out.gauge("long", "x".repeat(100_000)));
+        assertThat(node.memory.pool(Pool.HTTP).usedBytes()).isZero();
+    }
 
-        assertThat(answer(node.send(get("/metrics")))).startsWith("200");
-
-        assertThat(gone).succeedsWithin(60, TimeUnit.SECONDS);
+    /** An address then has 256 KiB of the reserve. */
+    private void fillCommonPart() {
+        node.memory.pool(Pool.HTTP_REQUESTS).open("another").add(SmallEndpoint.POOL_BYTES);
     }
 
     @Test

@@ -1,10 +1,17 @@
 package io.highwater.broker.observe.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.metrics.Dialects;
 import io.highwater.broker.metrics.Metrics;
+import io.highwater.broker.time.Clock;
+import io.vertx.core.Context;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -14,27 +21,94 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** An HTTP port with little memory and a clock that stands still, and plain sockets to it. */
 final class SmallEndpoint implements AutoCloseable {
-    static final int UNCHECKED_BYTES = 256 << 10;
-    static final int MAIN_BYTES = 10 << 20;
+    /** Of requests, and of answers. */
+    static final int POOL_BYTES = 8 << 20;
 
-    final AtomicLong nowMs = new AtomicLong();
-    final HttpMemory memory = new HttpMemory(UNCHECKED_BYTES, MAIN_BYTES, nowMs::get);
+    static final int CONNECTIONS = 128;
+    static final long STALL_MS = 5_000;
+
+    private static final long NEVER_MS = 100_000_000;
+
+    /** A pool that was short stays so. */
+    private static final Clock STANDING = new Clock() {
+        @Override
+        public long wallMs() {
+            return 0;
+        }
+
+        @Override
+        public long monotonicMs() {
+            return 0;
+        }
+    };
+
+    final MemoryBudget memory = new MemoryBudget(8L * POOL_BYTES, STANDING, MemoryBudget.NEXT_TICK);
     final AnswerThread thread = new AnswerThread();
     final Metrics metrics = new Metrics(1, Dialects.usual());
+    final Vertx vertx = Vertx.vertx();
 
-    private final Vertx vertx = Vertx.vertx();
+    private final Context loop = vertx.getOrCreateContext();
+    private final AtomicLong nowMs = new AtomicLong();
+    private final HttpConnections connections = new HttpConnections(
+            new HttpConnections.Limits(CONNECTIONS, NEVER_MS, NEVER_MS, STALL_MS, 10), memory, nowMs::get);
+    private final Semaphore routed = new Semaphore(0);
     private final List<Socket> sockets = new ArrayList<>();
     private int port;
 
     void start(HttpRoutes routes) {
-        HttpConnections connections = new HttpConnections(HttpConnections.Limits.USUAL, memory, nowMs::get);
-        port = new HttpEndpoint(vertx, metrics, () -> null, HttpSecurity.NONE, null, List.of(routes), connections)
-                .start("127.0.0.1", 0)
+        start(routes, null);
+    }
+
+    void start(HttpRoutes routes, @Nullable HttpRights rights) {
+        HttpRoutes counting = new HttpRoutes() {
+            @Override
+            public List<Route> routes() {
+                return List.of();
+            }
+
+            @Override
+            public void screen(HttpServerRequest request) {
+                routed.release();
+            }
+        };
+        port = new HttpEndpoint(
+                        vertx, metrics, () -> null, HttpSecurity.NONE, rights, List.of(counting, routes), connections)
+                .start(loop, "127.0.0.1", 0)
                 .await();
+    }
+
+    /** Until so many more have reached the routes. */
+    void awaitRequests(int count) throws InterruptedException {
+        assertThat(routed.tryAcquire(count, 60, TimeUnit.SECONDS)).isTrue();
+    }
+
+    /** The connections are checked before and after this time. */
+    void pass(long ms) {
+        Promise<Void> checked = Promise.promise();
+        loop.runOnContext(there -> {
+            connections.checkAll();
+            nowMs.addAndGet(ms);
+            connections.checkAll();
+            checked.complete();
+        });
+        checked.future().await();
+    }
+
+    long usedBytes() {
+        return memory.pool(Pool.HTTP).usedBytes()
+                + memory.pool(Pool.HTTP_REQUESTS).usedBytes();
+    }
+
+    /** Whether an answer has had to wait for room. */
+    boolean isShort() {
+        return memory.pool(Pool.HTTP).isShort();
     }
 
     static String get(String path) {
@@ -62,8 +136,12 @@ final class SmallEndpoint implements AutoCloseable {
                 length = Integer.parseInt(line.split(" ", 2)[1]);
             }
         }
-        for (int i = 0; i < length; i++) {
-            answer.append((char) reader.read());
+        char[] piece = new char[8 << 10];
+        while (length > 0) {
+            int read = reader.read(piece, 0, Math.min(length, piece.length));
+            assertThat(read).as("the connection is open").isPositive();
+            answer.append(piece, 0, read);
+            length -= read;
         }
         return answer.toString();
     }
