@@ -38,8 +38,20 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
                 Map.of("log.flush.scheduler.interval.ms", 200, "log.flush.interval.ms", Long.MAX_VALUE);
             case DiskSections.OVERLOAD -> Map.of("log.retention.check.interval.ms", 1_000);
             case Sections.ADD_BROKER -> AddBrokerLoad.nodeSettings();
+            case FleetSection.NAME -> FleetSection.NODE_SETTINGS;
             default -> Map.of();
         };
+    }
+
+    ClusterPlan.Listeners listeners() {
+        if (name.equals(FleetSection.NAME)) {
+            return ClusterPlan.Listeners.FLEET;
+        }
+        return tls ? ClusterPlan.Listeners.TLS : ClusterPlan.Listeners.PLAIN;
+    }
+
+    boolean hasEqualHeaps() {
+        return name.equals(FleetSection.NAME);
     }
 
     ClusterPlan.Disks disks() {

@@ -101,10 +101,10 @@ record SectionRunner(Workspace workspace, Product baseline, Product highwater, i
     private MeasuredCluster cluster(Product product, Section section, int port) throws IOException {
         return new MeasuredCluster(
                 workspace,
-                product,
+                section.hasEqualHeaps() ? product.withKafkasHeap() : product,
                 new ClusterPlan(
                         section.nodes(),
-                        section.tls(),
+                        section.listeners(),
                         section.store(),
                         port,
                         section.nodeSettings(),

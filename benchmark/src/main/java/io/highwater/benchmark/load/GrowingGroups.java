@@ -18,6 +18,9 @@ import org.apache.kafka.common.requests.OffsetCommitRequest;
 
 /** Consumer groups that commit 20 offsets each. */
 public final class GrowingGroups implements GrowthLoad.Growing {
+    public static final String PREFIX = "group-";
+    public static final int PARTITIONS = 20;
+
     /** The last version with names of topics. */
     private static final short VERSION = 9;
 
@@ -28,7 +31,7 @@ public final class GrowingGroups implements GrowthLoad.Growing {
     public GrowingGroups(MeasuredCluster cluster) throws Exception {
         node = cluster.node(1);
         admin = cluster.clients().admin();
-        MeasuredTopic topic = cluster.createTopic(20, Map.of());
+        MeasuredTopic topic = cluster.createTopic(PARTITIONS, Map.of());
         offsets.setName(topic.name());
         for (int partition = 0; partition < topic.partitionCount(); partition++) {
             offsets.partitions().add(new OffsetCommitRequestPartition().setPartitionIndex(partition));
@@ -39,9 +42,8 @@ public final class GrowingGroups implements GrowthLoad.Growing {
     @Override
     public void grow(int existing) throws Exception {
         List<OffsetCommitRequest> commits = IntStream.range(existing, existing + GrowthLoad.STEP)
-                .mapToObj(group -> new OffsetCommitRequestData()
-                        .setGroupId("group-" + group)
-                        .setTopics(List.of(offsets)))
+                .mapToObj(group ->
+                        new OffsetCommitRequestData().setGroupId(PREFIX + group).setTopics(List.of(offsets)))
                 .map(commit -> new OffsetCommitRequest(commit, VERSION))
                 .toList();
         Poll.until("the group coordinator to load", () -> {

@@ -1,5 +1,7 @@
 package io.highwater.benchmark.measure;
 
+import java.util.List;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /** One figure of one turn, in a form that can be pooled with other turns. */
@@ -20,6 +22,28 @@ sealed interface Reading {
         public Reading plus(Reading other) {
             Quotient quotient = (Quotient) other;
             return new Quotient(amount + quotient.amount, per + quotient.per);
+        }
+    }
+
+    /** The values are in ascending order. */
+    record Median(List<Double> values) implements Reading {
+        @Override
+        public double value() {
+            return (values.get((values.size() - 1) / 2) + values.get(values.size() / 2)) / 2;
+        }
+
+        @Override
+        public Reading plus(Reading other) {
+            return new Median(Stream.concat(values.stream(), ((Median) other).values.stream())
+                    .sorted()
+                    .toList());
+        }
+    }
+
+    record Maximum(double value) implements Reading {
+        @Override
+        public Reading plus(Reading other) {
+            return new Maximum(Math.max(value, other.value()));
         }
     }
 

@@ -38,6 +38,18 @@ public final class Turn {
         return this;
     }
 
+    /** The figure is the median of all turns. */
+    public Turn median(String figure, double value) {
+        readings.put(figure, new Reading.Median(List.of(value)));
+        return this;
+    }
+
+    /** The figure is the highest of all turns. */
+    public Turn maximum(String figure, double value) {
+        readings.put(figure, new Reading.Maximum(value));
+        return this;
+    }
+
     public Turn percentile(String figure, Histogram micros, double percent) {
         readings.put(figure, new Reading.Percentile(micros, percent));
         return this;

@@ -15,7 +15,16 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
 /** The ports and settings of a cluster whose nodes are broker and controller. Both products get the same. */
-public record ClusterPlan(int nodes, boolean tls, Store store, int firstPort, Map<String, Object> more, Disks disks) {
+public record ClusterPlan(
+        int nodes, Listeners listeners, Store store, int firstPort, Map<String, Object> more, Disks disks) {
+    /** How clients reach the nodes. */
+    public enum Listeners {
+        PLAIN,
+        TLS,
+        /** Plain, and through {@link FleetListeners}. */
+        FLEET
+    }
+
     /** Where the nodes' logs are. */
     public enum Disks {
         SHARED,
@@ -35,21 +44,27 @@ public record ClusterPlan(int nodes, boolean tls, Store store, int firstPort, Ma
     /** The ports that a cluster of four nodes takes. */
     public static final int PORTS = 12;
 
-    private static final String HOST = "127.0.0.1";
+    static final String HOST = "127.0.0.1";
 
     /** For clients, the controller, and HTTP. */
     private static final int PORTS_PER_NODE = 3;
 
-    /** Of a key that is made for one run. */
-    private static final String PASSWORD = Uuid.randomUuid().toString();
+    /** Of the key and the user that are made for one run. */
+    static final String PASSWORD = Uuid.randomUuid().toString();
 
     int port(int id) {
         return firstPort + PORTS_PER_NODE * (id - 1);
     }
 
+    boolean needsKey() {
+        return listeners != Listeners.PLAIN;
+    }
+
     /** Otherwise the load could go to a broker that is not ours. */
     void checkPortsAreFree() throws IOException {
-        int end = port(nodes + 1) + (store == Store.S3 ? S3Server.PORTS : 0);
+        int end = port(nodes + 1)
+                + (store == Store.S3 ? S3Server.PORTS : 0)
+                + (listeners == Listeners.FLEET ? FleetListeners.PORTS : 0);
         for (int port = firstPort; port < end; port++) {
             try (ServerSocket socket = new ServerSocket()) {
                 socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
@@ -85,7 +100,9 @@ public record ClusterPlan(int nodes, boolean tls, Store store, int firstPort, Ma
         settings.put("inter.broker.listener.name", "CLIENTS");
         settings.put(
                 "listeners", "CLIENTS://" + HOST + ":" + port(id) + ",CONTROLLER://" + HOST + ":" + (port(id) + 1));
-        settings.put("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,CLIENTS:" + (tls ? "SSL" : "PLAINTEXT"));
+        settings.put(
+                "listener.security.protocol.map",
+                "CONTROLLER:PLAINTEXT,CLIENTS:" + (listeners == Listeners.TLS ? "SSL" : "PLAINTEXT"));
         settings.put("highwater.http.port", port(id) + 2);
         settings.put("default.replication.factor", nodes);
         settings.put("offsets.topic.replication.factor", nodes);
@@ -98,7 +115,10 @@ public record ClusterPlan(int nodes, boolean tls, Store store, int firstPort, Ma
         settings.put("log.segment.delete.delay.ms", 100);
         settings.put("log.initial.task.delay.ms", 100);
         settings.putAll(more);
-        if (tls) {
+        if (listeners == Listeners.FLEET) {
+            new FleetListeners(this, keyStore).addTo(settings);
+        }
+        if (needsKey()) {
             settings.putAll(keys("keystore", keyStore));
             settings.putAll(keys("truststore", keyStore));
         }
@@ -114,11 +134,16 @@ public record ClusterPlan(int nodes, boolean tls, Store store, int firstPort, Ma
     Map<String, Object> clientSettings(Path keyStore) {
         Map<String, Object> settings = new HashMap<>();
         settings.put("bootstrap.servers", eachNode(node -> HOST + ":" + port(node)));
-        if (tls) {
-            settings.put("security.protocol", "SSL");
-            settings.put("ssl.cipher.suites", "TLS_AES_256_GCM_SHA384");
-            settings.putAll(keys("truststore", keyStore));
+        if (listeners == Listeners.TLS) {
+            settings.putAll(tlsClientSettings(keyStore));
         }
+        return settings;
+    }
+
+    static Map<String, Object> tlsClientSettings(Path keyStore) {
+        Map<String, Object> settings = new HashMap<>(keys("truststore", keyStore));
+        settings.put("security.protocol", "SSL");
+        settings.put("ssl.cipher.suites", "TLS_AES_256_GCM_SHA384");
         return settings;
     }
 

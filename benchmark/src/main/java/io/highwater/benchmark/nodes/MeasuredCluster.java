@@ -14,10 +14,13 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
 
 /** The nodes of one product, with the clients and topics of the current scenario. */
 public final class MeasuredCluster implements AutoCloseable {
     private static final String TOPIC_PREFIX = "benchmark-";
+    private static final int TOPICS_PER_REQUEST = 500;
 
     private final Workspace workspace;
     private final Product product;
@@ -44,7 +47,7 @@ public final class MeasuredCluster implements AutoCloseable {
     /** Formats and starts the nodes. The names of their logs begin with the label. */
     public void start(String label) throws Exception {
         plan.checkPortsAreFree();
-        if (plan.tls()) {
+        if (plan.needsKey()) {
             workspace.run(plan.keyCommand(keyStore), workspace.log("keytool"));
         }
         if (plan.store() == ClusterPlan.Store.DIRECTORY) {
@@ -92,6 +95,29 @@ public final class MeasuredCluster implements AutoCloseable {
         MeasuredTopic topic = new MeasuredTopic(clients.admin(), name, partitions);
         Poll.until("the leaders of " + name, () -> topic.records() == 0);
         return topic;
+    }
+
+    /** Creates topics of one partition, waits until all their leaders serve, and returns their names. */
+    public List<String> createTopics(int count) throws Exception {
+        List<String> names = Stream.generate(() -> TOPIC_PREFIX + topicsCreated++)
+                .limit(count)
+                .toList();
+        for (int from = 0; from < count; from += TOPICS_PER_REQUEST) {
+            List<String> part = names.subList(from, Math.min(count, from + TOPICS_PER_REQUEST));
+            clients.admin()
+                    .createTopics(part.stream()
+                            .map(name -> new NewTopic(name, 1, (short) size()))
+                            .toList())
+                    .all()
+                    .get();
+            topics.addAll(part);
+            Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
+            part.forEach(name -> ends.put(new TopicPartition(name, 0), OffsetSpec.latest()));
+            Poll.until(
+                    "the leaders of new topics",
+                    () -> clients.admin().listOffsets(ends).all().get().size() == part.size());
+        }
+        return names;
     }
 
     /** Closes the clients and deletes the topics. Waits until the files are gone, so that no turn pays for it. */
@@ -168,6 +194,11 @@ public final class MeasuredCluster implements AutoCloseable {
     /** Runs only if the plan has this store. */
     public S3Server s3() {
         return s3;
+    }
+
+    /** They listen only if the plan has them. */
+    public FleetListeners fleetListeners() {
+        return new FleetListeners(plan, keyStore);
     }
 
     public OpenClients clients() {

@@ -28,11 +28,15 @@ public final class OpenClients {
 
     public Admin admin() {
         if (admin == null) {
-            Admin created = Admin.create(with(Map.of("retry.backoff.ms", 20, "retry.backoff.max.ms", 100)));
-            closers.add(() -> created.close(Duration.ZERO));
-            admin = created;
+            admin = newAdmin(Map.of("retry.backoff.ms", 20, "retry.backoff.max.ms", 100));
         }
         return admin;
+    }
+
+    public Admin newAdmin(Map<String, Object> settings) {
+        Admin created = Admin.create(with(settings));
+        closers.add(() -> created.close(Duration.ZERO));
+        return created;
     }
 
     public Producer<byte[], byte[]> producer(Map<String, Object> settings) {

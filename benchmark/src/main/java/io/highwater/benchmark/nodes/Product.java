@@ -52,6 +52,11 @@ public record Product(String name, List<String> format, List<String> start) {
         return new Product(newName, format, command);
     }
 
+    /** This product with the max heap that Kafka has by default. */
+    public Product withKafkasHeap() {
+        return isKafka() ? this : after(List.of("env", "HIGHWATER_HEAP=1g"));
+    }
+
     /** This product with more words before both commands. */
     Product after(List<String> words) {
         return new Product(

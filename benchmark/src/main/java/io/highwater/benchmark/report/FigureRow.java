@@ -23,7 +23,7 @@ public record FigureRow(String scenario, String figure, String baseline, String 
                     figure,
                     cell(estimate.baseline(), rounds.baseline()),
                     cell(estimate.highwater(), rounds.highwater()),
-                    factor(estimate.ratio()) + spread));
+                    estimate.baseline() == 0 ? "" : factor(estimate.ratio()) + spread));
         }
         return rows;
     }
@@ -45,7 +45,7 @@ public record FigureRow(String scenario, String figure, String baseline, String 
     }
 
     private static String cell(double value, List<Turn> turns) {
-        return number(value) + (Turn.areWarm(turns) ? "" : NOT_WARM);
+        return number(value) + (value == 0 || Turn.areWarm(turns) ? "" : NOT_WARM);
     }
 
     private static String factor(double ratio) {

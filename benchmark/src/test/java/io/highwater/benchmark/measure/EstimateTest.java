@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.DoubleStream;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,17 @@ class EstimateTest {
 
         assertThat(estimate.baseline()).isCloseTo(1, within(0.01));
         assertThat(estimate.highwater()).isCloseTo(80, within(0.8));
+    }
+
+    @Test
+    void aMedianIgnoresOneSlowTurnAndAMaximumDoesNot() {
+        List<Turn> turns = DoubleStream.of(3, 90, 1, 2)
+                .mapToObj(value -> new Turn().median("median", value).maximum("maximum", value))
+                .toList();
+
+        assertThat(Estimate.of("median", turns, turns).highwater()).isEqualTo(2.5);
+        assertThat(Estimate.of("median", turns.subList(0, 3), turns).baseline()).isEqualTo(3);
+        assertThat(Estimate.of("maximum", turns, turns).highwater()).isEqualTo(90);
     }
 
     private static Turn p99(int records, long latencyMs) {

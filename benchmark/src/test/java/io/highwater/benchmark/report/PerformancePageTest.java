@@ -73,6 +73,14 @@ class PerformancePageTest {
     }
 
     @Test
+    void aFigureThatIsZeroForKafkaHasNoRatio() {
+        FigureTable table = table("reconnect", "errors", 0, 3);
+
+        assertThat(table.markdown()).contains("| errors | 0 | 3.00 |  |");
+        assertThat(FigureTable.parse(table.markdown())).contains(table);
+    }
+
+    @Test
     void aMissingMarkerIsNamed() {
         assertThatThrownBy(() -> page.checkMarkers(List.of("tls")))
                 .hasMessageEndingWith("lacks the line <!--benchmark:tls-->");
