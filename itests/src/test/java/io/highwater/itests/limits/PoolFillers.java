@@ -25,7 +25,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /** Clients that hold as much real memory as they can for what a pool counts. They stay until this is closed. */
 final class PoolFillers implements AutoCloseable {
     static final List<Pool> POOLS =
-            List.of(Pool.FRAMES, Pool.REQUESTS, Pool.RESPONSES, Pool.HTTP, Pool.CONNECTIONS, Pool.LOGINS);
+            List.of(Pool.FRAMES, Pool.REQUESTS, Pool.RESPONSES, Pool.HTTP, Pool.HTTP_REQUESTS, Pool.CONNECTIONS, Pool.LOGINS);
 
     /** Netty's pool has room for only one such frame in each of its chunks. */
     private static final int UPLOAD_BYTES = (2 << 20) + 1;
@@ -35,6 +35,9 @@ final class PoolFillers implements AutoCloseable {
 
     private static final byte[] UNFINISHED_HANDSHAKE =
             ByteBuffer.allocate(16_000).put(new byte[] {0x16, 3, 3, 0x40, 0}).array();
+
+    private static final byte[] UNFINISHED_HTTP_REQUEST =
+            ("GET /api/why?topic=" + "x".repeat(60_000)).getBytes(ISO_8859_1);
 
     private final BusyNode node;
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -51,6 +54,7 @@ final class PoolFillers implements AutoCloseable {
             case REQUESTS -> repeat(2, () -> sendLater(logIn(), RawConnection.frame(wideFetch(), 11)));
             case RESPONSES -> repeat(2, this::askForAllOffsets);
             case HTTP -> repeat(3, this::askOverHttp);
+            case HTTP_REQUESTS -> repeat(10, () -> connect(2).getOutputStream().write(UNFINISHED_HTTP_REQUEST));
             case CONNECTIONS -> repeat(40, () -> connect(3).getOutputStream().write(UNFINISHED_HANDSHAKE));
             case LOGINS -> repeat(2, this::beginLargeLogin);
             default -> throw new IllegalArgumentException("nothing fills " + pool);
