@@ -181,10 +181,14 @@ final class BusyNode implements AutoCloseable {
         return topicId;
     }
 
-    /** A write, a commit, and a request that goes to the controller. */
-    void assertBystanderIsServed() throws Exception {
+    void assertWriteIsServed() throws Exception {
         assertAlive();
         producer.send(new ProducerRecord<>(SMALL_TOPIC, "value")).get();
+    }
+
+    /** A write, a commit, and a request that goes to the controller. */
+    void assertBystanderIsServed() throws Exception {
+        assertWriteIsServed();
         admin.alterConsumerGroupOffsets(
                         "bystander", Map.of(new TopicPartition(SMALL_TOPIC, 0), new OffsetAndMetadata(0)))
                 .all()

@@ -34,6 +34,7 @@ class FullPoolsIT {
             for (List<Pool> pools : combinations()) {
                 fillTogether(node, pools);
             }
+            node.assertBystanderIsServed();
             node.fillState();
             for (Pool pool : IN_PAIRS ? PoolFillers.POOLS : List.<Pool>of()) {
                 fillTogether(node, List.of(pool));
@@ -70,7 +71,7 @@ class FullPoolsIT {
             }
             System.out.printf("%s: %s%n", pools, node.memoryInWords());
         }
-        node.assertBystanderIsServed();
+        node.assertWriteIsServed();
         for (Pool pool : List.of(Pool.FRAMES, Pool.REQUESTS, Pool.RESPONSES, Pool.LOGINS)) {
             await(pool + " is empty")
                     .atMost(Duration.ofSeconds(90))

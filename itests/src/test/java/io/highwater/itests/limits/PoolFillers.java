@@ -24,8 +24,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Clients that hold as much real memory as they can for what a pool counts. They stay until this is closed. */
 final class PoolFillers implements AutoCloseable {
-    static final List<Pool> POOLS =
-            List.of(Pool.FRAMES, Pool.REQUESTS, Pool.RESPONSES, Pool.HTTP, Pool.HTTP_REQUESTS, Pool.CONNECTIONS, Pool.LOGINS);
+    static final List<Pool> POOLS = List.of(
+            Pool.FRAMES, Pool.REQUESTS, Pool.RESPONSES, Pool.HTTP, Pool.HTTP_REQUESTS, Pool.CONNECTIONS, Pool.LOGINS);
 
     /** Netty's pool has room for only one such frame in each of its chunks. */
     private static final int UPLOAD_BYTES = (2 << 20) + 1;
