@@ -311,6 +311,15 @@ class ArchitectureTest {
     }
 
     @Test
+    void onlyTheMemoryBudgetAsksForTheSizeOfTheHeap() {
+        check(noClasses()
+                .that()
+                .resideOutsideOfPackage(ROOT + "broker.limits.memory")
+                .should()
+                .callMethod(Runtime.class, "maxMemory"));
+    }
+
+    @Test
     void noPackageIsForEverything() {
         check(noClasses().should().resideInAnyPackage("..common..", "..util..", "..utils..", "..core.."));
     }

@@ -83,6 +83,7 @@ public final class Tiering implements AutoCloseable {
                 readers,
                 new ByteQuota(() -> settings.get().fetchBytesPerSecond(), nanos),
                 atStart.cacheBytes(),
+                atStart.maxBatchBytes(),
                 () -> TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong()));
         rebuilds = new Workers("tiering-rebuild", atStart.metadataThreads());
     }

@@ -6,6 +6,7 @@ package io.highwater.tiering;
  * @param intervalMs between two rounds of copies and deletions
  * @param metadataThreads read the metadata, and rebuild followers
  * @param maxWaitingReads for a reader thread
+ * @param maxBatchBytes a longer batch in the store is taken for damage
  * @param maxCustomMetadataBytes that a store may add to a segment's metadata
  */
 public record TieringSettings(
@@ -17,6 +18,7 @@ public record TieringSettings(
         int readerThreads,
         int maxWaitingReads,
         long cacheBytes,
+        long maxBatchBytes,
         long copyBytesPerSecond,
         long fetchBytesPerSecond,
         int maxCustomMetadataBytes) {}

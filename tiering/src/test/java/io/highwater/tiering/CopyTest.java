@@ -182,7 +182,7 @@ class CopyTest {
     }
 
     private void round() throws IOException {
-        TieringSettings settings = new TieringSettings(1, 1, 1, 1, 1, 1, 1, 0, 1, 1, 128);
+        TieringSettings settings = new TieringSettings(1, 1, 1, 1, 1, 1, 1, 0, 1 << 20, 1, 1, 128);
         SegmentWriter writer = new SegmentWriter(new RemoteStore(store), metadata, settings, () -> nowMs);
         metadata.follow(Set.of(PARTITION), false);
         tier.expire(nowMs);

@@ -50,7 +50,7 @@ class DeletionBesideCopyTest {
     void open(@TempDir Path directory) throws IOException {
         leader = new LoneLeader(directory.resolve("t-0"), Map.of("retention.ms", Long.toString(RETENTION_MS)));
         store = new WatchedStore(directory.resolve("store"));
-        TieringSettings settings = new TieringSettings(1, 1, 1, 1, 1, 1, 1, 0, 1, 1, 128);
+        TieringSettings settings = new TieringSettings(1, 1, 1, 1, 1, 1, 1, 0, 1 << 20, 1, 1, 128);
         writer = new SegmentWriter(new RemoteStore(store), metadata, settings, () -> WRITTEN_MS);
         tier = new ReplicaTier(leader, metadata, () -> true);
         metadata.follow(Set.of(PARTITION), false);

@@ -124,6 +124,6 @@ final class RunningTiering implements TieringHost, AutoCloseable {
     /** Two threads of each kind, but one reader. */
     private TieringSettings settings() {
         return new TieringSettings(
-                1, 5, 2, 2, 2, 1, MAX_WAITING_READS, 16 << 20, copyBytesPerSecond, fetchBytesPerSecond, 128);
+                1, 5, 2, 2, 2, 1, MAX_WAITING_READS, 16 << 20, 64 << 20, copyBytesPerSecond, fetchBytesPerSecond, 128);
     }
 }

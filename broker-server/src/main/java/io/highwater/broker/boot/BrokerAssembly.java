@@ -45,6 +45,8 @@ import io.highwater.broker.coordinator.txn.TransactionVerifier;
 import io.highwater.broker.disk.DiskFaults;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.limits.StateKind;
+import io.highwater.broker.limits.memory.HeapBound;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.limits.quota.ReplicationThrottle;
 import io.highwater.broker.metrics.BrokerStateMetrics;
 import io.highwater.broker.metrics.CleanerMetrics;
@@ -140,7 +142,7 @@ final class BrokerAssembly {
         readReplicas = ReadReplicas.of(
                 atStart.getString("replica.selector.class"), atStart.nodeId(), atStart.raw(), controlPlane::image);
         steps.done("the replica selector", readReplicas::close);
-        disk = new DiskWorkers(atStart.getInt("background.threads"));
+        disk = new DiskWorkers(atStart.getInt("background.threads"), HeapBound.DELETED_FILES.bytes());
         steps.done("disk workers", disk::close);
         config.onChange(now -> disk.resize(now.getInt("background.threads")));
         deadlines = new DeadlineWheel();
@@ -552,7 +554,9 @@ final class BrokerAssembly {
     private FetchHandler fetchHandler() {
         EventLoops loops = new EventLoops(node.vertx());
         FetchSessions sessions = new FetchSessions(
-                node.config().getInt("max.incremental.fetch.session.cache.slots"), Clock.SYSTEM::monotonicMs);
+                node.config().getInt("max.incremental.fetch.session.cache.slots"),
+                node.network().memory().pool(Pool.FETCH_SESSIONS),
+                Clock.SYSTEM::monotonicMs);
         node.metrics().add(new FetchSessionMetrics(sessions::size, sessions::partitions, sessions::evictions));
         return new FetchHandler(
                 new FetchServices(

@@ -1,6 +1,7 @@
 package io.highwater.broker.boot;
 
 import io.highwater.broker.config.PluginSettings;
+import io.highwater.broker.limits.memory.HeapBound;
 import io.highwater.broker.metrics.mbeans.KafkaMonitoring;
 import io.highwater.controlplane.boot.KRaftControlPlane;
 import io.highwater.controlplane.quota.QuotaCallback;
@@ -20,7 +21,12 @@ final class PluginAssembly {
             }
         }
         KafkaMonitoring monitoring = new KafkaMonitoring(
-                node.live(), node.metrics(), controlPlane::registries, controlPlane::image, node.exporters());
+                node.live(),
+                node.metrics(),
+                controlPlane::registries,
+                controlPlane::image,
+                node.exporters(),
+                HeapBound.MBEANS.bytes());
         steps.done("MBeans and metric reporters", monitoring::close);
         // The agents of a test's JVM are there for coverage or mocks.
         monitoring.start(node.testHooks().equals(TestHooks.NONE) && KafkaMonitoring.isJmxOn());

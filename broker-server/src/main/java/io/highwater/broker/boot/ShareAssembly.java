@@ -11,16 +11,18 @@ import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.coordinator.share.DeadLetterProducer;
 import io.highwater.broker.coordinator.share.DeadLetterQueue;
 import io.highwater.broker.coordinator.share.DeadLetterTopics;
-import io.highwater.broker.coordinator.share.DeliveryRoom;
 import io.highwater.broker.coordinator.share.GroupConnections;
 import io.highwater.broker.coordinator.share.LeaderOffsets;
-import io.highwater.broker.coordinator.share.LoadRoom;
+import io.highwater.broker.coordinator.share.RefusedStates;
 import io.highwater.broker.coordinator.share.ShareMetrics;
 import io.highwater.broker.coordinator.share.SharePartitions;
 import io.highwater.broker.coordinator.share.ShareServices;
 import io.highwater.broker.coordinator.share.ShareSettings;
 import io.highwater.broker.coordinator.share.ShareStateClient;
 import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.limits.memory.HeapBound;
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.peer.PeerRequests;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.broker.time.Clock;
@@ -72,7 +74,8 @@ final class ShareAssembly {
         ShareStates states =
                 new ShareStateClient(nodeId, image, coordinator, connections, stateTopic::create, deadlines);
         LeaderOffsets offsets = new LeaderOffsets(nodeId, image, partitions, connections);
-        forGroups = new ShareGroupServices(states, offsets::highWatermarks, offsets::logStarts);
+        forGroups = new ShareGroupServices(
+                states, offsets::highWatermarks, offsets::logStarts, HeapBound.SHARE_STATE_REQUESTS.bytes());
 
         ShareMetrics metrics = new ShareMetrics();
         Function<String, ShareSettings> settings = group -> ShareSettings.of(group, image.get(), atStart);
@@ -83,7 +86,7 @@ final class ShareAssembly {
                 disk,
                 deadlines,
                 metrics);
-        DeliveryRoom room = new DeliveryRoom(Runtime.getRuntime().maxMemory(), Clock.SYSTEM);
+        MemoryBudget memory = node.network().memory();
         ShareServices services = new ShareServices(
                 settings,
                 states,
@@ -92,12 +95,12 @@ final class ShareAssembly {
                 deadlines,
                 Clock.SYSTEM,
                 metrics,
-                room,
-                new LoadRoom(Runtime.getRuntime().maxMemory()));
+                new RefusedStates(),
+                memory.pool(Pool.SHARE_DELIVERIES),
+                memory.pool(Pool.SHARE_LOADS));
         SharePartitions shared = new SharePartitions(services);
-        ShareSessions sessions = new ShareSessions(
-                atStart.getInt("group.share.max.share.sessions"),
-                Runtime.getRuntime().maxMemory());
+        ShareSessions sessions =
+                new ShareSessions(atStart.getInt("group.share.max.share.sessions"), memory.pool(Pool.SHARE_SESSIONS));
         forFetches = new ShareFetchServices(
                 partitions,
                 shared,

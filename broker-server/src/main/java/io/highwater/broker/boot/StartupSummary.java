@@ -2,6 +2,7 @@ package io.highwater.broker.boot;
 
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
+import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.net.ReachedAddress;
 import io.highwater.controlplane.Hosts;
 import io.highwater.controlplane.LogDirectoryIdentity;
@@ -70,8 +71,7 @@ record StartupSummary(BrokerConfig config, String origin, NodeIdentity identity,
         add(
                 lines,
                 "java",
-                System.getProperty("java.version") + ", heap up to "
-                        + Runtime.getRuntime().maxMemory() / MEBIBYTE + " MiB");
+                System.getProperty("java.version") + ", heap up to " + MemoryBudget.maxHeapBytes() / MEBIBYTE + " MiB");
         return lines;
     }
 

@@ -1,6 +1,7 @@
 package io.highwater.broker.boot;
 
 import io.highwater.broker.api.telemetry.store.TelemetryService;
+import io.highwater.broker.limits.memory.HeapBound;
 import io.highwater.broker.metrics.TelemetryMetrics;
 import io.highwater.broker.time.Clock;
 import io.highwater.broker.time.Deadlines;
@@ -8,7 +9,7 @@ import io.highwater.broker.time.Deadlines;
 /** Connects client telemetry with the settings, plugins and metrics of a broker. */
 final class TelemetryAssembly {
     /** A series takes at most 4 KiB, and as a rule a tenth of that. */
-    private static final long HEAP_BYTES_PER_SERIES = 32 * 1024;
+    private static final long SERIES_BYTES = 4 << 10;
 
     private TelemetryAssembly() {}
 
@@ -19,7 +20,7 @@ final class TelemetryAssembly {
                 node.config().getInt("telemetry.max.bytes"),
                 maxSeries >= 0
                         ? maxSeries
-                        : (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_SERIES),
+                        : (int) Math.min(Integer.MAX_VALUE, HeapBound.TELEMETRY.bytes() / SERIES_BYTES),
                 node.exporters()::current,
                 Clock.SYSTEM,
                 (delayMs, task) -> deadlines.set(deadlineOf(task), delayMs));

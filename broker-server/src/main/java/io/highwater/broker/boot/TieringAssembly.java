@@ -1,5 +1,7 @@
 package io.highwater.broker.boot;
 
+import io.highwater.broker.limits.memory.MemoryPool;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.partition.RemoteLogs;
 import io.highwater.broker.peer.PeerRequests;
 import io.highwater.broker.replicas.Partitions;
@@ -10,6 +12,8 @@ import java.util.function.Supplier;
 
 /** Creates tiered storage if it is switched on. Otherwise none of its classes is loaded. */
 final class TieringAssembly {
+    private static final long REPORT_MS = 1_000;
+
     private TieringAssembly() {}
 
     static RemoteLogs create(
@@ -21,9 +25,20 @@ final class TieringAssembly {
         if (!node.config().getBoolean("remote.log.storage.system.enable")) {
             return RemoteLogs.NONE;
         }
+        MemoryPool cache = node.network().memory().pool(Pool.TIERED_CACHE);
         TieredStorage storage = new TieredStorage(
-                node.live(), node.identity().clusterId(), node.controlPlane(), partitions, peers, status.journal());
+                node.live(),
+                node.identity().clusterId(),
+                node.controlPlane(),
+                partitions,
+                peers,
+                status.journal(),
+                cache);
         steps.done("tiered storage", storage::stop);
+        MemoryPool.Holding cached = cache.open(storage);
+        long timer = node.vertx()
+                .setPeriodic(REPORT_MS, id -> cached.resize(storage.tiering().cachedBytes()));
+        steps.done("the count of the tiered cache", () -> node.vertx().cancelTimer(timer));
         node.metrics().add(new TieringMetrics(storage.tiering()));
         status.brokerStatus().showRemoteParts(storage::stateOf);
         return storage;

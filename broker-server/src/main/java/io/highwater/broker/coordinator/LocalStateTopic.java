@@ -1,6 +1,7 @@
 package io.highwater.broker.coordinator;
 
 import io.highwater.broker.coordinator.txn.TransactionVerifier;
+import io.highwater.broker.limits.memory.HeapBound;
 import io.highwater.broker.partition.AppendOutcome;
 import io.highwater.broker.partition.HighWatermarkListener;
 import io.highwater.broker.partition.Partition;
@@ -50,6 +51,11 @@ public final class LocalStateTopic implements StateTopic {
             throw outcome.error().exception(outcome.errorMessage());
         }
         return outcome.nextOffset();
+    }
+
+    @Override
+    public long writeBufferBytes() {
+        return HeapBound.WRITE_BUFFERS.bytes();
     }
 
     @Override

@@ -24,9 +24,11 @@ public class DiskWorkers implements AutoCloseable {
     /** With so many waiting tasks, the disk no longer responds. */
     static final int MAX_WAITING = 100_000;
 
-    /** One for each 32 KiB of the max heap, and far fewer tasks than may wait. */
-    static final long MAX_FILES_TO_DELETE =
-            Math.min(40_000, Runtime.getRuntime().maxMemory() >> 15);
+    /** Far fewer tasks than may wait. */
+    static final long MAX_FILES_TO_DELETE = 40_000;
+
+    /** Its name, and the task that deletes it. */
+    private static final int DELETED_FILE_BYTES = 1 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskWorkers.class);
     private static final long CLOSE_WAIT_SECONDS = 30;
@@ -35,9 +37,16 @@ public class DiskWorkers implements AutoCloseable {
     private final ScheduledThreadPoolExecutor executor;
     private final ThreadPoolExecutor appenders;
     private final AtomicLong filesToDelete = new AtomicLong();
+    private final long maxFilesToDelete;
 
     /** Starts {@code threads} workers. */
     public DiskWorkers(int threads) {
+        this(threads, Long.MAX_VALUE);
+    }
+
+    /** @param deletionBytes the heap for files that wait in {@link #deleteAfter} */
+    public DiskWorkers(int threads, long deletionBytes) {
+        maxFilesToDelete = Math.min(MAX_FILES_TO_DELETE, deletionBytes / DELETED_FILE_BYTES);
         executor = new ScheduledThreadPoolExecutor(threads, named("highwater-disk-"));
         executor.setRemoveOnCancelPolicy(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -121,7 +130,7 @@ public class DiskWorkers implements AutoCloseable {
      * the heap. Readers do not need the delay, because their leases keep the files open.
      */
     public void deleteAfter(long delayMs, int files, String name, Task work) {
-        boolean hasRoom = filesToDelete.addAndGet(files) <= MAX_FILES_TO_DELETE;
+        boolean hasRoom = filesToDelete.addAndGet(files) <= maxFilesToDelete;
         after(hasRoom ? delayMs : 0, name, () -> {
             filesToDelete.addAndGet(-files);
             work.run();

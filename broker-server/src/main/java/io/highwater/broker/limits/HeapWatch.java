@@ -1,5 +1,6 @@
 package io.highwater.broker.limits;
 
+import io.highwater.broker.limits.memory.MemoryBudget;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
@@ -45,8 +46,7 @@ public final class HeapWatch {
 
     /** Watches this JVM. With the launcher's options, G1 collects while the broker runs. */
     public static HeapWatch ofProcess() {
-        return new HeapWatch(
-                HeapWatch::fillOfProcess, System::gc, Runtime.getRuntime().maxMemory());
+        return new HeapWatch(HeapWatch::fillOfProcess, System::gc, MemoryBudget.maxHeapBytes());
     }
 
     /** May wait for a collection. */
@@ -76,15 +76,15 @@ public final class HeapWatch {
 
     private static double fillOfProcess() {
         Runtime jvm = Runtime.getRuntime();
-        if (jvm.totalMemory() - jvm.freeMemory() < jvm.maxMemory() / 2) {
+        if (jvm.totalMemory() - jvm.freeMemory() < MemoryBudget.maxHeapBytes() / 2) {
             return 0;
         }
         // Eden and the survivor spaces have no threshold.
         return ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
                 .map(MemoryPoolMXBean::getUsage)
-                .mapToDouble(old ->
-                        old.getUsed() / Math.min(FULL_PART_OF_HEAP * jvm.maxMemory(), FULL_PART_OF_OLD * old.getMax()))
+                .mapToDouble(old -> old.getUsed()
+                        / Math.min(FULL_PART_OF_HEAP * MemoryBudget.maxHeapBytes(), FULL_PART_OF_OLD * old.getMax()))
                 .max()
                 .orElse(0);
     }

@@ -31,7 +31,8 @@ public record StateCounts(
         return bytes / SEGMENT_BYTES / Math.max(1, replicas);
     }
 
-    long bytes(StateKind kind) {
+    /** The estimate for one kind. */
+    public long bytes(StateKind kind) {
         return switch (kind) {
             case PARTITIONS -> partitions * PARTITION_BYTES + replicas * REPLICA_BYTES + segments * SEGMENT_BYTES;
             case GROUPS -> groups * GROUP_BYTES;

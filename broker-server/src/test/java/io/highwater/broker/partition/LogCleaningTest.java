@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LogCleaningTest {
     private static final int LEADER = 2;
     private static final int COMMITTED = 8;
-    private static final CleanerSettings SETTINGS = new CleanerSettings(1 << 16, 0.9, 1 << 12);
+    private static final CleanerSettings SETTINGS = new CleanerSettings(1 << 16, 0.9, 1 << 12, Long.MAX_VALUE);
 
     @TempDir
     Path directory;

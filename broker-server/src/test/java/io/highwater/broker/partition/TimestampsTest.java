@@ -62,7 +62,7 @@ class TimestampsTest {
                             Compression.NONE, new SimpleRecord(writtenMs, Utils.utf8("deleted"), null)));
             produce(partition, Batches.of(writtenMs, "next"));
 
-            partition.cleaning().clean(new CleanerSettings(1 << 16, 0.9, 1 << 12), CleaningPace.FREE);
+            partition.cleaning().clean(new CleanerSettings(1 << 16, 0.9, 1 << 12, Long.MAX_VALUE), CleaningPace.FREE);
 
             assertThat(partition.reads().timestampAt(0)).isEqualTo(writtenMs);
         }

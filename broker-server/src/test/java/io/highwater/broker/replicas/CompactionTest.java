@@ -41,7 +41,7 @@ class CompactionTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final Map<String, String> COMPACTED =
             Map.of("cleanup.policy", "compact", "internal.segment.bytes", "4096");
-    private static final CleanerSettings SETTINGS = new CleanerSettings(1 << 16, 0.9, 1 << 12);
+    private static final CleanerSettings SETTINGS = new CleanerSettings(1 << 16, 0.9, 1 << 12, Long.MAX_VALUE);
 
     /** A failure that names this directory passes for that of a full disk. */
     private static final String FAILS_AS_FULL = "no space left";

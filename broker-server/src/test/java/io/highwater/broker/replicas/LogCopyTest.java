@@ -76,7 +76,7 @@ class LogCopyTest {
     void aSegmentThatChangedAfterItWasCopiedIsCopiedAgain() throws Exception {
         copy.copyFull(bytes -> bytes);
         node.configure("orders", Map.of("cleanup.policy", "compact", "internal.segment.bytes", "100"));
-        partition.cleaning().clean(new CleanerSettings(1 << 16, 0.9, 1 << 12), CleaningPace.FREE);
+        partition.cleaning().clean(new CleanerSettings(1 << 16, 0.9, 1 << 12, Long.MAX_VALUE), CleaningPace.FREE);
 
         complete();
 

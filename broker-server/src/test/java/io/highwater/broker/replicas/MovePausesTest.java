@@ -15,6 +15,7 @@ import io.highwater.broker.api.records.RecordsApis;
 import io.highwater.broker.inspection.HealthAnswer;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.limits.quota.ReplicationThrottle;
 import io.highwater.broker.metrics.Dialects;
 import io.highwater.broker.metrics.Metrics;
@@ -104,7 +105,13 @@ class MovePausesTest {
                         ApiKeys.FETCH,
                         FetchRequestData.class,
                         AccessRule.handlerAsks(),
-                        new FetchHandler(fetches, new FetchSessions(10, node.clock::monotonicMs), new FollowerLinks()))
+                        new FetchHandler(
+                                fetches,
+                                new FetchSessions(
+                                        10,
+                                        MemoryBudget.ofProcess().pool(Pool.FETCH_SESSIONS),
+                                        node.clock::monotonicMs),
+                                new FollowerLinks()))
                 .build(() -> null);
     }
 

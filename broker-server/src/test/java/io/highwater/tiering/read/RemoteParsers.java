@@ -33,7 +33,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType
 /** For fuzzing: the batches and indexes that a remote store returns, without checksums for the indexes. */
 public final class RemoteParsers {
     private static final int RANGE_BYTES = 200;
-    private static final RangeBuffers HEAP = new RangeBuffers(RANGE_BYTES, 0);
+    private static final RangeBuffers HEAP = new RangeBuffers(RANGE_BYTES, 0, 64 << 20);
     private static final List<IndexType> INDEXES =
             List.of(IndexType.OFFSET, IndexType.TIMESTAMP, IndexType.TRANSACTION);
 

@@ -12,6 +12,7 @@ import io.highwater.controlplane.InSyncReplicasAnswer;
 import io.highwater.controlplane.IsrChangeRequest;
 import io.highwater.controlplane.LeaderContact;
 import io.highwater.controlplane.Measurement;
+import io.highwater.controlplane.MetadataMemory;
 import io.highwater.controlplane.MetadataProgress;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.NodeSettings;
@@ -84,6 +85,7 @@ public final class KRaftControlPlane implements ControlPlane {
     private final ControlExecutor executor;
     private final ImagePublisher images;
     private final CompletableFuture<Running> running = new CompletableFuture<>();
+    private MetadataMemory metadataMemory = MetadataMemory.UNLIMITED;
     private boolean startCalled;
     private volatile boolean closed;
 
@@ -149,6 +151,11 @@ public final class KRaftControlPlane implements ControlPlane {
         }
     }
 
+    /** Has an effect only before {@link #start}. */
+    public synchronized void limitBy(MetadataMemory memory) {
+        metadataMemory = memory;
+    }
+
     /** Null without {@code client.quota.callback.class}. */
     public @Nullable QuotaCallback quotaCallback() {
         return quotaCallback;
@@ -201,7 +208,8 @@ public final class KRaftControlPlane implements ControlPlane {
                             images::image,
                             quotaCallback,
                             faults,
-                            controllerMetrics)
+                            controllerMetrics,
+                            metadataMemory)
                     : null;
         } catch (RuntimeException | LinkageError refusedPlugin) {
             faults.expectNone();

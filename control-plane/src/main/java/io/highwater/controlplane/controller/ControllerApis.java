@@ -87,7 +87,7 @@ final class ControllerApis {
     }
 
     private static ApiMessage errorAnswer(ControllerCall call, Throwable failure) {
-        Throwable cause = ErrorAnswers.unwrap(failure);
+        Throwable cause = BoundedWrites.explained(ErrorAnswers.unwrap(failure));
         if (!(cause instanceof ApiException)) {
             LOG.error("{} from {} failed", call.header(), call.caller().clientAddress(), cause);
         }

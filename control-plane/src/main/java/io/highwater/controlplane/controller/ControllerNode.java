@@ -2,6 +2,7 @@ package io.highwater.controlplane.controller;
 
 import com.yammer.metrics.core.MetricsRegistry;
 import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.MetadataMemory;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.SteadyTime;
@@ -80,7 +81,8 @@ public final class ControllerNode {
             Supplier<ClusterImage> image,
             @Nullable QuotaCallback quotaCallback,
             Faults faults,
-            MetricsRegistry metrics) {
+            MetricsRegistry metrics,
+            MetadataMemory memory) {
         QuorumControllerMetrics measured = new QuorumControllerMetrics(Optional.of(metrics), SteadyTime.INSTANCE, (int)
                 TimeUnit.NANOSECONDS.toMillis(config.sessionTimeoutNs()));
         Optional<CreateTopicPolicy> createTopic = config.createTopicPolicy();
@@ -98,8 +100,8 @@ public final class ControllerNode {
         feed.install(new UncleanElections(metrics));
         ControllerRegistrationsPublisher controllers = new ControllerRegistrationsPublisher();
         feed.install(controllers);
-        MetadataRoom room = new MetadataRoom(
-                Runtime.getRuntime().maxMemory(), () -> quorum.highWatermark().orElse(0));
+        MetadataRoom room =
+                new MetadataRoom(memory, () -> quorum.highWatermark().orElse(0));
         feed.install(room);
         requests = new ControllerApis(controller::isActive, new Envelopes(), room);
         new QuorumRequests(quorum, executor).addTo(requests);
@@ -129,7 +131,7 @@ public final class ControllerNode {
                     .setMetrics(metrics)
                     .setThreadNamePrefix("highwater-" + settings.nodeId() + "-controller-")
                     .setConfigSchema(schema(settings))
-                    .setRaftClient(quorum.client())
+                    .setRaftClient(BoundedWrites.to(quorum.client()))
                     .setQuorumFeatures(
                             new QuorumFeatures(settings.nodeId(), SupportedFeatures.library(), config.voterIds()))
                     .setDefaultReplicationFactor(config.defaultReplicationFactor())

@@ -1,5 +1,6 @@
 package io.highwater.controlplane.controller;
 
+import io.highwater.controlplane.MetadataMemory;
 import io.highwater.controlplane.controller.MetadataWeights.Kind;
 import java.util.ArrayDeque;
 import java.util.EnumMap;
@@ -17,15 +18,16 @@ import org.apache.kafka.image.publisher.MetadataPublisher;
 
 /**
  * Limits the heap that clients fill with settings, ACLs, quotas, users and tokens. Every node keeps all of them, and would
- * not start again if they were too many. Each kind has its own room; what exists is never refused. Any thread.
+ * not start again if they were too many. What exists is never refused. Any thread.
  */
 final class MetadataRoom implements MetadataPublisher {
-    private static final int PART_OF_HEAP = 8;
+    /** One kind may have all the room. Then each other kind still has this part of it. */
+    private static final int GUARANTEED_PART = 4;
 
     /** The controller compares each filter of a deletion with each ACL, and does nothing else meanwhile. */
     private static final long MAX_ACL_COMPARISONS = 20_000_000;
 
-    private final long maxBytes;
+    private final MetadataMemory memory;
     private final Map<Kind, Long> reserved = new EnumMap<>(Kind.class);
     private final LongSupplier highWatermark;
 
@@ -38,9 +40,9 @@ final class MetadataRoom implements MetadataPublisher {
     private record Answered(long endOffset, Map<Kind, Long> added) {}
 
     /** @param highWatermark of the metadata log */
-    MetadataRoom(long heapBytes, LongSupplier highWatermark) {
+    MetadataRoom(MetadataMemory memory, LongSupplier highWatermark) {
         this.highWatermark = highWatermark;
-        this.maxBytes = heapBytes / PART_OF_HEAP;
+        this.memory = memory;
     }
 
     @Override
@@ -55,6 +57,7 @@ final class MetadataRoom implements MetadataPublisher {
             synchronized (this) {
                 used = weights;
             }
+            memory.onUse().accept(sum(weights));
         }
         image = next;
         releasePublished();
@@ -65,6 +68,7 @@ final class MetadataRoom implements MetadataPublisher {
 
     /** @throws PolicyViolationException if there is no room for what the request adds */
     CompletionStage<? extends ApiMessage> admit(ControllerCall call, ControllerApi api) {
+        BoundedWrites.checkCount(call.body());
         if (call.body() instanceof DeleteAclsRequestData delete) {
             refuseLongSearch(delete.filters().size(), image.acls().acls().size());
         }
@@ -89,13 +93,21 @@ final class MetadataRoom implements MetadataPublisher {
     }
 
     private synchronized void reserve(Map<Kind, Long> added) {
+        long maxBytes = memory.maxBytes();
+        boolean allFit = sum(used) + sum(reserved) + sum(added) <= maxBytes;
         added.forEach((kind, bytes) -> {
-            if (used.getOrDefault(kind, 0L) + reserved.getOrDefault(kind, 0L) + bytes > maxBytes) {
-                throw new PolicyViolationException("the " + kind.inWords() + " would take over " + (maxBytes >> 20)
-                        + " MiB of heap, an eighth of the controller's; delete some, or give all nodes more heap");
+            long ofKind = used.getOrDefault(kind, 0L) + reserved.getOrDefault(kind, 0L) + bytes;
+            if (!allFit && ofKind > maxBytes / GUARANTEED_PART) {
+                throw new PolicyViolationException(
+                        "there is no room for more " + kind.inWords() + ": the controller's metadata would take over "
+                                + (maxBytes >> 20) + " MiB of heap; delete some, or give all nodes more heap");
             }
         });
         added.forEach((kind, bytes) -> reserved.merge(kind, bytes, Long::sum));
+    }
+
+    private static long sum(Map<Kind, Long> bytes) {
+        return bytes.values().stream().mapToLong(Long::longValue).sum();
     }
 
     /** Images can be far behind the controller, so the room stays reserved until one counts it. */

@@ -7,7 +7,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
@@ -33,9 +32,6 @@ final class MetadataWeights {
 
     /** Settings up to this weight come with any new topic, as the limit on partitions bounds their number. */
     private static final int FREE_TOPIC_BYTES = 2_500;
-
-    /** A token is one record, and many records must fit into one batch of a snapshot. */
-    private static final int MAX_TOKEN_BYTES = 200_000;
 
     private MetadataWeights() {}
 
@@ -95,11 +91,7 @@ final class MetadataWeights {
         return sums;
     }
 
-    /**
-     * Only kinds that grow have an entry.
-     *
-     * @throws PolicyViolationException if a token is too large
-     */
+    /** Only kinds that grow have an entry. */
     static Map<Kind, Long> addedBy(ApiMessage request, MetadataImage image) {
         Map<Kind, Long> sums = new EnumMap<>(Kind.class);
         if (request instanceof IncrementalAlterConfigsRequestData alter) {
@@ -134,10 +126,6 @@ final class MetadataWeights {
             long bytes = ofToken(
                     create.ownerPrincipalName(),
                     create.renewers().stream().map(renewer -> renewer.principalType() + renewer.principalName()));
-            if (bytes > MAX_TOKEN_BYTES) {
-                throw new PolicyViolationException(
-                        "the owner and renewers of a token may take " + MAX_TOKEN_BYTES + " bytes of heap");
-            }
             add(sums, Kind.TOKENS, bytes);
         }
         return sums;

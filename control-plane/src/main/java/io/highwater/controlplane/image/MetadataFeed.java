@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MetadataFeed {
     /** A record can have three texts of 32 KiB, and a batch may have 8 MiB. The library's default is 1,024. */
-    private static final int SNAPSHOT_BATCH_RECORDS = 64;
+    public static final int SNAPSHOT_BATCH_RECORDS = 64;
 
     private static final Logger LOG = LoggerFactory.getLogger(MetadataFeed.class);
 

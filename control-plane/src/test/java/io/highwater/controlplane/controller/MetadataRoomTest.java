@@ -3,6 +3,7 @@ package io.highwater.controlplane.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.controlplane.MetadataMemory;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
 import java.util.Collections;
@@ -39,12 +40,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each kind has 1 MiB, which holds eleven names of 30,000 characters. */
+/** The room has 1 MiB, which holds eleven names of 30,000 characters. */
 class MetadataRoomTest {
     private static final String LONG = "x".repeat(30_000);
 
     private final AtomicLong highWatermark = new AtomicLong();
-    private final MetadataRoom room = new MetadataRoom(8 << 20, highWatermark::get);
+    private final AtomicLong reported = new AtomicLong();
+    private final MetadataRoom room = new MetadataRoom(new MetadataMemory(1 << 20, reported::set), highWatermark::get);
     private MetadataImage image = MetadataImage.EMPTY;
 
     /** A request that stores a name, and the record that it becomes. */
@@ -136,6 +138,7 @@ class MetadataRoomTest {
         }
         assertThatThrownBy(() -> admit(change(ConfigResource.Type.GROUP, "new", OpType.SET)))
                 .hasMessageContaining("settings of groups");
+        assertThat(reported.get()).isGreaterThan(2 << 20);
 
         assertThat(List.of(
                         acl("orders"),

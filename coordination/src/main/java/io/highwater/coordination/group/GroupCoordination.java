@@ -11,6 +11,7 @@ import io.highwater.coordination.runtime.RecordWeight;
 import io.highwater.coordination.runtime.StateAccount;
 import io.highwater.coordination.runtime.StateTopic;
 import io.highwater.coordination.runtime.StateTopicSettings;
+import io.highwater.coordination.runtime.WriteBuffers;
 import io.highwater.coordination.share.StatePersister;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -137,7 +138,7 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
         this.history = new GroupHistory(nodeId);
         this.shareGroups = shareGroups;
         this.topicFilter = new TopicFilter(mayDescribe);
-        this.settings = new GroupSettings(settings, new BoundedAssignors(this::reserve));
+        this.settings = new GroupSettings(settings, WriteBuffers.areKept(offsets), new BoundedAssignors(this::reserve));
     }
 
     @Override
@@ -262,7 +263,7 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
                                 newLoader(new GroupCoordinatorRecordSerde(), config.offsetsLoadBufferSize()),
                                 partitionCount),
                         history.observe(newWriter()),
-                        new StatePersister(shareGroups.states(), this::reserve),
+                        new StatePersister(shareGroups.states(), this::reserve, shareGroups.maxWaitingBytes()),
                         shareGroups.asMetadataClient());
         service.startup(() -> partitionCount);
         return service;

@@ -1,7 +1,10 @@
 package io.highwater.coordination.group;
 
+import io.highwater.coordination.pattern.PatternThreads;
 import io.highwater.coordination.runtime.CoordinatorTime;
 import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorBackgroundThreadPoolExecutor;
@@ -47,11 +50,7 @@ record GroupEngine(int nodeId, GroupShardBuilder.Shared shared, Timer timer, Coo
                         config.numThreads(),
                         CoordinatorTime.INSTANCE,
                         metrics))
-                .withExecutorService(new CoordinatorBackgroundThreadPoolExecutor(
-                        "group-coordinator-background-",
-                        config.numBackgroundThreads(),
-                        CoordinatorTime.INSTANCE,
-                        metrics))
+                .withExecutorService(backgroundThreads(config.numBackgroundThreads()))
                 .withCoordinatorRuntimeMetrics(metrics)
                 .withCoordinatorMetrics(shared.metrics())
                 .withTimer(timer)
@@ -60,5 +59,14 @@ record GroupEngine(int nodeId, GroupShardBuilder.Shared shared, Timer timer, Coo
                 .withLogContext(log)
                 .build();
         return GroupShardBuilder.service(shared, runtime, log, timer, shareStates, logEnds);
+    }
+
+    /** They match the patterns of subscriptions. */
+    private ExecutorService backgroundThreads(int count) {
+        String prefix = "group-coordinator-background-";
+        var threads = new CoordinatorBackgroundThreadPoolExecutor(prefix, count, CoordinatorTime.INSTANCE, metrics);
+        AtomicInteger started = new AtomicInteger();
+        threads.setThreadFactory(task -> PatternThreads.create(prefix + started.incrementAndGet(), task));
+        return threads;
     }
 }

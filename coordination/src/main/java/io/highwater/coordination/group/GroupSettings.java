@@ -1,6 +1,5 @@
 package io.highwater.coordination.group;
 
-import io.highwater.coordination.runtime.WriteBuffers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,18 +24,17 @@ final class GroupSettings {
     private static final Map<String, Object> KAFKA_DEFAULTS = DEFINITION.defaultValues();
 
     /** These replace Kafka's on a small heap, so that a thread needs one write buffer at a time. */
-    private static final Map<String, Integer> DEFAULTS = WriteBuffers.areKept()
-            ? Map.of()
-            : Map.of("group.coordinator.cached.buffer.max.bytes", 0, "group.coordinator.append.linger.ms", 0);
+    private static final Map<String, Integer> WITHOUT_BUFFERS =
+            Map.of("group.coordinator.cached.buffer.max.bytes", 0, "group.coordinator.append.linger.ms", 0);
 
     private final Map<String, String> atStart;
     private final LiveConfig config;
     private final GroupCoordinatorConfig coordinator;
     private final ShareGroupConfig shareGroups;
 
-    GroupSettings(Map<String, String> settings, BoundedAssignors assignors) {
+    GroupSettings(Map<String, String> settings, boolean keepsBuffers, BoundedAssignors assignors) {
         this.atStart = new HashMap<>(settings);
-        this.config = new LiveConfig(settings);
+        this.config = new LiveConfig(settings, keepsBuffers);
         try {
             this.coordinator = new GroupCoordinatorConfig(config) {
                 @Override
@@ -76,14 +74,16 @@ final class GroupSettings {
 
     /** One parsed state. */
     private static class Parsed extends AbstractConfig {
+        final boolean keepsBuffers;
 
-        Parsed(Map<String, String> settings) {
+        Parsed(Map<String, String> settings, boolean keepsBuffers) {
             super(DEFINITION, settings, false);
+            this.keepsBuffers = keepsBuffers;
         }
 
         Object value(String key) {
             Object value = super.get(key);
-            Integer smaller = DEFAULTS.get(key);
+            Integer smaller = keepsBuffers ? null : WITHOUT_BUFFERS.get(key);
             return smaller != null && value.equals(KAFKA_DEFAULTS.get(key)) ? smaller : value;
         }
     }
@@ -92,12 +92,12 @@ final class GroupSettings {
     private static final class LiveConfig extends Parsed {
         private volatile @Nullable Parsed newest;
 
-        LiveConfig(Map<String, String> settings) {
-            super(settings);
+        LiveConfig(Map<String, String> settings, boolean keepsBuffers) {
+            super(settings, keepsBuffers);
         }
 
         void replace(Map<String, String> settings) {
-            newest = new Parsed(settings);
+            newest = new Parsed(settings, keepsBuffers);
         }
 
         @Override

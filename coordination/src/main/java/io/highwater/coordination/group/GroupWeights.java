@@ -42,8 +42,8 @@ final class GroupWeights implements RecordWeight.Scale {
 
     static final long MEMBER_BYTES = 1_000;
 
-    /** With the copy that a scrape of the metrics makes. */
-    private static final long OFFSET_BYTES = 350;
+    /** With its entry in the count itself. */
+    private static final long OFFSET_BYTES = 250;
 
     private static final long TEXT_IN_OFFSET_BYTES = 128;
     private static final long RECORD_BYTES = 250;

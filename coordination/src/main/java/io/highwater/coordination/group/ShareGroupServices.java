@@ -17,17 +17,20 @@ import org.apache.kafka.server.util.PartitionMetadataClient;
  *
  * @param highWatermarks of partitions, for the lag; each future fails with one of Kafka's exceptions if it is unknown
  * @param logStarts the same for their log start offsets
+ * @param maxWaitingBytes the heap for requests that wait for {@code states}
  */
 public record ShareGroupServices(
         ShareStates states,
         Function<Set<TopicPartition>, Map<TopicPartition, CompletableFuture<Long>>> highWatermarks,
-        Function<Set<TopicPartition>, Map<TopicPartition, CompletableFuture<Long>>> logStarts) {
+        Function<Set<TopicPartition>, Map<TopicPartition, CompletableFuture<Long>>> logStarts,
+        long maxWaitingBytes) {
     /** For a coordinator without a cluster around it. */
     public static final ShareGroupServices NONE = new ShareGroupServices(
             (request, partition) -> CompletableFuture.completedFuture(
                     ShareState.of(partition.id(), new ApiError(Errors.COORDINATOR_NOT_AVAILABLE))),
             partitions -> Map.of(),
-            partitions -> Map.of());
+            partitions -> Map.of(),
+            Long.MAX_VALUE);
 
     PartitionMetadataClient asMetadataClient() {
         return new PartitionMetadataClient() {

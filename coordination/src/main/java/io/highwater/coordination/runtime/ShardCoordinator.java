@@ -42,6 +42,7 @@ public abstract class ShardCoordinator<S extends CoordinatorShard<CoordinatorRec
     private final String name;
     private final CoordinatorRecordSerde serde;
     private final Settings settings;
+    private final int cachedBytes;
     private volatile int partitionCount;
 
     /**
@@ -59,6 +60,7 @@ public abstract class ShardCoordinator<S extends CoordinatorShard<CoordinatorRec
         super(name, stateTopic);
         this.name = name;
         this.serde = serde;
+        this.cachedBytes = WriteBuffers.areKept(stateTopic) ? CACHED_BUFFER_BYTES : 0;
         this.settings = settings;
     }
 
@@ -110,7 +112,6 @@ public abstract class ShardCoordinator<S extends CoordinatorShard<CoordinatorRec
     @Override
     protected CoordinatorRuntime<S, CoordinatorRecord> start(int partitions) {
         partitionCount = partitions;
-        int cachedBytes = WriteBuffers.areKept() ? CACHED_BUFFER_BYTES : 0;
         LogContext logContext = new LogContext("[" + name + "] ");
         var runtimeMetrics = new CoordinatorRuntimeMetricsImpl(registry(), name + "-metrics", false);
         return new CoordinatorRuntime.Builder<S, CoordinatorRecord>()

@@ -7,21 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The weight of the records that one group or transactional id has now. Any thread; guarded by itself. */
 public final class StateAccount {
-    private static final long[] NO_NAMES = {};
+    private final BytesByKey records = new BytesByKey();
 
-    private final Map<Long, Entry> records = new HashMap<>(2);
+    /** Of the records that share something. */
+    private final Map<Long, long[]> sharedNames = new HashMap<>(2);
+
     private final Map<Long, Shared> shared = new HashMap<>(2);
     private long bytes;
-
-    private static final class Entry {
-        final long bytes;
-        final long[] sharedNames;
-
-        Entry(long bytes, long[] sharedNames) {
-            this.bytes = bytes;
-            this.sharedNames = sharedNames;
-        }
-    }
 
     private record Shared(long bytes, int users) {}
 
@@ -57,25 +49,22 @@ public final class StateAccount {
     /** Replaces the record with this key, and returns the change of {@link #bytes}. */
     synchronized long put(long key, RecordWeight weight) {
         long before = bytes;
-        remove(records.remove(key));
-        if (weight.bytes() > 0) {
-            long[] names = weight.shared().isEmpty()
-                    ? NO_NAMES
-                    : new long[weight.shared().size()];
+        bytes += weight.bytes() - records.put(key, weight.bytes());
+        unshare(sharedNames.remove(key));
+        if (weight.bytes() > 0 && !weight.shared().isEmpty()) {
+            long[] names = new long[weight.shared().size()];
             int next = 0;
             for (Map.Entry<String, Long> each : weight.shared().entrySet()) {
                 names[next] = StateKey.hash(each.getKey());
                 share(names[next++], each.getValue());
             }
-            records.put(key, new Entry(weight.bytes(), names));
-            bytes += weight.bytes();
+            sharedNames.put(key, names);
         }
         return bytes - before;
     }
 
     private synchronized long recordBytes(long key) {
-        Entry known = records.get(key);
-        return known == null ? 0 : known.bytes;
+        return records.get(key);
     }
 
     private void share(long name, long sharedBytes) {
@@ -84,12 +73,11 @@ public final class StateAccount {
         bytes += known == null ? sharedBytes : 0;
     }
 
-    private void remove(@Nullable Entry entry) {
-        if (entry == null) {
+    private void unshare(long @Nullable [] names) {
+        if (names == null) {
             return;
         }
-        bytes -= entry.bytes;
-        for (long name : entry.sharedNames) {
+        for (long name : names) {
             Shared known = shared.remove(name);
             if (known != null && known.users() > 1) {
                 shared.put(name, new Shared(known.bytes(), known.users() - 1));

@@ -45,6 +45,11 @@ public interface StateTopic {
      */
     long append(int partition, int leaderEpoch, MemoryRecords batch, long guard, short transactionVersion);
 
+    /** The heap that coordinators have for {@link WriteBuffers}. */
+    default long writeBufferBytes() {
+        return Long.MAX_VALUE;
+    }
+
     /** False if an {@link #append} would be refused now, whatever its records. */
     default boolean takesWrites(int partition) {
         return true;

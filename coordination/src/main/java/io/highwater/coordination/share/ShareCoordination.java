@@ -67,6 +67,7 @@ public final class ShareCoordination extends Coordinator<ShareCoordinatorService
     private final Map<String, String> settings;
     private final StateTopicSettings stateTopic;
     private final IntSupplier cachedBufferBytes;
+    private final boolean keepsBuffers;
 
     /** Of {@code __share_group_state}. */
     private volatile int statePartitions = 1;
@@ -87,6 +88,7 @@ public final class ShareCoordination extends Coordinator<ShareCoordinatorService
         this.nodeId = nodeId;
         this.settings = settings;
         this.stateTopic = stateTopic;
+        this.keepsBuffers = WriteBuffers.areKept(log);
         this.cachedBufferBytes = cachedBufferBytes;
     }
 
@@ -225,7 +227,7 @@ public final class ShareCoordination extends Coordinator<ShareCoordinatorService
     @Override
     protected ShareCoordinatorService start(int partitionCount) {
         statePartitions = partitionCount;
-        ShareCoordinatorConfig config = new Config(settings, cachedBufferBytes);
+        ShareCoordinatorConfig config = new Config(settings, cachedBufferBytes, keepsBuffers);
         ShareCoordinatorService service = new ShareCoordinatorService.Builder(nodeId, config)
                 .withTime(CoordinatorTime.INSTANCE)
                 .withTimer(newTimer())
@@ -262,22 +264,24 @@ public final class ShareCoordination extends Coordinator<ShareCoordinatorService
     /** On a small heap it keeps no write buffer for each partition, unless the settings ask for that. */
     private static final class Config extends ShareCoordinatorConfig {
         private final IntSupplier cachedBufferBytes;
+        private final boolean keepsBuffers;
 
-        Config(Map<String, String> settings, IntSupplier cachedBufferBytes) {
+        Config(Map<String, String> settings, IntSupplier cachedBufferBytes, boolean keepsBuffers) {
             super(new AbstractConfig(CONFIG_DEF, settings, false));
+            this.keepsBuffers = keepsBuffers;
             this.cachedBufferBytes = cachedBufferBytes;
         }
 
         @Override
         public int shareCoordinatorCachedBufferMaxBytes() {
             int bytes = cachedBufferBytes.getAsInt();
-            return WriteBuffers.areKept() || bytes != DEFAULT_CACHED_BUFFER_BYTES ? bytes : 0;
+            return keepsBuffers || bytes != DEFAULT_CACHED_BUFFER_BYTES ? bytes : 0;
         }
 
         @Override
         public OptionalInt shareCoordinatorAppendLingerMs() {
             OptionalInt lingerMs = super.shareCoordinatorAppendLingerMs();
-            return WriteBuffers.areKept() || lingerMs.isPresent() ? lingerMs : OptionalInt.of(0);
+            return keepsBuffers || lingerMs.isPresent() ? lingerMs : OptionalInt.of(0);
         }
     }
 }

@@ -30,8 +30,8 @@ import org.apache.kafka.server.share.persister.WriteShareGroupStateResult;
 
 /** Lets Kafka's group coordinator create, describe and delete the state of share groups. Any thread. */
 public final class StatePersister implements Persister {
-    /** A quarter of the heap, with 2 KiB for each share partition that waits for the share coordinator. */
-    private static final int HEAP_BYTES_PER_PARTITION = 8 << 10;
+    /** For each share partition that waits for the share coordinator. */
+    static final int WAITING_BYTES = 2 << 10;
 
     private final ShareStates states;
     private final StateRoom room;
@@ -39,12 +39,8 @@ public final class StatePersister implements Persister {
     private final AtomicLong waiting = new AtomicLong();
 
     /** @param room for new share partitions, which need it on this broker too until they are stored */
-    public StatePersister(ShareStates states, StateRoom room) {
-        this(states, room, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_PARTITION);
-    }
-
-    StatePersister(ShareStates states, StateRoom room, long maxWaiting) {
-        this.maxWaiting = maxWaiting;
+    public StatePersister(ShareStates states, StateRoom room, long maxWaitingBytes) {
+        this.maxWaiting = maxWaitingBytes / WAITING_BYTES;
         this.room = room;
         this.states = states;
     }

@@ -1,5 +1,6 @@
 package io.highwater.coordination.txn;
 
+import io.highwater.coordination.pattern.PatternThreads;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -15,12 +16,13 @@ import org.apache.kafka.common.protocol.Errors;
 final class PatternSearches implements AutoCloseable {
     private static final int MAX_WAITING = 100;
 
-    private final ThreadPoolExecutor thread =
-            new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), task -> {
-                Thread daemon = new Thread(task, "transaction-coordinator-patterns");
-                daemon.setDaemon(true);
-                return daemon;
-            });
+    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
+            0,
+            1,
+            10,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(MAX_WAITING),
+            task -> PatternThreads.create("transaction-coordinator-patterns", task));
 
     /** If too many wait, it fails with an error after which clients ask again. */
     <T> CompletableFuture<T> run(Supplier<T> search) {

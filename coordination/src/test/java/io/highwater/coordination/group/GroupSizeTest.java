@@ -200,7 +200,7 @@ class GroupSizeTest extends GroupsFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"((a?){1000}){100}", "((a{1000}){1000}){1000}"})
+    @ValueSource(strings = {"(a{1000}){1000}", "((a{1000}){1000}){1000}"})
     void aPatternThatIsTooLargeIsRefused(String pattern) {
         assertThat(send(leader(1), consumer().setSubscribedTopicRegex(pattern)))
                 .isEqualTo(Errors.INVALID_REGULAR_EXPRESSION);

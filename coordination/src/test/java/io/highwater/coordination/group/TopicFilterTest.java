@@ -14,6 +14,8 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class TopicFilterTest extends GroupsFixture {
     private static final Uuid SECRET = new Uuid(7, 7);
@@ -21,6 +23,20 @@ class TopicFilterTest extends GroupsFixture {
     @Test
     void aPatternFindsOnlyTopicsThatTheMemberMayDescribe() {
         topics = topics.with(SECRET, "orders-secret", 1);
+
+        assertThat(assignedBy("orders.*")).containsExactly(ORDERS);
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.highwater.coordination.pattern.LargePatterns#all")
+    void aLargePatternFindsItsTopic(String pattern, String matching) {
+        Uuid id = new Uuid(8, 8);
+        topics = topics.with(id, matching, 1);
+
+        assertThat(assignedBy(pattern)).contains(id);
+    }
+
+    private List<Uuid> assignedBy(String pattern) {
         Map<String, String> settings = new HashMap<>(QUICK);
         settings.put("offsets.topic.num.partitions", "1");
         GroupCoordination groups = new GroupCoordination(
@@ -31,15 +47,20 @@ class TopicFilterTest extends GroupsFixture {
         groups.onElections(Map.of(0, 1));
         awaitLoaded(groups);
 
-        AtomicInteger epoch = new AtomicInteger(heartbeat(groups, 0, "orders.*").memberEpoch());
+        ConsumerGroupHeartbeatResponseData joined = heartbeat(groups, 0, pattern);
+        assertThat(joined.errorCode()).as(joined.errorMessage()).isZero();
+        AtomicInteger epoch = new AtomicInteger(joined.memberEpoch());
 
-        await().untilAsserted(() -> {
-            ConsumerGroupHeartbeatResponseData answer = heartbeat(groups, epoch.get(), null);
-            epoch.set(answer.memberEpoch());
-            assertThat(Stream.ofNullable(answer.assignment()).flatMap(each -> each.topicPartitions().stream()))
-                    .singleElement()
-                    .satisfies(topic -> assertThat(topic.topicId()).isEqualTo(ORDERS));
-        });
+        return await().until(
+                        () -> {
+                            ConsumerGroupHeartbeatResponseData answer = heartbeat(groups, epoch.get(), null);
+                            epoch.set(answer.memberEpoch());
+                            return Stream.ofNullable(answer.assignment())
+                                    .flatMap(each -> each.topicPartitions().stream())
+                                    .map(topic -> topic.topicId())
+                                    .toList();
+                        },
+                        assigned -> !assigned.isEmpty());
     }
 
     private static ConsumerGroupHeartbeatResponseData heartbeat(

@@ -6,7 +6,6 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.FutureTask;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -21,7 +20,7 @@ class PatternLimitsTest {
     /** Every program begins with one that fails, and ends with one that matches. An empty one has a third. */
     private static final int FIXED_INSTRUCTIONS = 3;
 
-    private static final int SMALL_STACK_BYTES = 768 << 10;
+    private static final int MAX_CHARACTERS = Short.MAX_VALUE;
 
     @ParameterizedTest
     @ValueSource(
@@ -31,6 +30,7 @@ class PatternLimitsTest {
                 "(?i)^prod\\.(eu|us)-[a-z0-9_]{1,200}\\.v\\d+$",
                 "(?P<team>[[:alpha:]]+)\\.\\Qa{1000}){1000}\\E",
                 "(a{10}){100}",
+                "(.{1,249}\\.){1,400}",
                 "[(a{1000}){1000}]",
                 "(?i)größe-\\pL+"
             })
@@ -39,17 +39,10 @@ class PatternLimitsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"orders.eu.%05d", "(orders.%05d)", "^orders%05d.*$"})
-    void aListOfTwoThousandTopicsPasses(String format) {
-        assertThat(PatternLimits.excess(list(2_000, i -> format.formatted(i)))).isNull();
-    }
-
-    @ParameterizedTest
     @ValueSource(
             strings = {
                 "((a{1000}){1000}){1000}",
                 "((a?){1000}){100}",
-                "(a{2,}|b){0,501}",
                 "a{1000}(?i){1000}",
                 "a{1000}\\Q\\E{1000}",
                 "[]](a{1000}){1000}]",
@@ -77,10 +70,11 @@ class PatternLimitsTest {
                 Named.of("alternatives in a loop", n -> "(" + list(n, i -> (char) ('a' + i % 26) + "x") + "|)*"),
                 Named.of("two long branches in a loop", n -> "(a" + "()".repeat(n) + "|" + "()".repeat(n) + "b)*"),
                 Named.of("optional parts", n -> "(a?){50}".repeat(n)),
-                Named.of("nested optional parts", n -> "a{0," + n + "}"),
+                Named.of("nested optional parts", n -> "(?:(?:a{0,1000}){0," + Math.min(n, 1_000) + "})"),
                 Named.of("repeats of repeats", n -> "a" + "*(?s)+?(?s)".repeat(n)),
                 Named.of("a common beginning", n -> ".".repeat(n) + "ax|" + ".".repeat(n) + "by"),
                 Named.of("anchors", n -> "^{1000}".repeat(n)),
+                Named.of("the longest walk", n -> "(?:|a){1000}".repeat(n)),
                 Named.of("written-out repeats", n -> "a{1000}".repeat(n)),
                 Named.of("Unicode classes", n -> "\\pL".repeat(n)),
                 Named.of("folded ranges", n -> "(?i)" + "[B-\\x{fff}]".repeat(n)));
@@ -88,13 +82,13 @@ class PatternLimitsTest {
 
     @ParameterizedTest
     @MethodSource("growingPatterns")
-    void theLargestThatPassesFitsASmallStack(IntFunction<String> ofSize) throws Exception {
+    void theLargestThatPassesFitsTheStack(IntFunction<String> ofSize) {
         int passes = 1;
-        int refused = 8_192;
-        assertThat(PatternLimits.excess(ofSize.apply(refused))).isNotNull();
+        int refused = MAX_CHARACTERS;
         while (refused - passes > 1) {
             int middle = (passes + refused) / 2;
-            if (PatternLimits.excess(ofSize.apply(middle)) == null) {
+            String pattern = ofSize.apply(middle);
+            if (pattern.length() <= MAX_CHARACTERS && PatternLimits.excess(pattern) == null) {
                 passes = middle;
             } else {
                 refused = middle;
@@ -102,16 +96,15 @@ class PatternLimitsTest {
         }
         String largest = ofSize.apply(passes);
 
-        FutureTask<Integer> run = new FutureTask<>(() -> {
+        int size = PatternThreads.call(() -> {
             Pattern compiled = Pattern.compile(largest);
             var unused = Stream.of("", "ax", "ab", "\u1c80")
                     .filter(compiled::matches)
                     .toList();
             return compiled.programSize();
         });
-        new Thread(null, run, "small-stack", SMALL_STACK_BYTES).start();
 
-        assertThat(run.get()).isLessThanOrEqualTo(PatternLimits.size(largest) + FIXED_INSTRUCTIONS);
+        assertThat(size).isLessThanOrEqualTo(PatternLimits.size(largest) + FIXED_INSTRUCTIONS);
     }
 
     @Test

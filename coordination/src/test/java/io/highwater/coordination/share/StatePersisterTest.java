@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Test;
 class StatePersisterTest {
     private final CompletableFuture<Void> coordinatorIsBack = new CompletableFuture<>();
     private final StatePersister persister = new StatePersister(
-            (request, state) -> coordinatorIsBack.thenApply(back -> state), StateRoom.UNLIMITED, 100);
+            (request, state) -> coordinatorIsBack.thenApply(back -> state),
+            StateRoom.UNLIMITED,
+            100 * StatePersister.WAITING_BYTES);
 
     @Test
     void partitionsDoNotPileUpWhileTheirCoordinatorIsAway() {

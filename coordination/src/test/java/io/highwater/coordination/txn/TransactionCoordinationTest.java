@@ -34,6 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests and answers, over the library's runtime and a log in memory. */
@@ -196,11 +197,21 @@ class TransactionCoordinationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"(", "((a?){1000}){100}", "((a{1000}){1000}){1000}"})
+    @ValueSource(strings = {"(", "(a{1000}){1000}", "((a{1000}){1000}){1000}"})
     void refusesAPatternThatIsInvalidOrTooLarge(String pattern) {
         assertThat(get(coordinator.list(new ListTransactionsRequestData().setTransactionalIdPattern(pattern)))
                         .errorCode())
                 .isEqualTo(Errors.INVALID_REGULAR_EXPRESSION.code());
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.highwater.coordination.pattern.LargePatterns#all")
+    void listsByALargePattern(String pattern, String matching) {
+        get(coordinator.initProducerId(valid().setTransactionalId(matching), INIT));
+        get(coordinator.initProducerId(valid().setTransactionalId("OTHER"), INIT));
+
+        assertThat(ids(new ListTransactionsRequestData().setTransactionalIdPattern(pattern)))
+                .containsExactly(matching);
     }
 
     @Test

@@ -28,9 +28,6 @@ import org.jspecify.annotations.Nullable;
  * for aborted if the same producer aborted one earlier in that segment, and a deleted key can get its old value back.
  */
 public final class Cleaner {
-    /** Kafka's filter holds all records of a batch at once. */
-    private static final long MAX_BATCH_HEAP_BYTES = Runtime.getRuntime().maxMemory() / 5;
-
     private final CleanerSettings settings;
     private final CleanableLog log;
     private final DirtyRange range;
@@ -173,13 +170,13 @@ public final class Cleaner {
         return true;
     }
 
-    private static void requireReadable(RecordBatch batch) {
+    private void requireReadable(RecordBatch batch) {
         Codecs.requireForRecords(batch);
         long heapBytes = RecordWeights.of(batch).totalBytes();
-        if (heapBytes > MAX_BATCH_HEAP_BYTES) {
+        if (heapBytes > settings.maxBatchBytes()) {
             throw new RecordTooLargeException("the records of the batch that ends at offset " + batch.lastOffset()
                     + " would take "
-                    + (heapBytes >> 20) + " MiB of heap, and the cleaner may use " + (MAX_BATCH_HEAP_BYTES >> 20)
+                    + (heapBytes >> 20) + " MiB of heap, and the cleaner may use " + (settings.maxBatchBytes() >> 20)
                     + " MiB for one batch, a fifth of the max heap");
         }
     }
@@ -259,7 +256,7 @@ public final class Cleaner {
         int position = 0;
         for (MemoryRecords batches = read(source, position); batches != null; batches = read(source, position)) {
             batches.batches().forEach(RecordBatch::ensureValid); // a rewritten batch gets a new checksum
-            batches.batches().forEach(Cleaner::requireReadable);
+            batches.batches().forEach(this::requireReadable);
             FilterResult result = batches.filterTo(
                     retention,
                     output.clear(),

@@ -77,7 +77,7 @@ class CleanerAgainstKafkaTest {
         // When a pass begins within a segment, Kafka takes transactions for aborted that begin after an aborted one of
         // the same producer. Their keys are missing in its map, and deleted ones may come back.
         transactions = random.nextBoolean();
-        CleanerSettings settings = new CleanerSettings(transactions ? 1 << 16 : 24 * 30, 0.9, 1 << 14);
+        CleanerSettings settings = new CleanerSettings(transactions ? 1 << 16 : 24 * 30, 0.9, 1 << 14, Long.MAX_VALUE);
         long cleanBelow = 0;
 
         try (KafkaCleaner kafka = new KafkaCleaner(temporary.resolve("kafka"))) {

@@ -148,7 +148,7 @@ class CleanerTest {
         log.roll();
         log.put("other", "1");
         DirtyRange range = log.range(0, NOW);
-        CleanerSettings settings = new CleanerSettings(1 << 16, 0.9, 1 << 16);
+        CleanerSettings settings = new CleanerSettings(1 << 16, 0.9, 1 << 16, Long.MAX_VALUE);
 
         assertThatThrownBy(() -> log.clean(settings, range, bytes -> truncate(log, 1), NOW))
                 .isInstanceOf(CleaningAbortedException.class);
@@ -195,7 +195,7 @@ class CleanerTest {
         log.roll();
         log.put("other", "1");
         Map<String, String> values = log.values();
-        CleanerSettings small = new CleanerSettings(24 * 12, 0.9, 1 << 16);
+        CleanerSettings small = new CleanerSettings(24 * 12, 0.9, 1 << 16, Long.MAX_VALUE);
         LogSettings.Compaction settings = log.settings().compaction();
 
         int passes = 0;
@@ -226,7 +226,7 @@ class CleanerTest {
         log.end(7, ControlRecordType.COMMIT);
         log.roll();
         log.put("other", "1");
-        CleanerSettings threeKeys = new CleanerSettings(24 * 4, 0.9, 1 << 16);
+        CleanerSettings threeKeys = new CleanerSettings(24 * 4, 0.9, 1 << 16, Long.MAX_VALUE);
 
         long clean = 0;
         for (int pass = 0; pass < 4; pass++) {

@@ -46,7 +46,7 @@ final class TestLog implements CleanableLog, BackgroundTasks {
     static final AppendOrigin CLIENT = AppendOrigin.client(VerificationGuards.ANY);
 
     private static final long DAY_MS = 86_400_000;
-    static final CleanerSettings PLENTY = new CleanerSettings(1 << 20, 0.9, 1 << 16);
+    static final CleanerSettings PLENTY = new CleanerSettings(1 << 20, 0.9, 1 << 16, Long.MAX_VALUE);
 
     final Map<String, String> config = new HashMap<>(Map.of(
             "cleanup.policy", "compact",

@@ -22,9 +22,6 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
  */
 record Range(int position, ByteBuffer batches, long startOffset, long endOffset, RangeBuffers buffers)
         implements RemoteCache.Value {
-    /** A larger length is taken for damage. */
-    private static final long MAX_BATCH_BYTES = Runtime.getRuntime().maxMemory() / 8;
-
     /** Reads the batches that end within {@code sizeBytes}, and at least one. The caller must {@link #free} the result. */
     static Range read(
             RemoteStore store, RangeBuffers buffers, RemoteLogSegmentMetadata segment, int position, int sizeBytes)
@@ -37,7 +34,7 @@ record Range(int position, ByteBuffer batches, long startOffset, long endOffset,
             store.read(segment, position, bytes);
             long firstBytes =
                     Math.min(sizeBytes, left) < BatchHeader.LENGTH_OVERHEAD ? 0 : BatchHeader.sizeInBytes(bytes, 0);
-            if (firstBytes > sizeBytes && firstBytes <= Math.min(MAX_BATCH_BYTES, left)) {
+            if (firstBytes > sizeBytes && firstBytes <= Math.min(buffers.maxBatchBytes(), left)) {
                 return read(store, buffers, segment, position, (int) firstBytes);
             }
             range = checked(segment, position, bytes, buffers);

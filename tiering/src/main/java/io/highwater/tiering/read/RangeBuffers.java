@@ -19,6 +19,7 @@ final class RangeBuffers {
     private static final int UNITS = 32;
 
     private final int unitBytes;
+    private final long maxBatchBytes;
     private long maxBlocks;
     private int allocated;
     private final List<Block> blocks = new ArrayList<>();
@@ -36,9 +37,15 @@ final class RangeBuffers {
 
     private record Part(Block block, long units) {}
 
-    RangeBuffers(int blockBytes, long maxBytes) {
+    RangeBuffers(int blockBytes, long maxBytes, long maxBatchBytes) {
+        this.maxBatchBytes = maxBatchBytes;
         this.unitBytes = (blockBytes + UNITS - 1) / UNITS;
         this.maxBlocks = maxBytes / blockBytes;
+    }
+
+    /** A larger length of a batch is taken for damage. */
+    long maxBatchBytes() {
+        return maxBatchBytes;
     }
 
     /** A buffer with this limit, and any content. */

@@ -44,14 +44,19 @@ final class RangeDownloads {
 
     /** @param cacheBytes for ranges and indexes, of which {@code rangeCache} has the most */
     RangeDownloads(
-            RemoteStore store, ThreadPoolExecutor readers, ByteQuota quota, RemoteCache rangeCache, long cacheBytes) {
+            RemoteStore store,
+            ThreadPoolExecutor readers,
+            ByteQuota quota,
+            RemoteCache rangeCache,
+            long cacheBytes,
+            long maxBatchBytes) {
         this.store = store;
         this.readers = readers;
         this.quota = quota;
         this.cache = rangeCache;
         this.maxRangeBytes = (int) Math.max(MIN_RANGE_BYTES, Math.min(MAX_RANGE_BYTES, cacheBytes / RANGES_IN_CACHE));
         // A quarter more, for the ranges that are being read and those that are still being sent.
-        this.buffers = new RangeBuffers(maxRangeBytes + Long.BYTES, cacheBytes + cacheBytes / 4);
+        this.buffers = new RangeBuffers(maxRangeBytes + Long.BYTES, cacheBytes + cacheBytes / 4, maxBatchBytes);
     }
 
     /** The range with the batch at a position; null if there is no room or quota for it now. */

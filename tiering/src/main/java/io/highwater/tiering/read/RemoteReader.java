@@ -55,13 +55,18 @@ public final class RemoteReader {
      * @param quota for what is downloaded
      */
     public RemoteReader(
-            RemoteStore store, ThreadPoolExecutor readers, ByteQuota quota, long cacheBytes, LongSupplier monotonicMs) {
+            RemoteStore store,
+            ThreadPoolExecutor readers,
+            ByteQuota quota,
+            long cacheBytes,
+            long maxBatchBytes,
+            LongSupplier monotonicMs) {
         this.store = store;
         this.readers = readers;
         this.quota = quota;
         indexes = new RemoteCache(cacheBytes / INDEX_PART, readers, monotonicMs);
         ranges = new RemoteCache(cacheBytes - cacheBytes / INDEX_PART, readers, monotonicMs);
-        downloads = new RangeDownloads(store, readers, quota, ranges, cacheBytes);
+        downloads = new RangeDownloads(store, readers, quota, ranges, cacheBytes, maxBatchBytes);
         speeds = new ReaderSpeeds(monotonicMs);
     }
 

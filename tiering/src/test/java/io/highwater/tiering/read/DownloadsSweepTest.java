@@ -158,6 +158,7 @@ class DownloadsSweepTest {
             }
         };
         ByteQuota unlimited = new ByteQuota(() -> Long.MAX_VALUE, System::nanoTime);
-        return new RemoteReader(new RemoteStore(store), onlyQueues, unlimited, CACHE_BYTES, () -> nowMs);
+        return new RemoteReader(
+                new RemoteStore(store), onlyQueues, unlimited, CACHE_BYTES, Integer.MAX_VALUE, () -> nowMs);
     }
 }

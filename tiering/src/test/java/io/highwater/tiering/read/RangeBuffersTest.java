@@ -11,7 +11,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class RangeBuffersTest {
-    private final RangeBuffers buffers = new RangeBuffers(320, 320);
+    private final RangeBuffers buffers = new RangeBuffers(320, 320, 320);
 
     @Test
     void directMemoryIsLimitedAndUsedAgainForAnySize() {

@@ -25,7 +25,7 @@ class RangeTest {
         RemoteLogSegmentId id = RemoteLogSegmentId.generateNew(new TopicIdPartition(Uuid.ONE_UUID, 0, "orders"));
         RemoteLogSegmentMetadata segment = new RemoteLogSegmentMetadata(id, 0, 9, 0, 1, 0, sizeBytes, Map.of(0, 0L));
 
-        assertThatThrownBy(() -> Range.read(zeros, new RangeBuffers(100, 0), segment, 0, 100))
+        assertThatThrownBy(() -> Range.read(zeros, new RangeBuffers(100, 0, 1 << 20), segment, 0, 100))
                 .isInstanceOf(RemoteDamageException.class);
     }
 }

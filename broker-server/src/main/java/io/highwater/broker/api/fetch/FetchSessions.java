@@ -1,5 +1,6 @@
 package io.highwater.broker.api.fetch;
 
+import io.highwater.broker.limits.memory.MemoryPool;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,16 +15,18 @@ import org.jspecify.annotations.Nullable;
  * use: it has not been used for two minutes, or it is a consumer's and mostly has unknown or forbidden partitions. Or it
  * replaces a consumer's session, if the new one is a follower's; or a smaller one that is older than two minutes. If
  * there is none, the reader gets no session, and its requests must always be complete. The same if the sessions in use
- * would weigh more than {@link #MAX_PARTITIONS}, except for followers. Any thread.
+ * would need more than their pool, except for followers. Any thread.
  */
 public final class FetchSessions {
     static final long MIN_LIFE_MS = 120_000;
 
-    /** So many that they need at most 1/32 of the heap, with about 200 bytes each. */
-    static final long MAX_PARTITIONS = Runtime.getRuntime().maxMemory() / 32 / 200;
+    /** For each unit of {@link FetchSession#weight}, which is about a partition. */
+    static final int PARTITION_BYTES = 200;
 
     private final int maxSessions;
     private final LongSupplier clockMs;
+    private final MemoryPool pool;
+    private final MemoryPool.Holding memory;
 
     /** Least recently used first. */
     private final LinkedHashMap<Integer, Slot> slots = new LinkedHashMap<>(16, 0.75f, true);
@@ -35,7 +38,9 @@ public final class FetchSessions {
      *
      * @param clockMs a monotonic clock
      */
-    public FetchSessions(int maxSessions, LongSupplier clockMs) {
+    public FetchSessions(int maxSessions, MemoryPool pool, LongSupplier clockMs) {
+        this.pool = pool;
+        this.memory = pool.open(pool);
         this.maxSessions = maxSessions;
         this.clockMs = clockMs;
     }
@@ -82,6 +87,7 @@ public final class FetchSessions {
             return null;
         }
         slots.put(session.id(), new Slot(session, privileged, nowMs));
+        memory.add(PARTITION_BYTES * session.weight());
         return session;
     }
 
@@ -96,10 +102,13 @@ public final class FetchSessions {
         Slot slot = slots.get(session.id());
         if (slot != null) {
             slot.usedMs = clockMs.getAsLong();
-            boolean grew = session.weight() > slot.weight;
-            slot.weight = session.weight();
+            long growth = session.weight() - slot.weight;
+            if (growth != 0) {
+                slot.weight += growth;
+                memory.resize(memory.bytes() + PARTITION_BYTES * growth);
+            }
             slot.size = session.size();
-            if (grew && !slot.privileged && !makeRoomFor(0, slot.usedMs)) {
+            if (growth > 0 && !slot.privileged && !makeRoomFor(0, slot.usedMs)) {
                 close(session.id());
             }
         }
@@ -107,7 +116,10 @@ public final class FetchSessions {
 
     /** Ends a session, if there is one of that id. */
     synchronized void close(int id) {
-        slots.remove(id);
+        Slot slot = slots.remove(id);
+        if (slot != null) {
+            memory.release(PARTITION_BYTES * slot.weight);
+        }
     }
 
     /** How many sessions there are. */
@@ -148,22 +160,20 @@ public final class FetchSessions {
         if (!victim.isOfNoUse(nowMs) && victim.isWorthMoreThan(privileged, size)) {
             return false;
         }
-        slots.remove(victim.session.id());
+        close(victim.session.id());
         evictions++;
         return true;
     }
 
     /** Evicts sessions of no use, such as those of killed consumers, until so many more partitions fit. */
     private boolean makeRoomFor(long morePartitions, long nowMs) {
-        long excess = morePartitions - MAX_PARTITIONS;
-        for (Slot slot : slots.values()) {
-            excess += slot.weight;
-        }
+        long excess = morePartitions + memory.bytes() / PARTITION_BYTES - pool.maxBytes() / PARTITION_BYTES;
         for (Iterator<Slot> oldest = slots.values().iterator(); excess > 0 && oldest.hasNext(); ) {
             Slot slot = oldest.next();
             if (slot.isOfNoUse(nowMs)) {
                 oldest.remove();
                 evictions++;
+                memory.release(PARTITION_BYTES * slot.weight);
                 excess -= slot.weight;
             }
         }

@@ -2,6 +2,7 @@ package io.highwater.broker.api.share;
 
 import io.highwater.broker.api.Client;
 import io.highwater.broker.api.share.SessionEviction.Claim;
+import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.metrics.SeriesSource;
 import io.highwater.broker.metrics.SeriesWriter;
 import io.highwater.coordination.share.SharePartitionId;
@@ -22,13 +23,17 @@ public final class ShareSessions implements SeriesSource {
     static final int OPENING_EPOCH = 0;
     static final int CLOSING_EPOCH = -1;
 
-    /** With its share partition and a waiting fetch, and several times that, because the heap has other uses. */
-    private static final int HEAP_BYTES_PER_PARTITION = 8 << 10;
+    /** With its share partition and a waiting fetch. */
+    static final int PARTITION_BYTES = 2 << 10;
+
+    /** For each unit of {@link SessionRoom#UNREADABLE}. */
+    private static final int UNREADABLE_BYTES = 512;
 
     private static final String CACHE = "kafka_server_sharesessioncache_";
 
     private final int maxSessions;
     private final long maxPartitions;
+    private final MemoryPool.Holding memory;
     private final SessionUse total = new SessionUse(null);
 
     /** Guarded by this, which is never held while a session is called. */
@@ -43,9 +48,10 @@ public final class ShareSessions implements SeriesSource {
     private record Open(ShareSession session, String principal, String connectionId, int nextEpoch) {}
 
     /** @param maxSessions {@code group.share.max.share.sessions} */
-    public ShareSessions(int maxSessions, long heapBytes) {
+    public ShareSessions(int maxSessions, MemoryPool pool) {
         this.maxSessions = maxSessions;
-        this.maxPartitions = heapBytes / HEAP_BYTES_PER_PARTITION;
+        this.maxPartitions = pool.maxBytes() / PARTITION_BYTES;
+        this.memory = pool.open(pool);
     }
 
     /**
@@ -77,13 +83,20 @@ public final class ShareSessions implements SeriesSource {
             makeRoom(SessionRoom.UNREADABLE, member, session);
             makeRoom(SessionRoom.PARTITIONS, member, session);
         }
+        countMemory();
     }
 
     void close(Member member) {
         Open closed = remove(member);
         if (closed != null) {
             closed.session().close();
+            countMemory();
         }
+    }
+
+    private synchronized void countMemory() {
+        memory.resize(PARTITION_BYTES * total.of(SessionRoom.PARTITIONS)
+                + UNREADABLE_BYTES * total.of(SessionRoom.UNREADABLE));
     }
 
     private ShareSession open(Member member, Client client) {
@@ -98,7 +111,10 @@ public final class ShareSessions implements SeriesSource {
             byConnection.computeIfAbsent(connectionId, none -> new HashSet<>()).add(member);
         }
         if (isNewConnection) {
-            client.closed().onComplete(done -> removeAll(connectionId).forEach(ShareSession::close));
+            client.closed().onComplete(done -> {
+                removeAll(connectionId).forEach(ShareSession::close);
+                countMemory();
+            });
         }
         return session;
     }

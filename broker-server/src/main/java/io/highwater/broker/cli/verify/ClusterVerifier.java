@@ -1,6 +1,7 @@
 package io.highwater.broker.cli.verify;
 
 import io.highwater.broker.boot.Reason;
+import io.highwater.broker.limits.memory.HeapBound;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +30,8 @@ import org.apache.kafka.common.errors.TimeoutException;
  * @param settings of a client
  */
 public record ClusterVerifier(Map<String, Object> settings, VerifyProgress progress) {
-    /** A key takes at most 200 bytes, so this is a fifth of the heap. */
-    private static final int MAX_KEYS = (int) (Runtime.getRuntime().maxMemory() / 1000);
+    /** A key takes at most 200 bytes. */
+    private static final int MAX_KEYS = (int) (HeapBound.VERIFIED_KEYS.bytes() / 200);
 
     /** The findings, by the names of the partitions. */
     public List<VerifyFinding> run() throws InterruptedException {

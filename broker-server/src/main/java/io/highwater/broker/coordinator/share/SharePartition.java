@@ -1,5 +1,6 @@
 package io.highwater.broker.coordinator.share;
 
+import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.RoleView;
 import io.highwater.coordination.delivery.AcknowledgeRefusal;
@@ -38,10 +39,17 @@ import org.slf4j.LoggerFactory;
 public final class SharePartition {
     private static final Logger LOG = LoggerFactory.getLogger(SharePartition.class);
 
+    /** For each unit of {@link InFlightRecords#weight}: a range, with its copies on the way to the coordinator. */
+    static final int RECORD_BYTES = 200;
+
+    /** A share partition and its request, without the id of its group. */
+    private static final int LOAD_BYTES = 2 << 10;
+
     private final SharePartitionId id;
     private final Partition partition;
     private final int leaderEpoch;
     private final Object client;
+    private final MemoryPool.Holding memory;
     private final ShareServices services;
     private final Consumer<SharePartition> onEnded;
 
@@ -52,7 +60,7 @@ public final class SharePartition {
     /** Null before the state is loaded. */
     private @Nullable InFlightRecords records;
 
-    /** What it has taken from the {@link DeliveryRoom}. */
+    /** The records for which it has {@link #memory}. */
     private long weight;
 
     private int stateEpoch;
@@ -78,6 +86,7 @@ public final class SharePartition {
         this.partition = partition;
         this.leaderEpoch = leaderEpoch;
         this.client = client;
+        this.memory = services.deliveries().open(client);
         this.services = services;
         this.onEnded = onEnded;
     }
@@ -151,9 +160,6 @@ public final class SharePartition {
             }
             long nowMs = services.clock().monotonicMs();
             setAlarm(nowMs + limits.lockMs());
-            if (services.room().leftFor(client) == 0) {
-                tasks.add(() -> services.room().onUsedUp(id.group()));
-            }
             return records.acquire(request, fetchOffset, batches, limits, room(), nowMs);
         });
     }
@@ -220,15 +226,15 @@ public final class SharePartition {
     // -- the share coordinator and the dead-letter queue
 
     private void load() {
-        LoadRoom loads = services.loads();
-        if (!loads.take(client, id.group())) {
-            update(tasks -> end(new ApiError(Errors.OFFSET_NOT_AVAILABLE, loads.limit()), tasks));
+        MemoryPool.Holding loading = services.loads().open(client);
+        if (!loading.tryTake(LOAD_BYTES + 2L * id.group().length())) {
+            update(tasks -> end(notNow(services.loads()), tasks));
             return;
         }
         var unused = new ShareStateLoader(id, partition, leaderEpoch, services)
                 .load()
                 .thenAccept(stored -> update(tasks -> {
-                    loads.release(client, id.group());
+                    loading.releaseAll();
                     isReading = false;
                     if (stored.error().isFailure()) {
                         if (ShareErrors.isPassing(stored.error())) { // others could come with each fetch
@@ -237,20 +243,19 @@ public final class SharePartition {
                         end(stored.error(), tasks);
                         return;
                     }
-                    if (stored.batches().size() > InFlightRecords.OFFSETS_WITHOUT_ROOM
-                            && services.room().leftFor(client) == 0) {
-                        tasks.add(() -> services.room().onUsedUp(id.group()));
-                        end(
-                                new ApiError(
-                                        Errors.OFFSET_NOT_AVAILABLE,
-                                        services.room().limit()),
-                                tasks);
+                    if (stored.batches().size() > InFlightRecords.OFFSETS_WITHOUT_ROOM && memory.roomBytes() == 0) {
+                        end(notNow(services.deliveries()), tasks);
                         return;
                     }
                     stateEpoch = stored.stateEpoch();
                     storedStartOffset = stored.startOffset();
                     records = new InFlightRecords(stored.startOffset(), stored.batches(), limits());
                 }));
+    }
+
+    private static ApiError notNow(MemoryPool full) {
+        return new ApiError(
+                Errors.OFFSET_NOT_AVAILABLE, "The partition is loaded later, because " + full.whyFull() + ".");
     }
 
     /** A group that was deleted and created again can have the same state epoch, but begins without an offset. */
@@ -287,7 +292,7 @@ public final class SharePartition {
 
     private void onRefused(ApiError error, List<Runnable> tasks) {
         if (error.is(Errors.POLICY_VIOLATION)) {
-            services.room().onRefusedByCoordinator(id); // which has logged it
+            services.refused().add(id); // which has logged it
         } else if (ended == null && !ShareErrors.isFenced(error)) {
             tasks.add(() -> LOG.warn(
                     "The state of share group {} for {} cannot be used: {}",
@@ -350,13 +355,13 @@ public final class SharePartition {
                 ? 0
                 : Math.max(0, records.weight() - InFlightRecords.OFFSETS_WITHOUT_ROOM);
         if (now != weight) {
-            services.room().add(client, now - weight);
+            memory.resize(now * RECORD_BYTES);
             weight = now;
         }
     }
 
     private long room() {
-        return services.room().wasRefusedLately(id) ? 0 : services.room().leftFor(client);
+        return services.refused().has(id) ? 0 : (memory.roomBytes() + RECORD_BYTES - 1) / RECORD_BYTES;
     }
 
     private void planNextSteps(InFlightRecords now, List<Runnable> tasks) {

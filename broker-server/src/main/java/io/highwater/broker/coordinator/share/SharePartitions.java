@@ -23,7 +23,7 @@ public final class SharePartitions implements RoleListener {
     /**
      * The member has to {@link SharePartition#leave} it later. It has ended already if this broker does not lead.
      *
-     * @param client whose {@link DeliveryRoom} it uses, if the member is its first
+     * @param client for whom its memory counts, if the member is its first
      */
     public SharePartition join(String group, Partition partition, String member, Object client) {
         while (true) {

@@ -1,6 +1,7 @@
 package io.highwater.broker.coordinator.share;
 
 import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.time.Clock;
 import io.highwater.broker.time.Deadlines;
 import io.highwater.coordination.share.ShareStates;
@@ -10,6 +11,7 @@ import java.util.function.Function;
  * What all share partitions of a broker use.
  *
  * @param settings of a group, now
+ * @param loads counted apart from sessions, because a load goes on when its session has ended
  */
 public record ShareServices(
         Function<String, ShareSettings> settings,
@@ -19,5 +21,6 @@ public record ShareServices(
         Deadlines deadlines,
         Clock clock,
         ShareMetrics metrics,
-        DeliveryRoom room,
-        LoadRoom loads) {}
+        RefusedStates refused,
+        MemoryPool deliveries,
+        MemoryPool loads) {}

@@ -1,5 +1,6 @@
 package io.highwater.broker.coordinator.share;
 
+import io.highwater.broker.limits.memory.HeapBound;
 import io.highwater.broker.partition.Partition;
 import io.highwater.storage.codec.CodecUnavailableException;
 import io.highwater.storage.codec.Codecs;
@@ -23,8 +24,7 @@ final class SourceRecords implements AutoCloseable {
     private static final int READ_BYTES = 256 << 10;
 
     /** A larger record hides the rest of its batch too. */
-    private static final int MAX_RECORD_BYTES =
-            (int) Math.min(Integer.MAX_VALUE / 2, Runtime.getRuntime().maxMemory() / 16);
+    private static final int MAX_RECORD_BYTES = (int) HeapBound.DEAD_LETTER.bytes();
 
     private final Partition source;
     private Iterator<MutableRecordBatch> batches = Collections.emptyIterator();

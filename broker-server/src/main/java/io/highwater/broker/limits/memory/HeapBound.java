@@ -12,7 +12,23 @@ public enum HeapBound {
             "the heap that one request becomes, about 450 bytes for each partition"),
     ONE_RESPONSE(HeapShare.of(1, 4).atLeastMiB(64).atMostMiB(1024), "one response, without its records"),
     ONE_HTTP_ANSWER(HeapShare.of(1, 8).atLeastMiB(8), "one JSON answer over HTTP, or one event of a stream"),
-    READS(HeapShare.of(1, 8), "the last reads of all connections; with many connections, each read is smaller");
+    READS(HeapShare.of(1, 8), "the last reads of all connections; with many connections, each read is smaller"),
+    CLEANER_KEYS(
+            HeapShare.of(1, 4), "the keys of all compactions, also if `log.cleaner.dedupe.buffer.size` allows more"),
+    CLEANER_BATCH(
+            HeapShare.of(1, 5),
+            "the records of one batch, with 160 bytes for each record and header; a partition with a larger one is not compacted"),
+    TIERED_BATCH(HeapShare.of(1, 8), "one batch that is read from tiered storage; a larger one is taken for damage"),
+    TIERED_CACHE_SETTING(HeapShare.of(1, 2), "the value of `highwater.tiered.cache.bytes`"),
+    DEAD_LETTER(HeapShare.of(1, 16).atMostMiB(1023), "one record that is copied into a dead letter"),
+    SHARE_STATE_REQUESTS(
+            HeapShare.of(1, 4),
+            "requests that describe or delete the offsets of share groups, with 2 KiB for each partition that waits"),
+    WRITE_BUFFERS(HeapShare.of(1, 4), "the coordinators' write buffers; below 64 MiB, none is kept between writes"),
+    DELETED_FILES(HeapShare.of(1, 32).atMostMiB(40), "files that wait for their deletion, with 1 KiB each"),
+    MBEANS(HeapShare.of(1, 8), "MBeans, with 2 KiB each"),
+    TELEMETRY(HeapShare.of(1, 8), "series of clients, with 4 KiB each, unless `highwater.telemetry.max.series` is set"),
+    VERIFIED_KEYS(HeapShare.of(1, 5), "the keys that `highwater verify` compares at once, with 200 bytes each");
 
     final HeapShare share;
     final String of;

@@ -170,6 +170,17 @@ public final class MemoryPool {
             }
         }
 
+        /** How much it may {@link #add} now, for one who can do with less. If nothing, ask again within a second. */
+        public long roomBytes() {
+            synchronized (MemoryPool.this) {
+                long bytes = Math.max(0, Math.max(limitBytes() - commonBytes, roomInReserve()));
+                if (bytes == 0) {
+                    onRefusal();
+                }
+                return bytes;
+            }
+        }
+
         /** Takes more if there is room now, without passing anybody who waits for that room. */
         public boolean tryTake(long bytes) {
             synchronized (MemoryPool.this) {

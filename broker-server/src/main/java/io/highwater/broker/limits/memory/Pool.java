@@ -36,7 +36,37 @@ public enum Pool {
             HeapShare.of(1, 2),
             Use.LASTING,
             "partitions, groups, producers and transactional ids",
-            "New ones are refused. `highwater.state.max.bytes` sets this pool");
+            "New ones are refused. `highwater.state.max.bytes` sets this pool"),
+    METADATA(
+            HeapShare.of(1, 4),
+            Use.LASTING,
+            "the controller's settings, ACLs, quotas, users and tokens",
+            "New ones are refused"),
+    FETCH_SESSIONS(
+            HeapShare.of(1, 32),
+            Use.LASTING,
+            "the partitions of fetch sessions",
+            "Further consumers fetch without a session"),
+    SHARE_SESSIONS(
+            HeapShare.of(1, 4),
+            Use.LASTING,
+            "the partitions of share sessions",
+            "The largest session of the user who has most ends"),
+    SHARE_LOADS(
+            HeapShare.of(1, 16),
+            Use.LASTING,
+            "share partitions that wait for their state",
+            "Further ones are loaded at a later fetch"),
+    SHARE_DELIVERIES(
+            HeapShare.of(1, 16),
+            Use.LASTING,
+            "the states of records in flight in share groups",
+            "Each partition delivers 16 offsets at a time"),
+    TIERED_CACHE(
+            HeapShare.of(1, 8).atMostMiB(128),
+            Use.LASTING,
+            "what was read from tiered storage",
+            "What was used longest ago is dropped. `highwater.tiered.cache.bytes` sets this pool");
 
     /** How long memory is held. */
     enum Use {

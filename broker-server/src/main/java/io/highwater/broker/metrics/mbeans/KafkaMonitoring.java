@@ -34,14 +34,15 @@ public final class KafkaMonitoring implements AutoCloseable {
     /** Without the start of its name, which the test kit's jar changes. */
     private static final String JMX_REPORTER = ".kafka.common.metrics.JmxReporter";
 
-    /** An MBean takes 1 to 2 KiB, so all together get at most an eighth of the heap. */
-    private static final long HEAP_BYTES_PER_BEAN = 16 * 1024;
+    /** An MBean takes 1 to 2 KiB. */
+    private static final long BEAN_BYTES = 2 << 10;
 
     private final LiveConfig live;
     private final Metrics metrics;
     private final Supplier<KafkaRegistries> registries;
     private final Supplier<ClusterImage> image;
     private final TelemetryExporters exporters;
+    private final long maxBeanBytes;
     private final Set<String> followed = new HashSet<>();
 
     /** A reporter may wait for the cluster while it starts, so the metadata must not wait for it. */
@@ -63,7 +64,9 @@ public final class KafkaMonitoring implements AutoCloseable {
             Metrics metrics,
             Supplier<KafkaRegistries> registries,
             Supplier<ClusterImage> image,
-            TelemetryExporters exporters) {
+            TelemetryExporters exporters,
+            long maxBeanBytes) {
+        this.maxBeanBytes = maxBeanBytes;
         this.exporters = exporters;
         this.live = live;
         this.metrics = metrics;
@@ -137,7 +140,7 @@ public final class KafkaMonitoring implements AutoCloseable {
         PluginSettings.follow(live, KafkaRegistries.jmxFilter());
         MBeanNames names = new MBeanNames(id -> Optional.ofNullable(image.get().broker(id))
                 .flatMap(broker -> broker.node(config.interBrokerListenerName())));
-        MBeanView view = new MBeanView(metrics, in, names, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_BEAN);
+        MBeanView view = new MBeanView(metrics, in, names, maxBeanBytes / BEAN_BYTES);
         return new Started(in.newReporters(exporters), in.showNode(config.isBroker()), new MBeanRefresher(view));
     }
 

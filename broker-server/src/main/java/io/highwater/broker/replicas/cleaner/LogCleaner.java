@@ -3,6 +3,7 @@ package io.highwater.broker.replicas.cleaner;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.disk.FatalErrors;
+import io.highwater.broker.limits.memory.HeapBound;
 import io.highwater.broker.metrics.CleanerMetrics;
 import io.highwater.broker.metrics.CleanerMetrics.Pass;
 import io.highwater.broker.metrics.CleanerMetrics.Uncleanable;
@@ -41,9 +42,6 @@ public final class LogCleaner implements AutoCloseable {
 
     /** A compaction that takes longer says so this often. */
     private static final long PROGRESS_MS = 30_000;
-
-    /** All compactions together use at most the heap divided by this for their keys. */
-    private static final int HEAP_PARTS = 4;
 
     /** A buffer for reading and one for writing. */
     private static final int BUFFERS = 2;
@@ -151,13 +149,12 @@ public final class LogCleaner implements AutoCloseable {
     private CleanerSettings settings() {
         BrokerConfig now = config.current();
         int count = Math.max(1, now.getInt("log.cleaner.threads"));
-        long mapBytes = Math.min(
-                now.getLong("log.cleaner.dedupe.buffer.size"),
-                Runtime.getRuntime().maxMemory() / HEAP_PARTS);
+        long mapBytes = Math.min(now.getLong("log.cleaner.dedupe.buffer.size"), HeapBound.CLEANER_KEYS.bytes());
         return new CleanerSettings(
                 mapBytes / count,
                 now.getDouble("log.cleaner.io.buffer.load.factor"),
-                now.getInt("log.cleaner.io.buffer.size") / count / BUFFERS);
+                now.getInt("log.cleaner.io.buffer.size") / count / BUFFERS,
+                HeapBound.CLEANER_BATCH.bytes());
     }
 
     /** One compaction. For its thread. */

@@ -1,6 +1,8 @@
 package io.highwater.broker.replicas.tier;
 
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.limits.memory.HeapBound;
+import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.controlplane.TieredIndex;
 import io.highwater.coordination.runtime.StateTopicSettings;
 import io.highwater.tiering.TieringSettings;
@@ -21,17 +23,16 @@ final class TierSettings {
     private static final String CACHE = "highwater.tiered.cache.bytes";
     private static final int DEFAULT_PARTITIONS = 50;
     private static final int DEFAULT_MIN_IN_SYNC = 2;
-    private static final long MAX_DEFAULT_CACHE_BYTES = 128 << 20;
-    private static final int HEAP_PER_CACHE = 8;
 
     private TierSettings() {}
 
-    static TieringSettings of(BrokerConfig config) {
+    static TieringSettings of(BrokerConfig config, long defaultCacheBytes) {
         long cacheBytes = config.getLong(CACHE);
-        long heapBytes = Runtime.getRuntime().maxMemory();
-        if (cacheBytes > heapBytes / 2) {
+        if (cacheBytes > HeapBound.TIERED_CACHE_SETTING.bytes()) {
             throw new ConfigException(
-                    CACHE, cacheBytes, "it may take at most half of the heap, which has " + heapBytes + " bytes");
+                    CACHE,
+                    cacheBytes,
+                    "it may take at most half of the heap, which has " + MemoryBudget.maxHeapBytes() + " bytes");
         }
         return new TieringSettings(
                 config.nodeId(),
@@ -41,7 +42,8 @@ final class TierSettings {
                 config.getInt("remote.log.manager.follower.thread.pool.size"),
                 config.getInt("remote.log.reader.threads"),
                 config.getInt("remote.log.reader.max.pending.tasks"),
-                cacheBytes >= 0 ? cacheBytes : Math.min(MAX_DEFAULT_CACHE_BYTES, heapBytes / HEAP_PER_CACHE),
+                cacheBytes >= 0 ? cacheBytes : defaultCacheBytes,
+                HeapBound.TIERED_BATCH.bytes(),
                 config.getLong("remote.log.manager.copy.max.bytes.per.second"),
                 config.getLong("remote.log.manager.fetch.max.bytes.per.second"),
                 config.getInt("remote.log.metadata.custom.metadata.max.bytes"));

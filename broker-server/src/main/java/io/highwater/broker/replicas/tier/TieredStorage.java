@@ -4,6 +4,7 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.inspection.RemoteState;
 import io.highwater.broker.inspection.journal.Journal;
+import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.partition.FetchSpec;
 import io.highwater.broker.partition.Isolation;
 import io.highwater.broker.partition.OffsetOutcome;
@@ -56,12 +57,14 @@ public final class TieredStorage implements RemoteLogs {
             ControlPlane controlPlane,
             Supplier<Partitions> partitions,
             Function<String, PeerRequests> peers,
-            Journal journal) {
+            Journal journal,
+            MemoryPool cache) {
         BrokerConfig atStart = config.current();
         topicSettings = TierSettings.metadataTopic(atStart);
         this.config = config;
         this.partitions = partitions;
-        settings = TierSettings.of(atStart);
+        settings = TierSettings.of(atStart, cache.maxBytes());
+        cache.setMaxBytes(settings.cacheBytes());
         reads = new Calls(peers.apply("tiering-reads"));
         writes = new Calls(peers.apply("tiering-writes"));
         topic = new MetadataTopicClient(atStart.nodeId(), controlPlane, topicSettings, reads, writes);
@@ -73,7 +76,7 @@ public final class TieredStorage implements RemoteLogs {
                 topic,
                 () -> settings);
         config.onChange(now -> {
-            settings = TierSettings.of(now);
+            settings = TierSettings.of(now, cache.maxBytes());
             tiering.onSettingsChanged();
         });
     }

@@ -10,6 +10,7 @@ import io.highwater.broker.api.RequestMemory;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.UnanswerableException;
 import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.limits.quota.ReplicationThrottle;
 import io.highwater.broker.metrics.Dialects;
 import io.highwater.broker.metrics.Metrics;
@@ -103,7 +104,7 @@ class FetchHandlerTest {
                         new TrafficMetrics(),
                         new Metrics(1, Dialects.usual()).waits(),
                         () -> Runnable::run),
-                new FetchSessions(10, node.clock::monotonicMs),
+                new FetchSessions(10, MemoryBudget.ofProcess().pool(Pool.FETCH_SESSIONS), node.clock::monotonicMs),
                 new FollowerLinks());
     }
 

@@ -3,6 +3,10 @@ package io.highwater.broker.api.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.groups.Tuple.tuple;
 
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.memory.MemoryPool;
+import io.highwater.broker.limits.memory.Pool;
+import io.highwater.broker.time.Clock;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,7 +23,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class FetchSessionsTest {
     private final AtomicLong nowMs = new AtomicLong();
-    private final FetchSessions sessions = new FetchSessions(2, nowMs::get);
+    private final MemoryPool pool = new MemoryBudget(256 << 20, Clock.SYSTEM, tick -> {}).pool(Pool.FETCH_SESSIONS);
+    private final int maxPartitions = (int) (pool.maxBytes() / FetchSessions.PARTITION_BYTES);
+    private final FetchSessions sessions = new FetchSessions(2, pool, nowMs::get);
 
     @Test
     void aSessionCountsItsFetches() {
@@ -188,12 +194,13 @@ class FetchSessionsTest {
 
     @Test
     void abandonedSessionsDoNotUseUpThePartitionsForEver() {
-        create(false, (int) FetchSessions.MAX_PARTITIONS);
+        create(false, maxPartitions);
         assertThat(sessions.create(false, false, wanted(1))).isNull();
         nowMs.addAndGet(FetchSessions.MIN_LIFE_MS + 1);
 
         assertThat(sessions.create(false, false, wanted(1))).isNotNull();
         assertThat(sessions.partitions()).isOne();
+        assertThat(pool.usedBytes()).isEqualTo(FetchSessions.PARTITION_BYTES);
     }
 
     @Test
@@ -204,7 +211,7 @@ class FetchSessionsTest {
         session.update(
                 1,
                 false,
-                IntStream.range(0, (int) FetchSessions.MAX_PARTITIONS / 500)
+                IntStream.range(0, maxPartitions / 500)
                         .mapToObj(i -> new RequestedPartition(name, Uuid.ZERO_UUID, i, 0, 1, -1, -1, -1, 0))
                         .toList(),
                 List.of());

@@ -7,6 +7,7 @@ import io.highwater.broker.api.AbortSearches;
 import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.limits.quota.ReplicationThrottle;
 import io.highwater.broker.metrics.Dialects;
 import io.highwater.broker.metrics.Metrics;
@@ -110,7 +111,7 @@ class RemoteFetchTest {
                         new TrafficMetrics(),
                         new Metrics(1, Dialects.usual()).waits(),
                         () -> Runnable::run),
-                new FetchSessions(10, node.clock::monotonicMs),
+                new FetchSessions(10, MemoryBudget.ofProcess().pool(Pool.FETCH_SESSIONS), node.clock::monotonicMs),
                 new FollowerLinks());
     }
 

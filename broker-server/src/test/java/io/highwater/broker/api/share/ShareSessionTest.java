@@ -3,12 +3,14 @@ package io.highwater.broker.api.share;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.api.Client;
-import io.highwater.broker.coordinator.share.LoadRoom;
 import io.highwater.broker.coordinator.share.SharePartitions;
 import io.highwater.broker.coordinator.share.ShareServices;
 import io.highwater.broker.coordinator.share.ShareSettings;
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionRoom;
+import io.highwater.broker.time.Clock;
 import io.highwater.coordination.delivery.DeliveryLimits;
 import io.highwater.coordination.share.SharePartitionId;
 import io.highwater.coordination.share.ShareState;
@@ -42,10 +44,10 @@ class ShareSessionTest {
                 all.join("group-" + group, partition, MEMBER, "greedy").leave(MEMBER);
             }
 
-            assertThat(asked).hasSize(MAX_LOADS / 2);
+            assertThat(asked).hasSizeBetween(MAX_LOADS - 1, MAX_LOADS + MAX_LOADS / 32);
             assertThat(all.join("next", partition, MEMBER, "greedy").ended())
                     .asString()
-                    .contains("OFFSET_NOT_AVAILABLE", "at most 100 share partitions");
+                    .contains("OFFSET_NOT_AVAILABLE", "share_loads is full");
             assertThat(all.join("next", partition, MEMBER, "other").ended()).isNull();
             List.copyOf(asked).forEach(answer -> answer.completeExceptionally(new GroupIdNotFoundException("unknown")));
             assertThat(all.join("later", partition, MEMBER, "greedy").ended()).isNull();
@@ -61,7 +63,7 @@ class ShareSessionTest {
                         .leave(MEMBER);
             }
 
-            assertThat(asked).hasSize(2);
+            assertThat(asked).hasSize(3);
         }
     }
 
@@ -105,7 +107,17 @@ class ShareSessionTest {
             asked.add(answer);
             return answer;
         };
+        MemoryBudget memory = new MemoryBudget(MAX_LOADS * (32L << 10), Clock.SYSTEM, tick -> {});
         return new SharePartitions(new ShareServices(
-                group -> settings, states, null, null, null, null, null, null, new LoadRoom(MAX_LOADS * (32L << 10))));
+                group -> settings,
+                states,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                memory.pool(Pool.SHARE_DELIVERIES),
+                memory.pool(Pool.SHARE_LOADS)));
     }
 }

@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.highwater.broker.api.Client;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.share.ShareSessions.Member;
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.memory.MemoryPool;
+import io.highwater.broker.limits.memory.Pool;
+import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.coordination.share.SharePartitionId;
 import io.vertx.core.Promise;
@@ -26,7 +30,22 @@ class ShareSessionsTest {
     private static final int MAX_PARTITIONS = 100;
     private static final Uuid TOPIC = Uuid.randomUuid();
 
-    private final ShareSessions sessions = new ShareSessions(MAX_SESSIONS, MAX_PARTITIONS * 8192L);
+    private final MemoryPool pool = new MemoryBudget(
+                    4L * MAX_PARTITIONS * ShareSessions.PARTITION_BYTES, Clock.SYSTEM, tick -> {})
+            .pool(Pool.SHARE_SESSIONS);
+    private final ShareSessions sessions = new ShareSessions(MAX_SESSIONS, pool);
+
+    @Test
+    void aFleetOfOneUserMayHaveTheWholePoolAndGivesItBack() {
+        List<Member> fleet = IntStream.range(0, MAX_SESSIONS)
+                .mapToObj(i -> open("g", "m" + i, client("bob", "c" + i), MAX_PARTITIONS / MAX_SESSIONS, true))
+                .toList();
+
+        assertThat(fleet).allMatch(this::isOpen);
+        assertThat(pool.usedBytes()).isEqualTo(pool.maxBytes());
+        fleet.forEach(sessions::close);
+        assertThat(pool.usedBytes()).isZero();
+    }
 
     @Test
     void unknownAndForbiddenPartitionsTakeNoRoomFromReadableOnes() {

@@ -130,8 +130,9 @@ class ScrubberTest {
     void theCleanerReportsDamageAndLeavesItAlone() throws IOException {
         damage(0, 13); // the leader epoch, which no checksum covers
 
-        assertThatThrownBy(() ->
-                        replica("b").cleaning().clean(new CleanerSettings(100_000, 0.9, 4_096), CleaningPace.FREE))
+        assertThatThrownBy(() -> replica("b")
+                        .cleaning()
+                        .clean(new CleanerSettings(100_000, 0.9, 4_096, Long.MAX_VALUE), CleaningPace.FREE))
                 .isInstanceOf(CleaningAbortedException.class);
 
         assertThat(found).containsExactly("b-0@0");

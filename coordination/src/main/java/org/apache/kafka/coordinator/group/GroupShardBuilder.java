@@ -2,22 +2,27 @@ package org.apache.kafka.coordinator.group;
 
 import static java.util.Objects.requireNonNull;
 
+import io.highwater.coordination.pattern.PatternThreads;
 import io.highwater.coordination.runtime.CoordinatorTime;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Plugin;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorExecutor;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorMetrics;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorShardBuilder;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorTimer;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupMetadataKey;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
 import org.apache.kafka.coordinator.group.streams.StreamsCoordinatorRecordHelpers;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.share.persister.Persister;
 import org.apache.kafka.server.util.PartitionMetadataClient;
@@ -26,8 +31,9 @@ import org.apache.kafka.timeline.SnapshotRegistry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the library's shard of groups with one correction. The library deletes a streams group before its topology, and
- * then keeps the names of its topics for ever. The constructors are only visible in this package.
+ * Builds the library's shard of groups with two corrections. The library deletes a streams group before its topology, and
+ * then keeps the names of its topics for ever. And it compiles a new pattern on a thread whose stack may be too small.
+ * The constructors are only visible in this package.
  */
 public final class GroupShardBuilder implements CoordinatorShardBuilder<GroupCoordinatorShard, CoordinatorRecord> {
     /** What all shards of a broker share. */
@@ -138,6 +144,15 @@ public final class GroupShardBuilder implements CoordinatorShardBuilder<GroupCoo
                 .withLogContext(log)
                 .build();
         return new GroupCoordinatorShard(log, groups, offsets, time, timer, config, shared.metrics(), counts) {
+            @Override
+            public CoordinatorResult<ConsumerGroupHeartbeatResponseData, CoordinatorRecord> consumerGroupHeartbeat(
+                    AuthorizableRequestContext context, ConsumerGroupHeartbeatRequestData request) {
+                String pattern = request.subscribedTopicRegex();
+                return pattern == null || pattern.isEmpty()
+                        ? super.consumerGroupHeartbeat(context, request)
+                        : PatternThreads.call(() -> super.consumerGroupHeartbeat(context, request));
+            }
+
             @Override
             public void replay(long offset, long producerId, short producerEpoch, CoordinatorRecord record) {
                 if (record.value() == null && record.key() instanceof StreamsGroupMetadataKey deleted) {

@@ -57,7 +57,7 @@ import org.apache.kafka.common.Uuid;
 final class SimulatedNode implements ControllerRequests, PartitionEvents {
     private static final Metrics METRICS = new Metrics(1, Dialects.usual());
     private static final Map<Integer, BrokerConfig> CONFIGS = new ConcurrentHashMap<>();
-    private static final CleanerSettings CLEANER = new CleanerSettings(16 << 10, 0.9, 4 << 10);
+    private static final CleanerSettings CLEANER = new CleanerSettings(16 << 10, 0.9, 4 << 10, Long.MAX_VALUE);
 
     final int id;
     final NodeTasks tasks;
