@@ -1,5 +1,9 @@
 package io.highwater.console;
 
+import io.highwater.broker.time.Clock;
+import io.highwater.broker.limits.memory.Pool;
+import io.highwater.broker.limits.memory.MemoryPool;
+import io.highwater.broker.limits.memory.MemoryBudget;
 import static io.highwater.broker.inspection.BrokerCondition.CUT_OFF;
 import static io.highwater.broker.inspection.BrokerCondition.DISK_FULL;
 import static io.highwater.broker.inspection.BrokerCondition.WELL;
@@ -37,7 +41,22 @@ class WhyHealthTest {
     private final Set<Integer> fenced = new HashSet<>();
     private final Set<Integer> silent = new HashSet<>();
     private List<ReplicaAnswer> troubled = List.of();
+    private final MemoryBudget memory = new MemoryBudget(1L << 30, Clock.SYSTEM, tick -> {});
     private int controller = 1;
+
+    @Test
+    void aPoolThatMakesClientsWaitIsNamed() {
+        MemoryPool frames = memory.pool(Pool.FRAMES);
+        frames.open("fleet").add(frames.maxBytes());
+        assertThat(why()).isEmpty();
+
+        assertThat(frames.hasRoom()).isFalse();
+
+        assertThat(why())
+                .singleElement()
+                .asString()
+                .startsWith("! Broker 2 has made clients wait in the last 30 s, because the memory pool frames is full: it has 512 MiB");
+    }
 
     @Test
     void aBrokenLinkIsNamedOnce() {
@@ -141,7 +160,7 @@ class WhyHealthTest {
                 List.of(),
                 0,
                 List.of(),
-                NodeFacts.Refusals.NONE,
+                new NodeFacts.Refusals(List.of(), List.of(), broker.id() == 2 ? memory.shortages() : List.of()),
                 broker.id() == 2 ? troubled : List.of(),
                 List.of(),
                 false,

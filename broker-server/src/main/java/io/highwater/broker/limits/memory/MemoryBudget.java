@@ -83,7 +83,7 @@ public final class MemoryBudget implements SeriesSource {
 
     @Override
     public void writeTo(SeriesWriter out) {
-        out.gauge("highwater_memory_budget_bytes", "What all memory pools may hold together")
+        out.gauge("highwater_memory_budget_bytes", "Above this use of all memory pools, those for requests shrink")
                 .sample(parentBytes);
         out.gauge("highwater_memory_pool_bytes", "Estimated memory that is in use");
         write(out, MemoryPool::usedBytes);

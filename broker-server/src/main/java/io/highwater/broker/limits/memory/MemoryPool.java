@@ -284,6 +284,7 @@ public final class MemoryPool {
             return Math.min(reserve.freeBytes(), reserve.allowedBytes(client));
         }
 
+        @SuppressWarnings("NonAtomicVolatileUpdate") // called under the lock
         private void change(long common, long ofReserve) {
             inCommon += common;
             inReserve += ofReserve;
