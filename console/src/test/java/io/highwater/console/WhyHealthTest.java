@@ -1,9 +1,5 @@
 package io.highwater.console;
 
-import io.highwater.broker.time.Clock;
-import io.highwater.broker.limits.memory.Pool;
-import io.highwater.broker.limits.memory.MemoryPool;
-import io.highwater.broker.limits.memory.MemoryBudget;
 import static io.highwater.broker.inspection.BrokerCondition.CUT_OFF;
 import static io.highwater.broker.inspection.BrokerCondition.DISK_FULL;
 import static io.highwater.broker.inspection.BrokerCondition.WELL;
@@ -19,9 +15,13 @@ import io.highwater.broker.inspection.NodeHealth;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.inspection.journal.IsrHistory;
 import io.highwater.broker.inspection.journal.Journal;
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.memory.MemoryPool;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.broker.observe.why.Inquiry;
 import io.highwater.broker.observe.why.WhyReport;
+import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.QuorumState;
@@ -55,7 +55,8 @@ class WhyHealthTest {
         assertThat(why())
                 .singleElement()
                 .asString()
-                .startsWith("! Broker 2 has made clients wait in the last 30 s, because the memory pool frames is full: it has 512 MiB");
+                .startsWith(
+                        "! Broker 2 has made clients wait in the last 30 s, because the memory pool frames is full: it has 512 MiB");
     }
 
     @Test

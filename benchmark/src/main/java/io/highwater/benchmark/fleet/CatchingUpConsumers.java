@@ -3,6 +3,7 @@ package io.highwater.benchmark.fleet;
 import io.highwater.benchmark.nodes.MeasuredCluster;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -27,13 +28,12 @@ public final class CatchingUpConsumers implements Fleet {
         this.cluster = cluster;
         this.count = count;
         String topic = cluster.createTopic(PARTITIONS, Map.of()).name();
-        topicId = cluster.clients()
+        var described = cluster.clients()
                 .admin()
                 .describeTopics(List.of(topic))
-                .topicNameValues()
-                .get(topic)
-                .get()
-                .topicId();
+                .allTopicNames()
+                .get();
+        topicId = Objects.requireNonNull(described.get(topic)).topicId();
         try (var producer = cluster.clients().producer(Map.of("linger.ms", 0))) {
             for (int index = 0; index < PARTITIONS * RECORDS; index++) {
                 producer.send(new ProducerRecord<>(topic, index % PARTITIONS, null, new byte[RECORD_BYTES]))

@@ -84,6 +84,7 @@ public final class FleetListeners {
         return address(3);
     }
 
+    @SuppressWarnings("AddressSelection") // a numeric address
     private InetSocketAddress address(int index) {
         return new InetSocketAddress(ClusterPlan.HOST, plan.port(plan.nodes() + 1) + index);
     }

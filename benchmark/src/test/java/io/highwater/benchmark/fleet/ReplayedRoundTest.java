@@ -24,7 +24,7 @@ class ReplayedRoundTest {
     @Test
     void eachFaultIsCountedAndTheClientConnectsAgain() throws Exception {
         Faults faults = new Faults("test");
-        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             FutureTask<Boolean> node = new FutureTask<>(() -> failThreeTimes(server));
             new Thread(node).start();
             Map<String, Object> settings = Map.of("bootstrap.servers", "127.0.0.1:" + server.getLocalPort());
@@ -73,7 +73,7 @@ class ReplayedRoundTest {
     private static void write(Socket socket, ByteBuffer response) throws IOException {
         DataOutputStream out = new DataOutputStream(socket.getOutputStream());
         out.writeInt(response.remaining());
-        out.write(response.array(), 0, response.remaining());
+        out.write(response.array(), response.arrayOffset(), response.remaining());
     }
 
     private static final class Asker implements ReplayedClient {

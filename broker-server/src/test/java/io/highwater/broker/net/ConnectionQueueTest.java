@@ -36,7 +36,7 @@ class ConnectionQueueTest {
         private final long lastUsedNanos;
         private volatile boolean isAdmitted;
         private volatile boolean isEvicted;
-        private volatile MemoryPool.Holding held;
+        private volatile MemoryPool.Holding held = memory.open(this);
         private boolean wasUsed = true;
 
         TestConnection(long lastUsedNanos) {

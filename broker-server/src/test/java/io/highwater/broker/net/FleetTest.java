@@ -72,7 +72,7 @@ class FleetTest {
         network.costs.setMaxBytes(12 << 20);
         answerWhenFull(new FetchResponseData());
 
-        run(Pool.REQUESTS, partitions * 400, client -> client.call(1, fetch(partitions), Messages.FETCH));
+        run(Pool.REQUESTS, partitions * 400L, client -> client.call(1, fetch(partitions), Messages.FETCH));
     }
 
     @Test

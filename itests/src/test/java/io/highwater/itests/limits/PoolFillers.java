@@ -92,7 +92,7 @@ final class PoolFillers implements AutoCloseable {
             for (ByteBuffer frame : List.of(
                     RawConnection.frame(new SaslHandshakeRequestData().setMechanism("SCRAM-SHA-256"), 1),
                     RawConnection.frame(new SaslAuthenticateRequestData().setAuthBytes(first), 2))) {
-                socket.getOutputStream().write(frame.array());
+                socket.getOutputStream().write(frame.array(), frame.arrayOffset(), frame.limit());
             }
             return socket;
         });

@@ -289,7 +289,7 @@ class FetchHandlerTest {
                 body);
         assertThat(answer.isComplete()).isFalse();
 
-        waits.get(3).run();
+        Objects.requireNonNull(waits.get(3)).run();
 
         assertThat(answer.succeeded()).isTrue();
     }

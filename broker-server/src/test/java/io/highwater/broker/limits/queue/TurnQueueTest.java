@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
@@ -27,7 +28,7 @@ class TurnQueueTest {
         ask("a1", "a2", "a3", "a4", "a5", "b1", "b2");
 
         for (int i = 0; i < begun.size(); i++) {
-            turns.get(begun.get(i)).end();
+            turn(begun.get(i)).end();
         }
 
         assertThat(begun).containsExactly("a1", "a2", "a3", "b1", "a4", "b2", "a5");
@@ -50,10 +51,10 @@ class TurnQueueTest {
     void onlyATaskThatWaitsCanBeWithdrawn() {
         ask("a1", "a2", "a3", "a4");
 
-        assertThat(turns.get("a1").withdraw()).isFalse();
-        assertThat(turns.get("a3").withdraw()).isTrue();
-        turns.get("a3").end();
-        turns.get("a1").end();
+        assertThat(turn("a1").withdraw()).isFalse();
+        assertThat(turn("a3").withdraw()).isTrue();
+        turn("a3").end();
+        turn("a1").end();
 
         assertThat(begun).containsExactly("a1", "a2", "a4");
     }
@@ -67,7 +68,8 @@ class TurnQueueTest {
             } else {
                 String name = turns.keySet().stream().sorted().toList().get(random.nextInt(turns.size()));
                 begun.remove(name);
-                TurnQueue.Turn turn = turns.remove(name);
+                TurnQueue.Turn turn = turn(name);
+                turns.remove(name);
                 turn.end();
                 turn.end();
             }
@@ -75,6 +77,10 @@ class TurnQueueTest {
             assertThat(begun).hasSize(Math.min(turns.size(), PLACES)).isSubsetOf(turns.keySet());
             assertThat(queue.waiting()).isEqualTo(turns.size() - begun.size());
         }
+    }
+
+    private TurnQueue.Turn turn(String name) {
+        return Objects.requireNonNull(turns.get(name));
     }
 
     private void ask(String... names) {
