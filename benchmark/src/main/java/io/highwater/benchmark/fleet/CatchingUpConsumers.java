@@ -43,7 +43,7 @@ public final class CatchingUpConsumers implements Fleet {
     }
 
     @Override
-    public Round prepare(Faults faults) {
+    public Round prepare(FaultCounts faults) {
         return new ReplayedRound(
                 cluster.fleetListeners().tlsClient(), count, index -> new Reader(index % PARTITIONS), faults);
     }

@@ -9,7 +9,7 @@ final class ClientMetrics {
     private ClientMetrics() {}
 
     /** Call it before the client is closed. */
-    static void addTo(Faults faults, Map<MetricName, ? extends Metric> metrics) {
+    static void addTo(FaultCounts faults, Map<MetricName, ? extends Metric> metrics) {
         metrics.forEach((name, metric) -> {
             if (name.name().equals("connection-close-total")) {
                 faults.addLostConnections(count(metric), name.tags());

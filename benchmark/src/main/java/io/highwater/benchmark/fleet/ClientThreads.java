@@ -12,7 +12,7 @@ final class ClientThreads {
     private ClientThreads() {}
 
     /** Returns when all have ended, so the work must limit its own time. Each exception counts as an error. */
-    static <T> void run(List<T> clients, Faults faults, Work<T> work) throws InterruptedException {
+    static <T> void run(List<T> clients, FaultCounts faults, Work<T> work) throws InterruptedException {
         CountDownLatch started = new CountDownLatch(1);
         CountDownLatch ended = new CountDownLatch(clients.size());
         for (T client : clients) {

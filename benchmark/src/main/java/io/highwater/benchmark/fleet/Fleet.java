@@ -3,7 +3,7 @@ package io.highwater.benchmark.fleet;
 /** Many clients that begin at the same moment. */
 public interface Fleet {
     /** Makes new clients. Only {@link Round#run} is measured. */
-    Round prepare(Faults faults) throws Exception;
+    Round prepare(FaultCounts faults) throws Exception;
 
     interface Round {
         /** Returns when each client is done or has given up. */

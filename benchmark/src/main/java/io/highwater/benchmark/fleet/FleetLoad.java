@@ -9,12 +9,12 @@ import io.highwater.benchmark.nodes.MeasuredCluster;
 public final class FleetLoad implements MeasuredLoad {
     private final MeasuredCluster cluster;
     private final Fleet fleet;
-    private final Faults faults;
+    private final FaultCounts faults;
 
     public FleetLoad(MeasuredCluster cluster, Fleet fleet) {
         this.cluster = cluster;
         this.fleet = fleet;
-        faults = new Faults(cluster.name());
+        faults = new FaultCounts(cluster.name());
     }
 
     @Override

@@ -33,7 +33,7 @@ public final class LagExporter implements Fleet {
     }
 
     @Override
-    public Round prepare(Faults faults) {
+    public Round prepare(FaultCounts faults) {
         List<Admin> workers = Stream.generate(() -> cluster.clients().newAdmin(Map.of()))
                 .limit(WORKERS)
                 .toList();

@@ -39,7 +39,7 @@ public final class ReconnectingClients implements Fleet {
     }
 
     @Override
-    public Round prepare(Faults faults) {
+    public Round prepare(FaultCounts faults) {
         return new ReplayedRound(settings, count, index -> new Asker(questions.get(index % questions.size())), faults);
     }
 

@@ -23,10 +23,10 @@ final class ReplayLoop implements AutoCloseable {
     private final List<ReplayedConnection> connections = new ArrayList<>();
     private final InetSocketAddress node;
     private final Selector selector;
-    private final Faults faults;
+    private final FaultCounts faults;
 
     /** Takes the settings of a client, with one address to bootstrap from. */
-    ReplayLoop(Map<String, Object> settings, Faults faults) {
+    ReplayLoop(Map<String, Object> settings, FaultCounts faults) {
         this.faults = faults;
         AdminClientConfig config = new AdminClientConfig(settings);
         String address = config.getList("bootstrap.servers").get(0);

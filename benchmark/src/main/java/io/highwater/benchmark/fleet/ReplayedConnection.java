@@ -30,14 +30,14 @@ final class ReplayedConnection {
     private final String id;
     private final ReplayedClient client;
     private final Selector selector;
-    private final Faults faults;
+    private final FaultCounts faults;
     private State state = State.CLOSED;
     private ReplayedRequest sent = API_VERSIONS;
 
     /** When to connect if it is closed, and else when to give the connection up. */
     private long dueMs = Long.MIN_VALUE;
 
-    ReplayedConnection(String id, ReplayedClient client, Selector selector, Faults faults) {
+    ReplayedConnection(String id, ReplayedClient client, Selector selector, FaultCounts faults) {
         this.id = id;
         this.client = client;
         this.selector = selector;

@@ -8,9 +8,9 @@ import java.util.stream.Stream;
 /** Spreads replayed clients over a loop for each core, so that no single thread limits both products alike. */
 final class ReplayedRound implements Fleet.Round {
     private final List<ReplayLoop> loops;
-    private final Faults faults;
+    private final FaultCounts faults;
 
-    ReplayedRound(Map<String, Object> settings, int count, IntFunction<ReplayedClient> clients, Faults faults) {
+    ReplayedRound(Map<String, Object> settings, int count, IntFunction<ReplayedClient> clients, FaultCounts faults) {
         this.faults = faults;
         loops = Stream.generate(() -> new ReplayLoop(settings, faults))
                 .limit(Runtime.getRuntime().availableProcessors())

@@ -26,7 +26,7 @@ public final class SlowProducers implements Fleet {
     }
 
     @Override
-    public Round prepare(Faults faults) throws Exception {
+    public Round prepare(FaultCounts faults) throws Exception {
         MeasuredTopic topic = cluster.createTopic(12, Map.of("max.message.bytes", String.valueOf(MAX_BYTES)));
         FleetListeners listeners = cluster.fleetListeners();
         SlowLinks links = new SlowLinks(listeners.proxy(), listeners.behindProxy(), LINK_BYTES_PER_SECOND);

@@ -37,7 +37,7 @@ public final class StartingConsumers implements Fleet {
     }
 
     @Override
-    public Round prepare(Faults faults) {
+    public Round prepare(FaultCounts faults) {
         rounds++;
         List<Consumer<byte[], byte[]>> consumers = new ArrayList<>();
         for (int index = 0; index < count; index++) {

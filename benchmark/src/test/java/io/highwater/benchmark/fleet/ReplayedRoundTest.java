@@ -23,7 +23,7 @@ class ReplayedRoundTest {
 
     @Test
     void eachFaultIsCountedAndTheClientConnectsAgain() throws Exception {
-        Faults faults = new Faults("test");
+        FaultCounts faults = new FaultCounts("test");
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             FutureTask<Boolean> node = new FutureTask<>(() -> failThreeTimes(server));
             new Thread(node).start();

@@ -5,14 +5,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Counts what went wrong for the clients of one product, and logs the causes. For any thread. */
-public final class Faults {
-    private static final Logger LOG = LoggerFactory.getLogger(Faults.class);
+public final class FaultCounts {
+    private static final Logger LOG = LoggerFactory.getLogger(FaultCounts.class);
 
     private final String product;
     private final AtomicLong errors = new AtomicLong();
     private final AtomicLong lostConnections = new AtomicLong();
 
-    Faults(String product) {
+    FaultCounts(String product) {
         this.product = product;
     }
 
