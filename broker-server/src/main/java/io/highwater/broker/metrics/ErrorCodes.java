@@ -21,15 +21,15 @@ import org.apache.kafka.common.protocol.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds all error codes in a response, at any depth, once for each element. Hot for Produce and Fetch, which have their
- * own code; other responses are read by reflection. Any thread.
+ * Finds all error codes in a response, at any depth, once for each element. Hot for Produce, Fetch and Metadata, which
+ * have their own code; other responses are read by reflection. Any thread.
  */
 final class ErrorCodes {
     private static final String FIELD = "errorCode";
 
     /** Their own error code is not in every version, so NONE does not count if their elements have codes. */
     private static final Set<Class<?>> WITH_ELEMENTS_INSTEAD =
-            Set.of(FindCoordinatorResponseData.class, MetadataResponseData.class, OffsetFetchResponseData.class);
+            Set.of(FindCoordinatorResponseData.class, OffsetFetchResponseData.class);
 
     private static final ClassValue<ErrorCodes> OF_CLASS = new ClassValue<>() {
         @Override
@@ -106,6 +106,8 @@ final class ErrorCodes {
             ofProduce(produce, sink);
         } else if (answer instanceof FetchResponseData fetch) {
             ofFetch(fetch, sink);
+        } else if (answer instanceof MetadataResponseData metadata) {
+            ofMetadata(metadata, sink);
         } else if (answer instanceof PreEncodedMessage written) {
             of(written.message(), sink);
         } else {
@@ -130,6 +132,19 @@ final class ErrorCodes {
             for (int j = 0; j < partitions.size(); j++) {
                 sink.take(partitions.get(j).errorCode());
             }
+        }
+    }
+
+    private static void ofMetadata(MetadataResponseData metadata, Sink sink) {
+        for (MetadataResponseData.MetadataResponseTopic topic : metadata.topics()) {
+            List<MetadataResponseData.MetadataResponsePartition> partitions = topic.partitions();
+            for (int i = 0; i < partitions.size(); i++) {
+                sink.take(partitions.get(i).errorCode());
+            }
+            sink.take(topic.errorCode());
+        }
+        if (metadata.errorCode() != Errors.NONE.code() || metadata.topics().isEmpty()) {
+            sink.take(metadata.errorCode());
         }
     }
 

@@ -30,6 +30,7 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopicCollection;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.MetadataRequest;
@@ -168,7 +169,11 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
                 new MetadataResponseData().setClusterId(services.clusterId()).setControllerId(AliveBrokers.any(image));
         image.aliveNodes(reachable.listener())
                 .forEach(node -> answer.brokers().add(broker(request.client().advertised(node, image))));
-        if (wantsAll(version, body)) {
+        boolean wantsAll = wantsAll(version, body);
+        int topics = wantsAll ? image.topicNames().size() : body.topics().size();
+        // With room for one more, the collection never grows, which is slow for similar names.
+        answer.setTopics(new MetadataResponseTopicCollection(topics + 1));
+        if (wantsAll) {
             for (TopicView topic : image.topics()) {
                 if (request.wouldAllow(describe(topic.name()))) {
                     answer.topics().add(topic(topic, reachable, version));
@@ -195,7 +200,7 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
     private void addNamed(
             MetadataResponseData answer, ApiRequest request, MetadataRequestData body, ReachableReplicas reachable) {
         Set<Uuid> ids = new LinkedHashSet<>();
-        Set<String> names = new LinkedHashSet<>();
+        Set<String> names = new LinkedHashSet<>(2 * body.topics().size());
         for (MetadataRequestTopic asked : body.topics()) {
             if (!ClusterImage.isByName(asked.topicId())) {
                 ids.add(asked.topicId());
@@ -290,7 +295,9 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
     private MetadataResponseTopic topic(TopicView topic, ReachableReplicas reachable, short version) {
         List<MetadataResponsePartition> partitions =
                 new ArrayList<>(topic.partitions().size());
-        topic.partitions().forEach(partition -> partitions.add(partition(partition, reachable, version)));
+        for (int i = 0; i < topic.partitions().size(); i++) {
+            partitions.add(partition(topic.partitions().get(i), reachable, version));
+        }
         return new MetadataResponseTopic()
                 .setName(topic.name())
                 .setTopicId(topic.id())

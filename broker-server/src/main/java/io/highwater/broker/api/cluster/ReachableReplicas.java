@@ -3,6 +3,7 @@ package io.highwater.broker.api.cluster;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Node;
@@ -40,9 +41,15 @@ record ReachableReplicas(ClusterImage image, String listener) {
      * offline.
      */
     List<Integer> offline(PartitionView partition) {
-        return partition.replicas().stream()
-                .filter(id -> isOffline(id, partition.directoryOf(id)))
-                .toList();
+        List<Integer> offline = List.of();
+        List<Integer> replicas = partition.replicas();
+        for (int i = 0; i < replicas.size(); i++) {
+            if (isOffline(replicas.get(i), partition.directories().get(i))) {
+                offline = offline.isEmpty() ? new ArrayList<>() : offline;
+                offline.add(replicas.get(i));
+            }
+        }
+        return offline;
     }
 
     private Optional<Node> node(int brokerId) {

@@ -50,8 +50,9 @@ class DescribeConfigsHandlerTest {
             "share.coordinator.state.topic.min.isr", "1"));
 
     /** The system does better than Kafka's defaults. */
-    private static final String OUR_DEFAULTS = "(socket\\.connection\\.setup\\.timeout(\\.max)?\\.ms|"
-            + "socket\\.(send|receive)\\.buffer\\.bytes|broker\\.heartbeat\\.interval\\.ms|leader\\.imbalance\\.check\\.interval\\.seconds)=.*";
+    private static final String OUR_DEFAULTS =
+            "(socket\\.connection\\.setup\\.timeout(\\.max)?\\.ms|socket\\.listen\\.backlog\\.size|"
+                    + "socket\\.(send|receive)\\.buffer\\.bytes|broker\\.heartbeat\\.interval\\.ms|leader\\.imbalance\\.check\\.interval\\.seconds)=.*";
 
     private final FakeControlPlane controlPlane = new FakeControlPlane(ClusterImage.builder()
             .topic(TestCluster.topic("t1", 1, 1))
@@ -122,7 +123,7 @@ class DescribeConfigsHandlerTest {
         assertThat(told)
                 .filteredOn(line -> line.matches(OUR_DEFAULTS))
                 .extracting(line -> line.substring(line.indexOf('=') + 1, line.indexOf(' ')))
-                .containsExactly("700", "60", "2000", "1000", "-1", "-1");
+                .containsExactly("700", "60", "2000", "1000", "4096", "-1", "-1");
     }
 
     @Test
