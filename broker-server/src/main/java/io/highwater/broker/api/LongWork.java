@@ -131,12 +131,17 @@ public final class LongWork implements AutoCloseable {
                 () -> Future.succeededFuture(PreEncodedMessage.of(answer.get(), request.version(), maxResponseBytes));
         if (request.authorizer().mayWait()) {
             // It must not occupy the few threads here, which all listeners share.
-            Promise<@Nullable ApiMessage> response = Promise.promise();
-            request.authorizerThreads().execute(() -> call(encoded).onComplete(response));
-            return response.future();
+            Supplier<Future<@Nullable ApiMessage>> elsewhere = () -> callOn(request.authorizerThreads(), encoded);
+            return describes(request.api()) ? elsewhere.get() : respond(request, elsewhere);
         }
         boolean hasTurn = describes(request.api()) && Thread.currentThread() instanceof Worker;
         return hasTurn ? call(encoded) : respond(request, encoded);
+    }
+
+    private static <T extends @Nullable Object> Future<T> callOn(Executor threads, Supplier<Future<T>> work) {
+        Promise<T> result = Promise.promise();
+        threads.execute(() -> call(work).onComplete(result));
+        return result.future();
     }
 
     /** Begins a search that other threads do, and keeps its place meanwhile. Fails without it if the client has gone. */

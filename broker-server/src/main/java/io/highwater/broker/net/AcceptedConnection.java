@@ -170,6 +170,12 @@ final class AcceptedConnection implements ConnectionQueue.QueuedConnection {
     }
 
     @Override
+    public boolean isWaiting() {
+        Connection installed = connection;
+        return installed != null && !installed.mayBeIdle();
+    }
+
+    @Override
     public ConnectionCapacity.Source source() {
         Connection installed = connection;
         return new ConnectionCapacity.Source(remote.getAddress(), installed != null && installed.timeouts.hadRequest());

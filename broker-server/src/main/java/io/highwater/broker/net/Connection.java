@@ -10,6 +10,7 @@ import io.highwater.broker.limits.memory.HeapBound;
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.limits.memory.Pool;
+import io.highwater.broker.limits.queue.ClientTimeSlices;
 import io.highwater.broker.limits.quota.ConnectionQuota;
 import io.highwater.broker.metrics.NetworkMetrics;
 import io.highwater.broker.metrics.watch.ThreadActivity;
@@ -88,6 +89,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
     /** Whether a request has shown that it is one. */
     private boolean isNode;
 
+    private boolean hasFetched;
+
     /** Whether the client is logging in, and must not send more now. */
     private boolean isHeld;
 
@@ -136,7 +139,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         this.longWork = network.longWork();
         this.quota = new ConnectionQuota(network.clientRates(), clock);
         this.decoder = new FrameDecoder(network.sockets().maxRequestBytes(), this);
-        this.timeouts = new TimeoutChecks(this, new StallCheck(decoder, unread, budget), network.sockets(), clock);
+        this.timeouts =
+                new TimeoutChecks(this, new StallCheck(decoder, memory, unread, budget), network.sockets(), clock);
         this.writer = new ResponseWriter(
                 metrics, unread, budget.bytes(HeapBound.ONE_RESPONSE), timeouts::watchProgress, clock);
         this.maxFrameBytes = budget.bytes(HeapBound.ONE_FRAME);
@@ -205,10 +209,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
             return false;
         }
         // Once it stands in a line, it must not leave unused what it gets there.
-        if (!memory.isAskedFor() && !((unread.hasAsked() || mayBegin(apiKey)) && (isNode || unread.hasRoom()))) {
+        if (!memory.isAskedFor() && !((unread.hasAsked() || mayBegin(apiKey)) && (isNode || unread.hasRoom(apiKey)))) {
             return false;
         }
-        return memory.take(frameBytes, isWhole, owner, seemsOfNode(apiKey));
+        boolean isOfNode = isNode || (frameBytes <= SizeClass.ORDINARY_BYTES && seemsOfNode(apiKey));
+        return memory.take(frameBytes, isWhole, owner, isOfNode);
     }
 
     private boolean mayBegin(int apiKey) {
@@ -230,7 +235,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
     private boolean seemsOfNode(int apiKey) {
         return isNode
                 || (mayBeNode
-                        && (apiKey == ApiKeys.FETCH.id
+                        && ((apiKey == ApiKeys.FETCH.id && !hasFetched)
                                 || (ApiKeys.hasId(apiKey) && ApiKeys.forId(apiKey).clusterAction)));
     }
 
@@ -243,6 +248,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
                     && (request.authorizer().mayWait()
                             || request.wouldAllow(Access.toCluster(AclOperation.CLUSTER_ACTION)));
         }
+        hasFetched |= decoded.api() == ApiKeys.FETCH;
         return isNode;
     }
 

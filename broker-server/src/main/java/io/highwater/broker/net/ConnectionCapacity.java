@@ -53,7 +53,7 @@ public final class ConnectionCapacity {
     static List<QueuedConnection> toClose(List<QueuedConnection> open, long nowNanos, long minIdleNanos) {
         List<Candidate> all = open.stream()
                 .map(each -> new Candidate(each, each.source(), nowNanos - each.lastUsedNanos()))
-                .filter(each -> minIdleNanos == 0 || each.idleNanos >= minIdleNanos)
+                .filter(each -> minIdleNanos == 0 || (each.idleNanos >= minIdleNanos && !each.connection.isWaiting()))
                 .toList();
         List<Candidate> candidates = all.stream().collect(Collectors.groupingBy(Candidate::source)).values().stream()
                 .max(Comparator.comparingInt(List::size))

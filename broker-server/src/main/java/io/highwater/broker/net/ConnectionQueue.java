@@ -49,6 +49,9 @@ final class ConnectionQueue {
         /** When it was last used, {@link Clock#nanos()}. Need not be exact. */
         long lastUsedNanos();
 
+        /** Whether its client waits for the node. Need not be exact. */
+        boolean isWaiting();
+
         /** Where it comes from. */
         ConnectionCapacity.Source source();
 

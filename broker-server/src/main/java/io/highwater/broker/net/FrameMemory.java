@@ -59,6 +59,10 @@ final class FrameMemory {
         pool = other;
     }
 
+    MemoryPool pool() {
+        return pool;
+    }
+
     private void onGranted() {
         isWaiting = false;
         retry.run();

@@ -2,6 +2,7 @@ package io.highwater.broker.net;
 
 import io.highwater.broker.api.Client;
 import io.highwater.broker.api.RequestRouter;
+import io.highwater.broker.limits.queue.ClientTimeSlices;
 import io.highwater.broker.metrics.watch.ThreadActivity;
 import io.highwater.broker.peer.HostResolver;
 import io.highwater.broker.security.ListenerSecurity;

@@ -18,7 +18,7 @@ final class StallCheck {
 
     private final FrameDecoder decoder;
     private final UnreadResponses unread;
-    private final MemoryPool frames;
+    private final FrameMemory frames;
     private final MemoryPool responses;
     private long requests;
     private @Nullable Mark before;
@@ -26,10 +26,10 @@ final class StallCheck {
     /** @param portions that TLS has sent, whose recycled buffers can look the same */
     private record Mark(long requests, boolean isReceiving, int receivedBytes, SendProgress sent, long portions) {}
 
-    StallCheck(FrameDecoder decoder, UnreadResponses unread, MemoryBudget memory) {
+    StallCheck(FrameDecoder decoder, FrameMemory frames, UnreadResponses unread, MemoryBudget memory) {
         this.unread = unread;
         this.decoder = decoder;
-        this.frames = memory.pool(Pool.FRAMES);
+        this.frames = frames;
         this.responses = memory.pool(Pool.RESPONSES);
     }
 
@@ -59,8 +59,9 @@ final class StallCheck {
         }
         boolean sendsNothing =
                 then.isReceiving && now.isReceiving && now.receivedBytes - then.receivedBytes < MIN_RECEIVED_BYTES;
-        if (sendsNothing && frames.isShort()) {
-            return "it has stopped sending its request after " + now.receivedBytes + " bytes, and " + frames.whyFull();
+        if (sendsNothing && frames.pool().isShort()) {
+            return "it has stopped sending its request after " + now.receivedBytes + " bytes, and "
+                    + frames.pool().whyFull();
         }
         boolean readsNothing =
                 now.sent.unsentBytes() > 0 && now.sent.equals(then.sent) && now.portions == then.portions;

@@ -3,7 +3,11 @@ package io.highwater.broker.net;
 import io.highwater.broker.api.Client;
 import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.limits.memory.MemoryPool.Holding;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,12 +24,34 @@ final class UnreadResponses {
     /** A new portion takes one of so many parts of what is left of that. */
     private static final int PORTIONS = 256;
 
+    /** Their responses are about as small as they are. They have a line of their own, so they wait for no fetch. */
+    private static final Set<Integer> SMALL_RESPONSES = Stream.of(
+                    ApiKeys.API_VERSIONS,
+                    ApiKeys.SASL_HANDSHAKE,
+                    ApiKeys.SASL_AUTHENTICATE,
+                    ApiKeys.FIND_COORDINATOR,
+                    ApiKeys.HEARTBEAT,
+                    ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+                    ApiKeys.SHARE_GROUP_HEARTBEAT,
+                    ApiKeys.STREAMS_GROUP_HEARTBEAT,
+                    ApiKeys.OFFSET_COMMIT,
+                    ApiKeys.PRODUCE,
+                    ApiKeys.ADD_PARTITIONS_TO_TXN,
+                    ApiKeys.ADD_OFFSETS_TO_TXN,
+                    ApiKeys.TXN_OFFSET_COMMIT,
+                    ApiKeys.END_TXN)
+            .map(api -> (int) api.id)
+            .collect(Collectors.toUnmodifiableSet());
+
     private final MemoryPool pool;
     private final Supplier<Client.Owner> owner;
     private final Runnable retry;
     private @Nullable Holding unread;
     private @Nullable Holding turn;
     private volatile boolean isWaiting;
+
+    /** Of the last request, in whose line the next unread bytes count. */
+    private int apiKey = -1;
 
     /** @param retry runs on any thread when the next request may begin */
     UnreadResponses(MemoryPool pool, Supplier<Client.Owner> owner, Runnable retry) {
@@ -35,12 +61,13 @@ final class UnreadResponses {
     }
 
     /** Whether there is room for the response to another request. If not, ask again after the retry. */
-    boolean hasRoom() {
+    boolean hasRoom(int ofApi) {
+        apiKey = ofApi;
         if (turn == null) {
             if (!pool.isFull()) {
                 return true;
             }
-            turn = pool.open(owner.get());
+            turn = open();
             isWaiting = true; // before the call, because another thread may grant it at once
             if (turn.takeOrWait(BYTES_PER_TURN, this::onGranted)) {
                 isWaiting = false;
@@ -52,6 +79,10 @@ final class UnreadResponses {
         turn.releaseAll();
         turn = null;
         return true;
+    }
+
+    private Holding open() {
+        return pool.open(SMALL_RESPONSES.contains(apiKey) ? SizeClass.lineOf(owner.get(), 0) : owner.get());
     }
 
     private void onGranted() {
@@ -76,8 +107,8 @@ final class UnreadResponses {
     }
 
     void add(long bytes) {
-        if (unread == null) {
-            unread = pool.open(owner.get());
+        if (unread == null || unread.bytes() == 0) {
+            unread = open();
         }
         unread.add(bytes);
     }

@@ -2,6 +2,7 @@ package io.highwater.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.limits.queue.ClientTimeSlices;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;

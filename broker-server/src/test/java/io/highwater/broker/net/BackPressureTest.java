@@ -3,6 +3,7 @@ package io.highwater.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.net.NetworkFixture.Call;
 import io.highwater.wire.frame.PreEncodedMessage;
 import java.io.IOException;
@@ -16,9 +17,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -64,6 +70,54 @@ class BackPressureTest {
                 network.calls.stream().anyMatch(call -> call.request().sizeBytes() < FRAME_BYTES));
 
         finish(sender, FRAMES + 1);
+    }
+
+    @Test
+    void heartbeatsAndWritesDoNotWaitForTheUnreadResponsesOfTheirFleet() throws Exception {
+        network.responses.setMaxBytes(4 << 20);
+        network.connectWithSmallBuffer().send(1, Messages.metadataRequest(), Messages.METADATA);
+        var unused = answerNext(network, largeResponse());
+        await().until(network.responses::isFull);
+        network.connect().send(2, Messages.metadataRequest(), Messages.METADATA);
+
+        WireClient member = network.connect();
+        member.call(3, new ApiVersionsRequestData(), 0);
+        member.send(4, new HeartbeatRequestData(), (short) 0);
+        network.connect().send(5, Messages.produce(new byte[100]), Messages.PRODUCE);
+
+        List<Call> calls = List.of(network.nextCall(), network.nextCall());
+        assertThat(calls).map(Call::correlationId).containsExactlyInAnyOrder(4, 5);
+        calls.forEach(call -> call.promise().complete(null));
+    }
+
+    @Test
+    void theUnreadResponsesToWritesStopFurtherWrites() throws Exception {
+        network.responses.setMaxBytes(4 << 20);
+        network.connectWithSmallBuffer().send(1, Messages.produce(new byte[100]), Messages.PRODUCE);
+        network.nextCall().promise().complete(PreEncodedMessage.of(largeProduceResponse(), Messages.PRODUCE, 1 << 30));
+        await().until(network.responses::isFull);
+
+        network.connect().send(2, Messages.produce(new byte[100]), Messages.PRODUCE);
+
+        await().until(network.responses::isShort);
+        assertThat(network.calls).isEmpty();
+    }
+
+    @Test
+    void aConsumerTakesNothingOfTheReserveForNodes() throws Exception {
+        WireClient consumer = network.connect();
+        consumer.send(1, new FetchRequestData(), (short) 12);
+        network.nextCall().promise().complete(new FetchResponseData());
+        consumer.receive(1, ApiKeys.FETCH, (short) 12);
+        List<MemoryPool.Holding> others =
+                Stream.of("a", "b", "c", "d", "e").map(network.frames::open).toList();
+        others.forEach(other -> other.add(other.roomBytes()));
+        byte[] fetch = WireClient.frame(2, new FetchRequestData().setRackId("r".repeat(30_000)), (short) 12);
+
+        consumer.sendRaw(Arrays.copyOf(fetch, 100));
+
+        await().until(network.frames::isShort);
+        others.forEach(MemoryPool.Holding::releaseAll);
     }
 
     @Test
@@ -199,14 +253,10 @@ class BackPressureTest {
                 unanswered.add(network.nextCall());
                 unanswered.get(i).request().doneWithRecords();
             }
-            ProduceResponseData large = new ProduceResponseData();
-            largeResponse()
-                    .brokers()
-                    .forEach(broker -> large.nodeEndpoints()
-                            .add(new ProduceResponseData.NodeEndpoint()
-                                    .setNodeId(broker.nodeId())
-                                    .setHost(broker.host())));
-            unanswered.get(0).promise().complete(PreEncodedMessage.of(large, Messages.PRODUCE, 1 << 30));
+            unanswered
+                    .get(0)
+                    .promise()
+                    .complete(PreEncodedMessage.of(largeProduceResponse(), Messages.PRODUCE, 1 << 30));
             for (Call call : unanswered.subList(1, unanswered.size())) {
                 call.promise().complete(new ProduceResponseData());
             }
@@ -239,6 +289,17 @@ class BackPressureTest {
     /** Too large for the buffers of a socket. */
     private static MetadataResponseData largeResponse() {
         return Messages.metadata(500);
+    }
+
+    private static ProduceResponseData largeProduceResponse() {
+        ProduceResponseData large = new ProduceResponseData();
+        largeResponse()
+                .brokers()
+                .forEach(broker -> large.nodeEndpoints()
+                        .add(new ProduceResponseData.NodeEndpoint()
+                                .setNodeId(broker.nodeId())
+                                .setHost(broker.host())));
+        return large;
     }
 
     private CompletableFuture<Void> flood() throws IOException {

@@ -4,6 +4,7 @@ import static io.highwater.broker.net.EmbeddedConnections.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.api.Client.Owner;
+import io.highwater.broker.limits.queue.ClientTimeSlices;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.NetUtil;
 import java.io.IOException;

@@ -38,6 +38,7 @@ class ConnectionQueueTest {
         private volatile boolean isEvicted;
         private volatile MemoryPool.Holding held = memory.open(this);
         private boolean wasUsed = true;
+        private volatile boolean isWaiting;
 
         TestConnection(long lastUsedNanos) {
             this.lastUsedNanos = lastUsedNanos;
@@ -61,6 +62,11 @@ class ConnectionQueueTest {
         @Override
         public long lastUsedNanos() {
             return lastUsedNanos;
+        }
+
+        @Override
+        public boolean isWaiting() {
+            return isWaiting;
         }
 
         @Override
@@ -220,10 +226,13 @@ class ConnectionQueueTest {
         memory.setMaxBytes(8 * AcceptedConnection.PLAIN_BYTES);
         ConnectionQueue queue = queue(ANY, ANY, Map.of("BROKERS", new OfListener(ANY, ANY, true)));
         ConnectionQueue.ListenerQueue clients = queue.add("CLIENTS", () -> {});
+        TestConnection joining = accept(clients);
+        joining.isWaiting = true;
+        clock.advance(1);
         TestConnection oldest = accept(clients);
         clock.advance(3_000);
         List<TestConnection> others =
-                Stream.generate(() -> accept(clients)).limit(7).toList();
+                Stream.generate(() -> accept(clients)).limit(6).toList();
 
         TestConnection late = accept(clients);
         assertThat(late.isAdmitted()).isFalse();
@@ -232,6 +241,7 @@ class ConnectionQueueTest {
 
         await().until(late::isAdmitted);
         assertThat(oldest.isEvicted).isTrue();
+        assertThat(joining.isEvicted).isFalse();
         assertThat(others).noneMatch(each -> each.isEvicted);
     }
 

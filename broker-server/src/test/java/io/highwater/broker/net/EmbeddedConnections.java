@@ -1,6 +1,7 @@
 package io.highwater.broker.net;
 
 import io.highwater.broker.api.Client;
+import io.highwater.broker.limits.queue.ClientTimeSlices;
 import io.highwater.broker.security.RefusedClientLog;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;

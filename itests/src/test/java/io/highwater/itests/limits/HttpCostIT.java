@@ -188,7 +188,7 @@ class HttpCostIT {
                         }
                         var unused = crowd.heads();
                     }
-                    return node.console().contains("127.0.0.3: its address has used more than a quarter");
+                    return node.console().contains("127.0.0.3: its address sends requests faster");
                 });
         assertBystanderIsServed();
     }

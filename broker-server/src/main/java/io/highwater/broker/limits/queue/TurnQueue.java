@@ -90,11 +90,6 @@ public final class TurnQueue {
         return waiting.size();
     }
 
-    /** Those of one client. */
-    public synchronized int waiting(Object client) {
-        return waiting.size(client);
-    }
-
     private void beginWaiting() {
         List<Runnable> beginning = new ArrayList<>(1);
         boolean needsRetry;

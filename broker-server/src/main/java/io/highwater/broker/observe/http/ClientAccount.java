@@ -129,7 +129,7 @@ public final class ClientAccount {
         // Past all handlers: those of Vert.x and TLS would first wait until their bytes are written.
         ChannelHandlerContext first = channel.pipeline().firstContext();
         if (first != null) {
-            LoopShares.flushAtOnce(channel);
+            HttpTurns.flushAtOnce(channel);
             ChannelFuture unused = first.close();
         }
     }

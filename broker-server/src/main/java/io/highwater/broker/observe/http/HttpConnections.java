@@ -45,7 +45,7 @@ final class HttpConnections {
     private final LongSupplier monotonicMs;
     private final MemoryBudget memory;
     private final RefusedClientLog closings = new RefusedClientLog(LOG, "closed an HTTP connection of");
-    private final LoopShares shares = new LoopShares(closings);
+    private final HttpTurns turns = new HttpTurns(closings, System::nanoTime);
     private final Map<HttpConnection, Use> open = new ConcurrentHashMap<>();
     private volatile long timer = -1;
 
@@ -126,13 +126,11 @@ final class HttpConnections {
     }
 
     /** The port is open. */
-    void listening(HttpServer server, boolean isEncrypted) {
+    void listening(HttpServer server) {
         try {
-            shares.install(AcceptingSocket.of(server), isEncrypted);
+            AcceptingSocket.of(server).pipeline().addFirst(turns);
         } catch (ReflectiveOperationException | ClassCastException e) {
-            LOG.warn(
-                    "One client can take all of the thread that serves HTTP, with this version of Vert.x: {}",
-                    e.toString());
+            LOG.warn("Clients of HTTP do not take turns, with this version of Vert.x: {}", e.toString());
         }
     }
 
@@ -140,7 +138,7 @@ final class HttpConnections {
         connection.exceptionHandler(
                 cause -> LOG.debug("{} broke its connection: {}", connection.remoteAddress(), cause.toString()));
         ChannelHandlerContext context = context(connection);
-        shares.meterAnswers(context);
+        turns.onOpened(context);
         Channel channel = context.channel();
         if (!channel.config().setOption(MAX_UNSENT, (long) SOCKET_BYTES)) {
             channel.config().setOption(ChannelOption.SO_SNDBUF, SOCKET_BYTES);
@@ -211,7 +209,7 @@ final class HttpConnections {
     private void check(HttpConnection connection, Use use) {
         long nowMs = monotonicMs.getAsLong();
         SendProgress sent = SendProgress.of(context(connection).channel());
-        // Without a message, the bytes wait for LoopShares and not for the client.
+        // Without a message, the bytes wait for their turn and not for the client.
         boolean mustRead = sent.message() != 0;
         boolean mustSend = sent.unsentBytes() == 0 && !use.hasWholeRequest();
         Object progress = mustRead ? sent : use.meter.receivedBytes();

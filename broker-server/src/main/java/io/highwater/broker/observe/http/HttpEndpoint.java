@@ -146,7 +146,7 @@ public final class HttpEndpoint {
         context.runOnContext(there -> new HostResolver(vertx)
                 .resolve(host)
                 .compose(address -> newServer.listen(port, address))
-                .onSuccess(open -> connections.listening(open, options.isSsl()))
+                .onSuccess(connections::listening)
                 .onComplete(listening));
         return listening
                 .future()

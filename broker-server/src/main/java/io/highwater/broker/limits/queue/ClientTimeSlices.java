@@ -1,55 +1,55 @@
-package io.highwater.broker.net;
+package io.highwater.broker.limits.queue;
 
-import io.highwater.broker.api.Client.Owner;
-import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Divides one event loop among the clients of a listener, as {@link EventLoopTimeSlice} does among connections. A client that has used
+ * Divides one event loop among the clients of a listener or of HTTP. A client that has used
  * its slice goes on in the next round, after the loop has read from all other sockets. So a client with a thousand busy
  * connections delays another one no longer than it could with one. Used on the event loop. Hot.
  */
-final class ClientTimeSlices {
+public final class ClientTimeSlices {
     /** Checked between two requests, so one long request may take more. */
-    static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    public static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /** About 2 microseconds for a partition of a fetch. */
     private static final int NANOS_PER_COST_BYTE = 4;
 
-    private final EventExecutor loop;
-    private final Map<Owner, Slice> slices = new HashMap<>();
+    private final ScheduledExecutorService loop;
+    private final Map<Object, Slice> slices = new HashMap<>();
     private long roundNanos;
     private boolean isRoundEnding;
 
     private static final class Slice {
-        /** At most one request of each connection. */
+        /** The callers limit its length. */
         final Queue<Runnable> waiting = new ArrayDeque<>(0);
 
         long usedNanos;
     }
 
-    ClientTimeSlices(EventExecutor loop) {
+    /** For the clients on this loop. */
+    public ClientTimeSlices(ScheduledExecutorService loop) {
         this.loop = loop;
     }
 
     /** Whether a request of this client may be handled now. If not, it must {@link #await} its turn. */
-    boolean hasTime(Owner owner) {
+    public boolean hasTime(Object owner) {
         Slice slice = slices.get(owner);
         return slice == null || (slice.usedNanos < MAX_NANOS && slice.waiting.isEmpty());
     }
 
     /** Runs the request in a later round, after the earlier ones of its client. */
-    void await(Owner owner, Runnable request) {
+    public void await(Object owner, Runnable request) {
         sliceOf(owner).waiting.add(request);
     }
 
     /** The loop has worked for this client. */
-    void charge(Owner owner, long nanos) {
+    public void charge(Object owner, long nanos) {
         sliceOf(owner).usedNanos += nanos;
         roundNanos += nanos;
         // Before a slice is used up, so that nobody waits on a loop that keeps up.
@@ -61,13 +61,13 @@ final class ClientTimeSlices {
     }
 
     /** A request waits. The rest of its work comes in tasks that do not know their client, so it is estimated. */
-    void chargeAhead(Owner owner, long costBytes) {
+    public void chargeAhead(Object owner, long costBytes) {
         if (costBytes > 0) {
             charge(owner, costBytes * NANOS_PER_COST_BYTE);
         }
     }
 
-    private Slice sliceOf(Owner owner) {
+    private Slice sliceOf(Object owner) {
         return slices.computeIfAbsent(owner, first -> new Slice());
     }
 
