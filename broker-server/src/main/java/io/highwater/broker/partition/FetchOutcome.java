@@ -38,6 +38,11 @@ public record FetchOutcome(
         return error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE;
     }
 
+    /** Whether a reader at that offset has all that is committed, and there is nothing else to tell it. */
+    public boolean isAtEnd(long fetchOffset) {
+        return error == Errors.NONE && diverging == null && slice.isEmpty() && highWatermark == fetchOffset;
+    }
+
     /** Nothing, because of {@code error}. */
     public static FetchOutcome refused(Errors error) {
         return refused(error, -1);

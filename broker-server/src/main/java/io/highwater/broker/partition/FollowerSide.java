@@ -82,10 +82,10 @@ public final class FollowerSide {
 
     /**
      * What to ask which leader; null if there is none, this replica does not follow, or the controller has to decide
-     * first.
+     * first. Takes no lock.
      */
     public @Nullable FetchPosition next() {
-        return lock.ask(ReplicaRole::nextFetch);
+        return lock.nextFetch();
     }
 
     /** While it is paused, nothing is fetched for it, so it does not join the ISR. Takes no lock. */

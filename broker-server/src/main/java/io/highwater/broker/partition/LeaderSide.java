@@ -422,6 +422,14 @@ public final class LeaderSide {
         return mayBeCommitted ? Errors.OFFSET_NOT_AVAILABLE : Errors.OFFSET_OUT_OF_RANGE;
     }
 
+    /**
+     * A follower has fetched in that epoch and knows all that it was told. Its next fetches skip this partition until they are
+     * woken. False if they must not: the follower is not in sync, or the partition has changed meanwhile.
+     */
+    public boolean rest(FetchSpec.Follower follower, int leaderEpoch, FetchOutcome told, RestingFetch fetch) {
+        return lock.rest(follower, leaderEpoch, told, fetch);
+    }
+
     /** Half of the allowed lag has passed: the leader looks which followers lag. */
     public void onTick() {
         lock.change((role, nowMs) -> role.asLeader().onTick(nowMs));

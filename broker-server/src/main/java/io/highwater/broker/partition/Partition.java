@@ -56,7 +56,7 @@ public final class Partition {
         this.log = log;
         this.disk = tasks.directory().disk();
         this.state = role.published();
-        this.lock = new PartitionLock(topicPartition, topicId, role, services);
+        this.lock = new PartitionLock(log, topicId, role, services);
         this.reads = new PartitionReads(log, state, tasks.directory());
         this.maintenance = new LogMaintenance(log, lock, services, tasks);
         this.cleaning = new LogCleaning(topicId, log, lock, state, services.clock(), tasks);

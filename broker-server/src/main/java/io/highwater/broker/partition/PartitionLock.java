@@ -4,8 +4,11 @@ import io.highwater.broker.disk.FatalErrors;
 import io.highwater.broker.metrics.watch.WatchedLock;
 import io.highwater.broker.time.Deadlines;
 import io.highwater.controlplane.ControlPlaneException;
+import io.highwater.replication.FetchPosition;
 import io.highwater.replication.InSyncReplicasProposal;
+import io.highwater.storage.log.PartitionLog;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
@@ -33,9 +36,14 @@ final class PartitionLock {
     private final List<HighWatermarkListener> listeners = new CopyOnWriteArrayList<>();
     private final EarlyTick earlyTick = new EarlyTick();
     private final WatchedLock lock = new WatchedLock();
+    private final RestingFollowers resting;
 
-    PartitionLock(TopicPartition topicPartition, Uuid topicId, ReplicaRole role, PartitionServices services) {
-        this.topicPartition = topicPartition;
+    /** As of the last release of the lock. */
+    private volatile @Nullable FetchPosition nextFetch;
+
+    PartitionLock(PartitionLog log, Uuid topicId, ReplicaRole role, PartitionServices services) {
+        this.topicPartition = log.topicPartition();
+        this.resting = new RestingFollowers(role, log);
         this.topicId = topicId;
         this.role = role;
         this.services = services;
@@ -59,6 +67,7 @@ final class PartitionLock {
         Completions left;
         lock.lock();
         try {
+            resting.countFetches();
             left = transition.apply(role, services.clock().monotonicMs());
         } catch (RuntimeException e) {
             left = transition.onBug(e);
@@ -66,7 +75,7 @@ final class PartitionLock {
             FatalErrors.check(e);
             left = transition.onBug(new IllegalStateException("a change of " + topicPartition + " broke off", e));
         } finally {
-            lock.unlock();
+            unlock();
         }
         if (left != null) {
             complete(left);
@@ -78,9 +87,10 @@ final class PartitionLock {
     <T extends @Nullable Object> T ask(Function<ReplicaRole, T> question) {
         lock.lock();
         try {
+            resting.countFetches();
             return question.apply(role);
         } finally {
-            lock.unlock();
+            unlock();
         }
     }
 
@@ -90,10 +100,39 @@ final class PartitionLock {
             return null;
         }
         try {
+            resting.countFetches();
             return question.apply(role);
+        } finally {
+            unlock();
+        }
+    }
+
+    /** Whoever has held the lock may have changed something. */
+    private void unlock() {
+        List<RestingFetch> outdated;
+        try {
+            FetchPosition now = role.nextFetch();
+            if (!Objects.equals(now, nextFetch)) {
+                nextFetch = now; // only then: each new object in an old one is work for the collector
+            }
+            outdated = resting.takeOutdated();
         } finally {
             lock.unlock();
         }
+        for (int i = 0; i < outdated.size(); i++) {
+            outdated.get(i).wake();
+        }
+    }
+
+    /** See {@link ReplicaRole#nextFetch}. Takes no lock, and returns the same object until there is a change. */
+    @Nullable
+    FetchPosition nextFetch() {
+        return nextFetch;
+    }
+
+    /** See {@link LeaderSide#rest}. */
+    boolean rest(FetchSpec.Follower follower, int leaderEpoch, FetchOutcome told, RestingFetch fetch) {
+        return ask(role -> resting.add(follower, leaderEpoch, told, fetch));
     }
 
     /** The timeout of a request is over. */

@@ -97,22 +97,25 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
         if (error != Errors.NONE) {
             return refused(error);
         }
-        List<RequestedPartition> wanted = session.wanted();
-        if (wanted.isEmpty()) {
+        int size = session.size();
+        if (size == 0) {
             sessions.close(session.id());
             return new FetchOperation(services, request, body, asked, answered -> answered.all(null)).start();
         }
-        UnanswerableException refusal = limit.refusal(wanted.size(), 1);
+        UnanswerableException refusal = limit.refusal(size, 1);
         if (refusal != null) {
             sessions.close(session.id());
             return Future.failedFuture(refusal);
         }
         sessions.touch(session);
         int replicaId = FetchRequest.replicaId(body);
+        session.onFetch(replicaId, body.replicaState().replicaEpoch(), sessions.nowMs());
+        var fetch = new FetchOperation(services, request, body, session.wanted(), answered -> answered.news(session));
         if (FetchRequest.isValidBrokerId(replicaId)) {
             followers.watch(session, replicaId, request.client());
+            fetch.restIn(session);
         }
-        return new FetchOperation(services, request, body, wanted, answered -> answered.news(session)).start();
+        return fetch.start();
     }
 
     /** If a partition is in the request several times, the last one counts. */

@@ -43,7 +43,6 @@ final class FetchOperation {
     private final FetchServices services;
     private final ApiRequest request;
     private final FetchRequestData body;
-    private final List<RequestedPartition> wanted;
     private final Function<FetchAnswer, FetchResponseData> conclusion;
     private final Isolation isolation;
     private final boolean leaderOnly;
@@ -51,13 +50,17 @@ final class FetchOperation {
     private final Executor loop;
     private final Promise<@Nullable ApiMessage> promise = Promise.promise();
 
-    private final PartitionLookup[] lookups;
+    private List<RequestedPartition> wanted;
+    private PartitionLookup[] lookups;
 
     /** The results of the reads, with slices that must be released. */
-    private final @Nullable FetchOutcome[] outcomes;
+    private @Nullable FetchOutcome[] outcomes;
 
-    /** Partitions that get nothing, because their follower is throttled. */
-    private final boolean[] heldBack;
+    /** Partitions that this fetch does not wait for, because they rest or their follower is throttled. */
+    private boolean[] unwatched;
+
+    /** A follower's session, whose idle partitions rest; null for other readers. */
+    private @Nullable FetchSession session;
 
     /** Null without plugins. */
     private @Nullable PluginDecisions plugins;
@@ -87,16 +90,25 @@ final class FetchOperation {
         this.services = services;
         this.request = request;
         this.body = body;
-        this.wanted = wanted;
         this.conclusion = conclusion;
         this.replicaId = FetchRequest.replicaId(body);
         this.isolation = isolation(body, replicaId);
         this.leaderOnly = FetchRequest.isValidBrokerId(replicaId)
                 || (FetchRequest.isConsumer(replicaId) && request.version() < FOLLOWER_READS_FROM);
         this.loop = services.here().get();
-        this.lookups = new PartitionLookup[wanted.size()];
-        this.outcomes = new @Nullable FetchOutcome[wanted.size()];
-        this.heldBack = new boolean[wanted.size()];
+        want(wanted);
+    }
+
+    private void want(List<RequestedPartition> partitions) {
+        wanted = partitions;
+        lookups = new PartitionLookup[wanted.size()];
+        outcomes = new @Nullable FetchOutcome[wanted.size()];
+        unwatched = new boolean[wanted.size()];
+    }
+
+    /** Before the start: the wanted partitions are those of a follower's session that do not rest. */
+    void restIn(FetchSession ofFollower) {
+        session = ofFollower;
     }
 
     Future<@Nullable ApiMessage> start() {
@@ -137,6 +149,9 @@ final class FetchOperation {
     }
 
     private void look(boolean again) {
+        if (again && session != null) {
+            want(session.wanted());
+        }
         for (int i = 0; i < lookups.length; i++) {
             RequestedPartition one = wanted.get(i);
             PartitionLookup found = services.partitions().lookup(one.topic(), one.topicId(), one.index());
@@ -263,7 +278,12 @@ final class FetchOperation {
         boolean awaitsStore = remote != null && remote.isWaiting();
         int minBytes = Math.min(awaitsStore ? Math.max(1, body.minBytes()) : body.minBytes(), budget());
         boolean wantsWait = body.maxWaitMs() > 0 || awaitsStore;
-        if (again || !wantsWait || readable == 0 || urgent || bytesRead >= minBytes) {
+        // A rest ends with the first new record, so it does not suit a follower that waits for more.
+        if (session != null && !again && minBytes <= 1) {
+            restIdlePartitions(session);
+        }
+        boolean hasReadable = readable > 0 || (session != null && session.hasResting());
+        if (again || !wantsWait || !hasReadable || urgent || bytesRead >= minBytes) {
             answer();
         } else {
             release();
@@ -271,12 +291,30 @@ final class FetchOperation {
         }
     }
 
+    private void restIdlePartitions(FetchSession in) {
+        for (int i = 0; i < outcomes.length; i++) {
+            RequestedPartition one = wanted.get(i);
+            Partition partition = lookups[i].partition();
+            FetchOutcome read = Objects.requireNonNull(outcomes[i]);
+            if (partition != null && read.isAtEnd(one.fetchOffset())) {
+                unwatched[i] |= in.rest(
+                        one,
+                        read,
+                        rest -> partition
+                                .leaderSide()
+                                .rest(follower(one, false), one.currentLeaderEpoch(), read, rest));
+            }
+        }
+    }
+
+    private FetchSpec.Follower follower(RequestedPartition one, boolean again) {
+        return new FetchSpec.Follower(replicaId, body.replicaState().replicaEpoch(), one.logStartOffset(), again);
+    }
+
     private FetchOutcome read(Partition partition, int at, int limit, boolean again) {
         RequestedPartition one = wanted.get(at);
 
-        FetchSpec.Follower follower = FetchRequest.isValidBrokerId(replicaId)
-                ? new FetchSpec.Follower(replicaId, body.replicaState().replicaEpoch(), one.logStartOffset(), again)
-                : null;
+        FetchSpec.Follower follower = FetchRequest.isValidBrokerId(replicaId) ? follower(one, again) : null;
         if (mayReadFromFollower()) {
             int better = plugins != null
                     ? plugins.replica(at)
@@ -285,11 +323,12 @@ final class FetchOperation {
                 return partition.reads().elsewhere(one.currentLeaderEpoch(), better);
             }
         }
-        heldBack[at] = follower != null && isHeldBack(partition);
+        boolean isHeldBack = follower != null && isHeldBack(partition);
+        unwatched[at] = isHeldBack;
         FetchSpec spec = new FetchSpec(
                 one.fetchOffset(),
-                heldBack[at] ? 0 : Math.min(one.maxBytes(), limit),
-                bytesRead == 0 && !heldBack[at],
+                isHeldBack ? 0 : Math.min(one.maxBytes(), limit),
+                bytesRead == 0 && !isHeldBack,
                 one.currentLeaderEpoch(),
                 one.lastFetchedEpoch(),
                 isolation,
@@ -342,7 +381,7 @@ final class FetchOperation {
         });
         for (int i = 0; i < lookups.length; i++) {
             Partition partition = lookups[i].partition();
-            if (partition != null && !heldBack[i] && !(remote != null && remote.isWaiting(i))) {
+            if (partition != null && !unwatched[i] && !(remote != null && remote.isWaiting(i))) {
                 RequestedPartition one = wanted.get(i);
                 delayed.watch(partition, one.fetchOffset(), isolation, one.maxBytes(), one.knownHighWatermark());
             }
@@ -352,6 +391,9 @@ final class FetchOperation {
             remote.whenAnyHasRecords(delayed::wake);
         } else {
             delayed.park(body.maxWaitMs());
+        }
+        if (session != null) {
+            session.whenWoken(delayed::wake);
         }
         if (moved != null) {
             var unused = moved.thenRun(delayed::wake);

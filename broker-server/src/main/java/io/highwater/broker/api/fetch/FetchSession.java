@@ -1,10 +1,15 @@
 package io.highwater.broker.api.fetch;
 
 import io.highwater.broker.api.Client;
+import io.highwater.broker.partition.FetchOutcome;
+import io.highwater.broker.partition.RestingFetch;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
@@ -15,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The partitions that a reader fetches again and again, so that a request only contains changes. Used by one reader, on
  * several threads. Guarded by itself.
+ *
+ * <p>The idle partitions of a follower rest: its fetches skip them, until it asks anew for one or the partition wakes it.
  */
 final class FetchSession {
     /** So many characters of a topic name, which an entry can hold twice, need the heap of one partition. */
@@ -29,6 +36,20 @@ final class FetchSession {
      */
     private Map<RequestedPartition.Key, SessionPartition> partitions = new LinkedHashMap<>();
 
+    /** The others; see {@link #rest}. */
+    private Map<RequestedPartition.Key, Rest> resting = new HashMap<>();
+
+    /** The broker and its epoch, as the last fetch named them. */
+    private int replicaId;
+
+    private long brokerEpoch;
+    private volatile long lastFetchMs;
+
+    /** Whether a partition has woken since {@link #wanted}. */
+    private boolean hasWoken;
+
+    private @Nullable Runnable onWoken;
+
     /** A map keeps the table of its largest size, which no limit counts. So it is replaced after many removals. */
     private int removals;
 
@@ -42,6 +63,42 @@ final class FetchSession {
     private int unreadable;
 
     private int nextEpoch = FetchMetadata.nextEpoch(FetchMetadata.INITIAL_EPOCH);
+
+    /** One rest of a partition. */
+    private final class Rest implements RestingFetch {
+        private static final long NOT_ENDED = Long.MAX_VALUE;
+
+        private final SessionPartition partition;
+
+        /** The time of the last fetch that has skipped it. */
+        private volatile long endMs = NOT_ENDED;
+
+        Rest(SessionPartition partition) {
+            this.partition = partition;
+        }
+
+        @Override
+        public long lastFetchMs() {
+            return Math.min(lastFetchMs, endMs);
+        }
+
+        @Override
+        public void wake() {
+            Runnable waiting;
+            synchronized (FetchSession.this) {
+                if (endMs != NOT_ENDED) {
+                    return;
+                }
+                endRest(partition.wanted().key());
+                hasWoken = true;
+                waiting = onWoken;
+                onWoken = null;
+            }
+            if (waiting != null) {
+                waiting.run();
+            }
+        }
+    }
 
     FetchSession(int id, boolean byTopicId, List<RequestedPartition> wanted) {
         this.id = id;
@@ -68,16 +125,88 @@ final class FetchSession {
                 forget(new RequestedPartition.Key(topic.topic(), topic.topicId(), index));
             }
         }
-        if (removals > partitions.size()) {
+        if (removals > size()) {
             partitions = new LinkedHashMap<>(partitions);
+            resting = new HashMap<>(resting);
             removals = 0;
         }
         nextEpoch = FetchMetadata.nextEpoch(nextEpoch);
         return Errors.NONE;
     }
 
-    /** All partitions, in the order to read them. */
+    /** An incremental fetch counts for the partitions that rest, if it is from the same reader as before. */
+    synchronized void onFetch(int ofReplica, long withBrokerEpoch, long nowMs) {
+        if (ofReplica != replicaId || withBrokerEpoch != brokerEpoch) {
+            List.copyOf(resting.keySet()).forEach(this::endRest);
+            replicaId = ofReplica;
+            brokerEpoch = withBrokerEpoch;
+        }
+        lastFetchMs = nowMs;
+    }
+
+    /**
+     * Takes a partition out of {@link #wanted}, if the reader knows all that was read and the partition agrees.
+     *
+     * @param atPartition called without this session's lock
+     */
+    boolean rest(RequestedPartition asked, FetchOutcome read, Predicate<RestingFetch> atPartition) {
+        Rest rest = beginRest(asked, read);
+        boolean rests = rest != null && atPartition.test(rest);
+        if (rest != null && !rests) {
+            endRest(asked.key());
+        }
+        return rests;
+    }
+
+    private synchronized @Nullable Rest beginRest(RequestedPartition asked, FetchOutcome read) {
+        RequestedPartition.Key key = asked.key();
+        SessionPartition partition = partitions.get(key);
+        if (partition == null
+                || !partition.wanted().equals(asked)
+                || !partition.knows(read.highWatermark(), read.logStartOffset())) {
+            return null;
+        }
+        Rest rest = new Rest(partition);
+        partitions.remove(key);
+        resting.put(key, rest);
+        return rest;
+    }
+
+    private synchronized void endRest(RequestedPartition.Key key) {
+        Rest rest = resting.isEmpty() ? null : resting.remove(key);
+        if (rest != null) {
+            rest.endMs = lastFetchMs;
+            partitions.put(key, rest.partition);
+        }
+    }
+
+    synchronized boolean hasResting() {
+        return !resting.isEmpty();
+    }
+
+    /** Runs the task once, on any thread, when a partition has woken since {@link #wanted}. */
+    void whenWoken(Runnable task) {
+        synchronized (this) {
+            if (!hasWoken) {
+                onWoken = task;
+                return;
+            }
+        }
+        task.run();
+    }
+
+    /** With those that rest. */
+    synchronized List<RequestedPartition> all() {
+        return Stream.concat(
+                        partitions.values().stream(), resting.values().stream().map(rest -> rest.partition))
+                .map(SessionPartition::wanted)
+                .toList();
+    }
+
+    /** The partitions that a fetch must read, in their order. */
     synchronized List<RequestedPartition> wanted() {
+        hasWoken = false;
+        onWoken = null;
         List<RequestedPartition> all = new ArrayList<>(partitions.size());
         for (SessionPartition partition : partitions.values()) {
             all.add(partition.wanted());
@@ -116,27 +245,29 @@ final class FetchSession {
     }
 
     synchronized boolean holds(RequestedPartition.Key partition) {
-        return partitions.containsKey(partition);
+        return partitions.containsKey(partition) || resting.containsKey(partition);
     }
 
     synchronized int size() {
-        return partitions.size();
+        return partitions.size() + resting.size();
     }
 
     /** The heap that it needs, as a number of partitions with short names. */
     synchronized long weight() {
-        return partitions.size() + namesAsPartitions;
+        return size() + namesAsPartitions;
     }
 
     /** Whether most of its partitions are unknown or forbidden. */
     synchronized boolean isMostlyUnreadable() {
-        return unreadable > partitions.size() / 2;
+        return unreadable > size() / 2;
     }
 
     private void want(RequestedPartition one) {
-        SessionPartition known = partitions.get(one.key());
+        RequestedPartition.Key key = one.key();
+        endRest(key);
+        SessionPartition known = partitions.get(key);
         if (known == null) {
-            partitions.put(one.key(), new SessionPartition(one));
+            partitions.put(key, new SessionPartition(one));
             namesAsPartitions += one.topic().length() / NAME_CHARS_PER_PARTITION;
         } else {
             known.want(one);
@@ -144,6 +275,7 @@ final class FetchSession {
     }
 
     private void forget(RequestedPartition.Key key) {
+        endRest(key);
         SessionPartition known = partitions.remove(key);
         if (known != null) {
             removals++;

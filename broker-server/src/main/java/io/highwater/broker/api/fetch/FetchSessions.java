@@ -97,6 +97,11 @@ public final class FetchSessions {
         return slot == null ? null : slot.session;
     }
 
+    /** The time of its clock. */
+    long nowMs() {
+        return clockMs.getAsLong();
+    }
+
     /** Marks the session as used now. */
     synchronized void touch(FetchSession session) {
         Slot slot = slots.get(session.id());

@@ -98,7 +98,7 @@ final class FollowerWatch {
         if (open.isEmpty()) {
             sessions.remove(replicaId);
         }
-        return session.wanted().stream()
+        return session.all().stream()
                 .filter(wanted -> open.stream().noneMatch(other -> other.holds(wanted.key())))
                 .toList();
     }

@@ -33,18 +33,23 @@ final class SessionPartition {
         return isUnreadable;
     }
 
+    /** Whether a response without records and with these offsets would tell the reader nothing. */
+    boolean knows(long highWatermark, long logStartOffset) {
+        return highWatermark == toldHighWatermark
+                && logStartOffset == toldLogStartOffset
+                && !lacks(highWatermark)
+                && !keepsDeletedRecords(logStartOffset);
+    }
+
     /** Stores a response. Returns whether it must be sent, because something has changed. */
     boolean tell(PartitionData answer) {
         boolean refused = answer.errorCode() != Errors.NONE.code();
         boolean astray = FetchResponse.isDivergingEpoch(answer);
         boolean news = FetchResponse.recordsSize(answer) > 0
-                || answer.highWatermark() != toldHighWatermark
-                || answer.logStartOffset() != toldLogStartOffset
+                || !knows(answer.highWatermark(), answer.logStartOffset())
                 || FetchResponse.isPreferredReplica(answer)
                 || astray
-                || refused
-                || lacks(answer.highWatermark())
-                || keepsDeletedRecords(answer.logStartOffset());
+                || refused;
         isUnreadable = refused && UNREADABLE.contains(Errors.forCode(answer.errorCode()));
         toldLogStartOffset = answer.logStartOffset();
         // Errors are always sent, and also the first response after one. A follower that must truncate its log ignores

@@ -61,10 +61,8 @@ final class FollowedPartition {
     /** Reads the current position. Returns whether to fetch from {@code leaderId}, now or later. */
     boolean updatePosition(int leaderId) {
         FetchPosition now = partition.followerSide().next();
-        if (now == null || now.leaderId() != leaderId) {
-            position = null;
-        } else if (!now.equals(position)) {
-            position = now; // only then: each new object in an old one is work for the collector
+        if (!Objects.equals(now, position)) {
+            position = now == null || now.leaderId() != leaderId ? null : now;
         }
         return position != null;
     }
