@@ -16,8 +16,11 @@ import org.apache.kafka.common.protocol.Errors;
  * library keys them by name and needs cubic time for equal keys.
  */
 public final class UnknownTopicIds {
-    /** With more, the connection is closed. */
-    static final int MAX = 1_000;
+    /** With more, the connection is closed. The response is made in one piece, which takes only quadratic time. */
+    public static final int MAX_IN_METADATA = 10_000;
+
+    /** Fewer, because the broker reads the controller's response with that library. */
+    public static final int MAX_IN_DELETION = 2_000;
 
     private UnknownTopicIds() {}
 
@@ -25,7 +28,8 @@ public final class UnknownTopicIds {
     public static <Q extends ApiMessage> AccessRule<Q> limit(Supplier<ClusterImage> image) {
         return (request, body) -> {
             List<Uuid> ids = idsIn(body);
-            if (ids.size() <= MAX) {
+            int max = body instanceof MetadataRequestData ? MAX_IN_METADATA : MAX_IN_DELETION;
+            if (ids.size() <= max) {
                 return null;
             }
             ClusterImage now = image.get();
@@ -34,11 +38,11 @@ public final class UnknownTopicIds {
                             .distinct()
                             .filter(id -> now.topic(id) != null)
                             .count();
-            return unknown <= MAX
+            return unknown <= max
                     ? null
                     : new Rejection(
                             Errors.INVALID_REQUEST,
-                            "it has " + unknown + " unknown or repeated topic ids, over " + MAX,
+                            "it has " + unknown + " unknown or repeated topic ids, over " + max,
                             null,
                             null);
         };

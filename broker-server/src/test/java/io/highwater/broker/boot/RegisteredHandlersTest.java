@@ -41,6 +41,8 @@ import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterRepli
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
@@ -50,6 +52,8 @@ import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartiti
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData.ListPartitionReassignmentsTopics;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -71,6 +75,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -114,6 +119,29 @@ class RegisteredHandlersTest {
         Future<?> answer = clientRouter().route(Requests.request(api, api.latestVersion(), body));
 
         assertThat(answer.cause()).isInstanceOf(UnanswerableException.class).hasMessageContaining("far more than");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "METADATA, 10000, false",
+        "METADATA, 10001, true",
+        "DELETE_TOPICS, 2000, false",
+        "DELETE_TOPICS, 2001, true"
+    })
+    void theIdsOfManyDeletedTopicsAreAnsweredUpToABound(ApiKeys api, int count, boolean isRefused) {
+        Stream<Uuid> ids = Stream.generate(Uuid::randomUuid).limit(count);
+        ApiMessage body = api == ApiKeys.METADATA
+                ? new MetadataRequestData()
+                        .setTopics(ids.map(id ->
+                                        new MetadataRequestTopic().setName(null).setTopicId(id))
+                                .toList())
+                : new DeleteTopicsRequestData()
+                        .setTopics(ids.map(id -> new DeleteTopicState().setTopicId(id))
+                                .toList());
+
+        Future<?> answer = clientRouter().route(Requests.request(api, api.latestVersion(), body));
+
+        assertThat(answer.cause() instanceof UnanswerableException).isEqualTo(isRefused);
     }
 
     static Stream<ApiMessage> namingTooManyPartitions() {

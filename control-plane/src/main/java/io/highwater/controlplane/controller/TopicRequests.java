@@ -141,10 +141,12 @@ final class TopicRequests {
                     // Shuffled, so that the order does not show which were given by name.
                     List<DeleteTopicsResponseData.DeletableTopicResult> shuffled = new ArrayList<>(results);
                     Collections.shuffle(shuffled);
+                    // It must not grow, which is slow for results without a name.
+                    var all = new DeleteTopicsResponseData.DeletableTopicResultCollection(shuffled.size() + 1);
+                    shuffled.forEach(all::add);
                     return new DeleteTopicsResponseData()
                             .setThrottleTimeMs(quota.throttleTimeMs())
-                            .setResponses(
-                                    new DeleteTopicsResponseData.DeletableTopicResultCollection(shuffled.iterator()));
+                            .setResponses(all);
                 });
     }
 
