@@ -113,8 +113,11 @@ public final class BrokerConfig {
      * The value of a setting: a boxed type, a string, a list of strings; null when it has neither value nor default.
      */
     public @Nullable Object value(String name) {
-        SettingTable.BROKER.get(name);
-        return values.get(name);
+        Object value = values.get(name);
+        if (value == null) {
+            SettingTable.BROKER.get(name); // throws if there is no such setting
+        }
+        return value;
     }
 
     /** A setting of type INT or SHORT. */

@@ -32,7 +32,7 @@ public final class TrafficMetrics implements SeriesSource {
             new Family("failedproducerequests", "Appends refused", topic -> topic.failedProduceRequests),
             new Family(
                     "totalfetchrequests",
-                    "Fetches of consumers and followers, one for each partition",
+                    "Fetches of consumers and followers, one for each partition that they read",
                     topic -> topic.fetchRequests),
             new Family("failedfetchrequests", "Fetches refused", topic -> topic.failedFetchRequests),
             new Family(

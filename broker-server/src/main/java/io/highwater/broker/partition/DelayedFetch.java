@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 public final class DelayedFetch extends Deadlines.Deadline {
     /**
      * How long a new high watermark waits for records in the same response. Otherwise a busy partition would need twice
-     * as many fetches.
+     * as many fetches. It is well above the 5 ms that producers linger by default.
      */
-    private static final long WATERMARK_WAIT_MS = 5;
+    private static final long WATERMARK_WAIT_MS = 20;
 
     private final int minBytes;
     private final Deadlines deadlines;

@@ -113,7 +113,7 @@ class DelayedFetchTest {
 
         partition.fetch(PartitionRoom.replica(2, 1)).slice().release();
         assertThat(ready).as("records could still come along").hasValue(0);
-        room.clock.advance(5);
+        room.clock.advance(20);
 
         assertThat(ready).hasValue(1);
     }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -66,7 +67,7 @@ final class FetchSessionHandler {
                 known.put(Key.of(followed), followed);
             }
             FetchPosition position = followed.position();
-            if (isNew || !position.equals(followed.sentPosition())) {
+            if (isNew || !Objects.equals(position, followed.sentPosition())) {
                 followed.setSentPosition(position);
                 topics.computeIfAbsent(followed.topicId(), id -> new FetchTopic().setTopicId(id))
                         .partitions()

@@ -83,8 +83,7 @@ final class FetcherPartitions {
                 nextMs = Math.min(nextMs, nowMs + LOOK_AGAIN_MS); // for example while its log restarts
             } else if (followed.retryAtMs() > nowMs) {
                 nextMs = Math.min(nextMs, Math.max(followed.retryAtMs(), nowMs + gatherMs()));
-            } else if (isThrottled(followed)
-                    || followed.partition().followerSide().isPaused()) {
+            } else if (isThrottled(followed) || followed.isPaused()) {
                 nextMs = Math.min(nextMs, nowMs + LOOK_AGAIN_MS);
             } else {
                 wanted.add(followed);

@@ -1,5 +1,6 @@
 package io.highwater.broker.replicas.fetcher;
 
+import io.highwater.broker.partition.FollowerSide;
 import io.highwater.broker.partition.Partition;
 import io.highwater.replication.FetchPosition;
 import io.vertx.core.Future;
@@ -16,6 +17,9 @@ final class FollowedPartition {
     private static final int FIRST_BACKOFF_MS = 20;
 
     private final Partition partition;
+
+    /** Kept, because each fetch asks that of every partition. */
+    private final FollowerSide side;
 
     private @Nullable FetchPosition position;
     private @Nullable FetchPosition sentPosition;
@@ -44,6 +48,7 @@ final class FollowedPartition {
 
     FollowedPartition(Partition partition) {
         this.partition = partition;
+        this.side = partition.followerSide();
     }
 
     Partition partition() {
@@ -60,7 +65,7 @@ final class FollowedPartition {
 
     /** Reads the current position. Returns whether to fetch from {@code leaderId}, now or later. */
     boolean updatePosition(int leaderId) {
-        FetchPosition now = partition.followerSide().next();
+        FetchPosition now = side.next();
         if (!Objects.equals(now, position)) {
             position = now == null || now.leaderId() != leaderId ? null : now;
         }
@@ -97,6 +102,10 @@ final class FollowedPartition {
 
     boolean isLagging() {
         return lagging;
+    }
+
+    boolean isPaused() {
+        return side.isPaused();
     }
 
     boolean isBusy() {
