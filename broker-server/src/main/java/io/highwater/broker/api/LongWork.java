@@ -130,7 +130,7 @@ public final class LongWork implements AutoCloseable {
         Supplier<Future<@Nullable ApiMessage>> encoded =
                 () -> Future.succeededFuture(PreEncodedMessage.of(answer.get(), request.version(), maxResponseBytes));
         if (request.authorizer().mayWait()) {
-            // It must not occupy the few threads here, which all listeners share.
+            // It must not occupy the threads here, which all listeners share. It has a place for a limited time.
             Supplier<Future<@Nullable ApiMessage>> elsewhere = () -> callOn(request.authorizerThreads(), encoded);
             return describes(request.api()) ? elsewhere.get() : respond(request, elsewhere);
         }

@@ -4,6 +4,8 @@ import io.highwater.broker.api.Client;
 import io.highwater.broker.partition.FetchOutcome;
 import io.highwater.broker.partition.RestingFetch;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,17 +29,19 @@ final class FetchSession {
     /** So many characters of a topic name, which an entry can hold twice, need the heap of one partition. */
     private static final int NAME_CHARS_PER_PARTITION = 50;
 
+    private static final Comparator<SessionPartition> BY_PLACE = Comparator.comparingLong(SessionPartition::place);
+
     private final int id;
     private final boolean byTopicId;
 
-    /**
-     * In the order in which they are read. Partitions that have returned records are moved to the end, so that all have
-     * their turn.
-     */
+    /** Those that a fetch reads. Nearly in the order of their places, which makes sorting cheap. */
     private Map<RequestedPartition.Key, SessionPartition> partitions = new LinkedHashMap<>();
 
     /** The others; see {@link #rest}. */
     private Map<RequestedPartition.Key, Rest> resting = new HashMap<>();
+
+    /** A partition that has returned records gets the last place, so that all have their turn. A rest keeps its place. */
+    private long lastPlace;
 
     /** The broker and its epoch, as the last fetch named them. */
     private int replicaId;
@@ -207,8 +211,10 @@ final class FetchSession {
     synchronized List<RequestedPartition> wanted() {
         hasWoken = false;
         onWoken = null;
-        List<RequestedPartition> all = new ArrayList<>(partitions.size());
-        for (SessionPartition partition : partitions.values()) {
+        SessionPartition[] inOrder = partitions.values().toArray(new SessionPartition[0]);
+        Arrays.sort(inOrder, BY_PLACE);
+        List<RequestedPartition> all = new ArrayList<>(inOrder.length);
+        for (SessionPartition partition : inOrder) {
             all.add(partition.wanted());
         }
         return all;
@@ -226,6 +232,7 @@ final class FetchSession {
         if (FetchResponse.recordsSize(answer) > 0) {
             partitions.remove(key);
             partitions.put(key, partition);
+            partition.moveTo(++lastPlace);
         }
         unreadable -= partition.isUnreadable() ? 1 : 0;
         boolean isNews = partition.tell(answer);
@@ -267,7 +274,7 @@ final class FetchSession {
         endRest(key);
         SessionPartition known = partitions.get(key);
         if (known == null) {
-            partitions.put(key, new SessionPartition(one));
+            partitions.put(key, new SessionPartition(one, ++lastPlace));
             namesAsPartitions += one.topic().length() / NAME_CHARS_PER_PARTITION;
         } else {
             known.want(one);

@@ -15,9 +15,20 @@ final class SessionPartition {
     private long toldHighWatermark = NEVER_TOLD;
     private long toldLogStartOffset = NEVER_TOLD;
     private boolean isUnreadable;
+    private long place;
 
-    SessionPartition(RequestedPartition wanted) {
+    SessionPartition(RequestedPartition wanted, long place) {
         this.wanted = wanted;
+        this.place = place;
+    }
+
+    /** Partitions with a lower one are read first. */
+    long place() {
+        return place;
+    }
+
+    void moveTo(long newPlace) {
+        place = newPlace;
     }
 
     RequestedPartition wanted() {

@@ -6,7 +6,11 @@ import static org.assertj.core.groups.Tuple.tuple;
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.limits.memory.Pool;
+import io.highwater.broker.partition.FetchOutcome;
+import io.highwater.broker.partition.RestingFetch;
 import io.highwater.broker.time.Clock;
+import io.highwater.storage.segment.LogSlice;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,6 +24,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FetchSessionsTest {
     private final AtomicLong nowMs = new AtomicLong();
@@ -92,6 +97,24 @@ class FetchSessionsTest {
         assertThat(session.tell(wanted(0, 0), astray)).isTrue();
         assertThat(session.tell(wanted(0, 0), answer(5, 0, Errors.NONE))).isTrue();
         assertThat(session.tell(wanted(0, 0), answer(5, 0, Errors.NONE))).isFalse();
+    }
+
+    @ParameterizedTest(name = "the partition agrees: {0}")
+    @ValueSource(booleans = {false, true})
+    void aPartitionKeepsItsPlaceThroughARest(boolean agrees) {
+        List<RequestedPartition> three = IntStream.range(0, 3)
+                .mapToObj(index -> new RequestedPartition("orders", Uuid.ZERO_UUID, index, 7, 1, 0, 0, 0, 7))
+                .toList();
+        FetchSession session = new FetchSession(1, false, three);
+        session.tell(three.get(0), answer(7, 0, Errors.NONE));
+        var atEnd = new FetchOutcome(Errors.NONE, 7, 7, 0, LogSlice.empty(-1, -1, -1), null, null, -1, -1);
+        List<RestingFetch> rests = new ArrayList<>();
+
+        assertThat(session.rest(three.get(0), atEnd, rest -> rests.add(rest) && agrees))
+                .isEqualTo(agrees);
+        rests.get(0).wake();
+
+        assertThat(session.wanted()).isEqualTo(three);
     }
 
     @Test
