@@ -48,7 +48,7 @@ public final class LeaderReplica {
     private long highWatermark;
 
     /** The records from here to {@link #flushEndOffset} are not committed before this replica has flushed them. */
-    private long flushStartOffset = Long.MAX_VALUE;
+    private long flushStartOffset;
 
     private long flushEndOffset;
 
@@ -60,6 +60,18 @@ public final class LeaderReplica {
             ReplicaSettings settings,
             LogBounds log,
             long nowMs) {
+        this(localId, leadership, membership, settings, log, log.logEndOffset(), nowMs);
+    }
+
+    /** The same, if the records from {@code flushedOffset} on are not committed before {@link #onFlushed}. */
+    public LeaderReplica(
+            int localId,
+            Leadership leadership,
+            Membership membership,
+            ReplicaSettings settings,
+            LogBounds log,
+            long flushedOffset,
+            long nowMs) {
         this.localId = localId;
         this.membership = membership;
         this.settings = settings;
@@ -67,6 +79,8 @@ public final class LeaderReplica {
         this.highWatermark = log.highWatermark();
         this.logEndOffset = log.logEndOffset();
         this.epochStartOffset = logEndOffset;
+        this.flushStartOffset = flushedOffset < logEndOffset ? flushedOffset : Long.MAX_VALUE;
+        this.flushEndOffset = logEndOffset;
         this.latest = leadership;
         adopt(leadership);
         this.leaderEpoch = leadership.leaderEpoch();

@@ -14,6 +14,7 @@ public final class DirectoryDisk {
     private final Path path;
     private final Clock clock;
     private final WriteBack writeBack;
+    private final SyncQueue syncs = new SyncQueue();
     private volatile DiskHealth.State state = DiskHealth.State.WELL;
     private volatile long namedUntilMs = Long.MIN_VALUE;
     private volatile DiskFaults faults = DiskFaults.NONE;
@@ -30,6 +31,10 @@ public final class DirectoryDisk {
 
     public WriteBack writeBack() {
         return writeBack;
+    }
+
+    public SyncQueue syncs() {
+        return syncs;
     }
 
     public DiskHealth.State state() {

@@ -7,6 +7,6 @@ public interface DiskFaults {
     /** Before records are appended, under their partition's lock. */
     default void beforeWrite() {}
 
-    /** Before a probe, a flush or a write-back. */
+    /** Before a probe, a sync, a flush or a write-back. */
     default void beforeSync() {}
 }

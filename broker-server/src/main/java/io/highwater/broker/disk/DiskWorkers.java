@@ -3,10 +3,12 @@ package io.highwater.broker.disk;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -16,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Threads for work that may block. Appends have threads and a queue of their own, so that they do not wait behind
- * flushes. If more than {@link #MAX_WAITING} tasks wait, new ones
+ * Threads for work that may block. Appends and syncs have threads of their own, so that they do not wait behind
+ * other work. If more than {@link #MAX_WAITING} tasks wait, new ones
  * fail. Any thread may submit. Not final, so that a simulation can do the work in its own thread.
  */
 public class DiskWorkers implements AutoCloseable {
@@ -36,6 +38,11 @@ public class DiskWorkers implements AutoCloseable {
 
     private final ScheduledThreadPoolExecutor executor;
     private final ThreadPoolExecutor appenders;
+
+    /** Has no queue. The {@link SyncQueue} of each log directory limits its threads. */
+    private final ThreadPoolExecutor syncers = new ThreadPoolExecutor(
+            0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), named("highwater-sync-"));
+
     private final AtomicLong filesToDelete = new AtomicLong();
     private final long maxFilesToDelete;
 
@@ -86,25 +93,31 @@ public class DiskWorkers implements AutoCloseable {
         return submitTo(appenders, work);
     }
 
+    /** As {@link #run}, but at once. Only for a {@link SyncQueue}. */
+    protected Future<?> sync(Runnable work) {
+        return submitTo(syncers, Executors.callable(work));
+    }
+
     private static <T> Future<T> submitTo(ThreadPoolExecutor executor, Callable<T> work) {
         Promise<T> promise = Promise.promise();
-        Runnable task = () -> {
-            try {
-                promise.complete(work.call());
-            } catch (Throwable e) {
-                FatalErrors.check(e);
-                promise.tryFail(e);
-            }
-        };
         if (executor.getQueue().size() >= MAX_WAITING) {
             return Future.failedFuture(new RejectedExecutionException("more than " + MAX_WAITING + " disk tasks wait"));
         }
         try {
-            executor.execute(task);
+            executor.execute(() -> complete(promise, work));
         } catch (RejectedExecutionException e) {
             return Future.failedFuture(e);
         }
         return promise.future();
+    }
+
+    static <T> void complete(Promise<T> promise, Callable<T> work) {
+        try {
+            promise.complete(work.call());
+        } catch (Throwable e) {
+            FatalErrors.check(e);
+            promise.tryFail(e);
+        }
     }
 
     /** As {@link #submit}, for work without a result. */
@@ -159,6 +172,7 @@ public class DiskWorkers implements AutoCloseable {
     @Override
     public void close() {
         stop(appenders);
+        stop(syncers);
         stop(executor);
     }
 
@@ -175,7 +189,7 @@ public class DiskWorkers implements AutoCloseable {
         }
     }
 
-    private static void runLogging(String name, Task work) {
+    static void runLogging(String name, Task work) {
         try {
             work.run();
         } catch (Throwable e) {

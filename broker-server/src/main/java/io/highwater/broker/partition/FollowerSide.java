@@ -107,13 +107,23 @@ public final class FollowerSide {
         fetcherLag = -1;
         FetchPosition first = next();
         Decision decision = follower -> follower.onNewLeaderEpoch(facts);
-        return first == null
-                ? IGNORED
-                : carryOut(
-                        decide(decision),
-                        first,
-                        "the log knows no leader epochs, and what is committed ends there",
-                        decision);
+        if (first == null) {
+            return IGNORED;
+        }
+        String cause = "the log knows no leader epochs, and what is committed ends there";
+        Future<FetcherAction> next = carryOut(decide(decision), first, cause, decision);
+        // The end may be from its time as leader, or from a process that was killed.
+        return log.mustSync() ? next.compose(action -> sync()) : next;
+    }
+
+    /** Whether each answer with records waits for a sync. Takes no lock. */
+    public boolean syncsEachAppend() {
+        return log.settings().flush().messages() == 1;
+    }
+
+    /** The next fetch means to the leader that the records so far are stored. */
+    private Future<FetcherAction> sync() {
+        return maintenance.sync().transform(synced -> synced.succeeded() && synced.result() ? GO_ON : BACK_OFF);
     }
 
     /**
@@ -159,11 +169,7 @@ public final class FollowerSide {
             return refused(asked, result);
         }
         if (result != null && result.mustFlush()) {
-            // The next fetch means to the leader that this is stored.
-            return services.disk()
-                    .run(maintenance::flush)
-                    .map(FetcherAction.GO_ON)
-                    .recover(this::diskFailed);
+            return sync();
         }
         Future<FetcherAction> next = carryOut(taken.step, asked, cause(taken.answer), taken);
         return tasks.paced(next, taken.fetchedBytes, services.deadlines(), Long.MAX_VALUE);

@@ -71,9 +71,9 @@ final class LeaderRole {
         return settle(leads, List.of());
     }
 
-    /** @param before the {@link #leader} when the flush began: after another role, the offset may mean other records */
-    Completions onFlushed(@Nullable LeaderReplica before, long offset, long nowMs) {
-        if (before == null || before != leader) {
+    /** @param before the {@link #leader} when the sync began: after another role, the offset may mean other records */
+    Completions onFlushed(LeaderReplica before, long offset, long nowMs) {
+        if (before != leader) {
             return Completions.NOTHING;
         }
         before.onFlushed(offset, nowMs);

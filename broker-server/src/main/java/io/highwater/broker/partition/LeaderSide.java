@@ -150,7 +150,7 @@ public final class LeaderSide {
     /**
      * A coordinator's write, admitted like acks=all (too few in-sync replicas refuse it) and done when the leader's log
      * has it; a {@link HighWatermarkListener} learns of the commit. The disk and the role cause no exception, see
-     * {@link AppendOutcome#error()}. Waits for the disk if the topic wants each batch flushed.
+     * {@link AppendOutcome#error()}. Waits for new files, but for no sync.
      *
      * @param leaderEpoch in which the write was decided: NOT_LEADER_OR_FOLLOWER in any other
      */
@@ -235,7 +235,9 @@ public final class LeaderSide {
         Future<AppendOutcome> answer =
                 append.committed == null ? Future.succeededFuture(append.outcome) : append.committed;
         if (append.mustFlush) {
-            return afterFlush(answer);
+            Future<Boolean> sync = maintenance.sync();
+            // A coordinator waits for the high watermark, and that waits for the sync.
+            return append.expectedEpoch == ANY_EPOCH ? after(sync, answer) : answer;
         }
         return append.appendedRecords > 0 && append.origin.isClient()
                 ? tasks.paced(answer, append.sizeBytes, services.deadlines(), append.timeoutMs / 2)
@@ -371,14 +373,11 @@ public final class LeaderSide {
     }
 
     /** With {@code flush.messages}, records are acknowledged only when they are on disk. */
-    private Future<AppendOutcome> afterFlush(Future<AppendOutcome> answer) {
-        return services.disk().run(maintenance::flush).transform(flushed -> {
-            if (flushed.succeeded()) {
-                return answer;
-            }
-            tasks.directory().failed(log, flushed.cause());
-            return Future.succeededFuture(AppendOutcome.refused(Errors.KAFKA_STORAGE_ERROR, null));
-        });
+    private static Future<AppendOutcome> after(Future<Boolean> sync, Future<AppendOutcome> answer) {
+        return sync.transform(synced -> synced.succeeded() && synced.result()
+                ? answer
+                : Future.succeededFuture(AppendOutcome.refused(
+                        synced.succeeded() ? Errors.NOT_LEADER_OR_FOLLOWER : Errors.KAFKA_STORAGE_ERROR, null)));
     }
 
     /**

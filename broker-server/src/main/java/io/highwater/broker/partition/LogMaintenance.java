@@ -1,15 +1,17 @@
 package io.highwater.broker.partition;
 
+import io.highwater.broker.disk.SyncQueue;
 import io.highwater.replication.LeaderReplica;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.log.PartitionLog;
+import io.vertx.core.Future;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The maintenance of a replica's log: new settings, retention, flushes, expiry of producers, and closing. For disk
+ * The maintenance of a replica's log: new settings, retention, syncs and flushes, expiry of producers, and closing. For disk
  * workers.
  */
 public final class LogMaintenance {
@@ -17,6 +19,7 @@ public final class LogMaintenance {
     private final PartitionLock lock;
     private final PartitionServices services;
     private final DirectoryTasks tasks;
+    private final SyncQueue.Log syncs;
 
     /** Most logs never have one, and all are asked each second. It stays set: records may still await a flush. */
     private volatile boolean hadFlushLimit;
@@ -26,6 +29,7 @@ public final class LogMaintenance {
         this.lock = lock;
         this.services = services;
         this.tasks = tasks;
+        this.syncs = tasks.directory().disk().syncs().add(services.disk(), this::syncNow);
         noteFlushLimit(log.settings());
     }
 
@@ -117,26 +121,62 @@ public final class LogMaintenance {
         });
     }
 
-    /** Flushes the log if {@code flush.ms} has passed, or a flush for {@code flush.messages} was not done. */
+    /** Flushes the log if {@code flush.ms} has passed, and asks again for a sync that has failed without harm. */
     public void flushIfDue() throws IOException {
         if (!hadFlushLimit) {
             return;
         }
-        if (log.isFlushDue(services.clock().wallMs())
-                || lock.ask(role -> role.asLeader().awaitsFlush())) {
+        if (log.isFlushDue(services.clock().wallMs())) {
             flush();
         }
+        syncIfLeaderWaits();
     }
 
     /** Flushes the log, and waits for the disk. */
     public void flush() throws IOException {
-        LeaderReplica leader = lock.ask(ReplicaRole::leader);
-        long endOffset = log.logEndOffset();
         long startNanos = System.nanoTime();
         tasks.directory().disk().faults().beforeSync();
         log.flush();
         services.metrics().disk().flushed(System.nanoTime() - startNanos);
-        lock.change((role, nowMs) -> role.asLeader().onFlushed(leader, endOffset, nowMs));
+    }
+
+    /** See {@link PartitionLog#flushSynced}. */
+    public void flushSynced() throws IOException {
+        if (hadFlushLimit) {
+            log.flushSynced();
+        }
+    }
+
+    /** See {@link PartitionLog#sync}. A failure has been reported to the log directory. Does not wait. Hot. */
+    Future<Boolean> sync() {
+        return syncs.request();
+    }
+
+    /** Does not wait. */
+    void syncIfLeaderWaits() {
+        if (hadFlushLimit && lock.ask(role -> role.asLeader().awaitsFlush())) {
+            var unused = sync();
+        }
+    }
+
+    private boolean syncNow() throws IOException {
+        LeaderReplica leader = lock.ask(ReplicaRole::leader);
+        long endOffset = log.logEndOffset();
+        long startNanos = System.nanoTime();
+        try {
+            tasks.directory().disk().faults().beforeSync();
+            if (!log.sync()) {
+                return false;
+            }
+        } catch (IOException | RuntimeException e) {
+            tasks.directory().failed(log, e);
+            throw e;
+        }
+        services.metrics().disk().flushed(System.nanoTime() - startNanos);
+        if (leader != null) {
+            lock.change((role, nowMs) -> role.asLeader().onFlushed(leader, endOffset, nowMs));
+        }
+        return true;
     }
 
     /** Corrects the leader epochs as a check has found necessary. Returns what has changed, or null. */

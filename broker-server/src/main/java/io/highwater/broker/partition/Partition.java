@@ -146,6 +146,7 @@ public final class Partition {
         }
         if (left.roleChanged()) {
             services.roles().onRoleChanged(this);
+            maintenance.syncIfLeaderWaits();
             services.events().onLeading(topicPartition, leadership.leaderEpoch(), logEndOffset(), highWatermark());
         }
         return true;

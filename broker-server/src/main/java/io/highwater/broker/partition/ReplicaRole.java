@@ -90,8 +90,9 @@ final class ReplicaRole {
             log.startEpoch(leadership.leaderEpoch());
         }
         if (leads == null) {
+            long flushedOffset = log.mustSync() ? log.syncedOffset() : log.logEndOffset();
             leads = new LeaderReplica(
-                    nodeId, leadership, membership, settings, bounds(published.highWatermark()), nowMs);
+                    nodeId, leadership, membership, settings, bounds(published.highWatermark()), flushedOffset, nowMs);
             asLeader.begin(leads);
             follower = null;
         } else {

@@ -55,10 +55,11 @@ final class PeriodicTasks {
         every(
                 config.getLong("replica.high.watermark.checkpoint.interval.ms"),
                 "high watermark checkpoint",
-                () -> directories(directory -> {
-                    directory.checkpoints().writeHighWatermarks();
-                    directory.checkpoints().writeFlushedLogs();
-                }));
+                () -> directories(directory -> directory.checkpoints().writeHighWatermarks()));
+        every(config.getLong("replica.high.watermark.checkpoint.interval.ms"), "flush of synced logs", () -> {
+            partitions(partition -> partition.maintenance().flushSynced());
+            directories(directory -> directory.checkpoints().writeFlushedLogs());
+        });
         every(
                 config.getInt("log.flush.offset.checkpoint.interval.ms"),
                 "recovery point checkpoint",

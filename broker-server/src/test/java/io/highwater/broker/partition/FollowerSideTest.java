@@ -112,7 +112,7 @@ class FollowerSideTest {
         Future<FetcherAction> outcome = bring(partition, records(1, "a"), 0, 0);
 
         assertThat(outcome.await()).isEqualTo(FetcherAction.GO_ON);
-        assertThat(partition.log().recoveryPoint()).isEqualTo(1);
+        assertThat(partition.log().syncedOffset()).isEqualTo(1);
     }
 
     @Test

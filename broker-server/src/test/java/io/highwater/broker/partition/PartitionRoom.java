@@ -70,10 +70,12 @@ public final class PartitionRoom implements AutoCloseable, ControllerRequests, P
             new Metrics(1, Dialects.usual()),
             RemoteLogs.NONE);
     private final Path directory;
+    private final DirectoryDisk directoryDisk;
     private final List<Partition> partitions = new ArrayList<>();
 
     public PartitionRoom(Path directory) {
         this.directory = directory;
+        this.directoryDisk = new DirectoryDisk(directory, () -> 1, clock);
     }
 
     /** A partition without a role. */
@@ -213,7 +215,7 @@ public final class PartitionRoom implements AutoCloseable, ControllerRequests, P
 
     @Override
     public DirectoryDisk disk() {
-        return new DirectoryDisk(directory, () -> 1, clock);
+        return directoryDisk;
     }
 
     @Override

@@ -648,20 +648,6 @@ class PartitionTest {
     }
 
     @Test
-    void aCoordinatorsWriteIsFlushedWhereTheTopicWantsIt() {
-        Partition partition = room.partition(0, Map.of("flush.messages", "1"));
-        partition.lead(new Leadership(0, 0, List.of(1), List.of(1)));
-
-        AppendOutcome outcome = partition
-                .leaderSide()
-                .appendAsCoordinator(
-                        Batches.of(room.clock.wallMs(), "a"), AppendOrigin.coordinator(VerificationGuards.ANY), 0);
-
-        assertThat(outcome.error()).isEqualTo(Errors.NONE);
-        assertThat(outcome.nextOffset()).isEqualTo(1);
-    }
-
-    @Test
     void aLaggardIsProposedAwayAndThenNotWaitedFor() {
         Partition partition = room.withFollower(Map.of());
         Future<AppendOutcome> answer = partition
@@ -796,7 +782,7 @@ class PartitionTest {
         AppendOutcome outcome = produce(partition, ALL, "a").await();
 
         assertThat(outcome.error()).isEqualTo(Errors.NONE);
-        assertThat(partition.log().recoveryPoint()).isEqualTo(1);
+        assertThat(partition.log().syncedOffset()).isEqualTo(1);
     }
 
     private Partition withTwoFollowers() {

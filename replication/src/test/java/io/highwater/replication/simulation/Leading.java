@@ -19,6 +19,7 @@ final class Leading {
     private final LeaderReplica replica;
     private final List<ParkedProduce> produces = new ArrayList<>();
     private final List<ParkedFetch> fetches = new ArrayList<>();
+    private final long inheritedHighWatermark;
     private boolean ended;
 
     /** The one timer for {@link LeaderReplica#nextDeadlineMs}, -1 if it is not set. */
@@ -30,7 +31,8 @@ final class Leading {
     /** Waits for records or a high watermark that a follower at {@code position} does not have. */
     private record ParkedFetch(FetchPosition position, Consumer<Fetched> reply) {}
 
-    Leading(SimulatedBroker broker, LeaderReplica replica) {
+    Leading(SimulatedBroker broker, LeaderReplica replica, long inheritedHighWatermark) {
+        this.inheritedHighWatermark = inheritedHighWatermark;
         this.broker = broker;
         this.cluster = broker.cluster;
         this.replica = replica;
@@ -100,10 +102,15 @@ final class Leading {
         long endOffset = log.logEndOffset();
         if (cluster.settings.leaderFlushes()) {
             replica.onAppendedToFlush(endOffset, broker.clockMs());
-            broker.later(cluster.random.nextInt(50), () -> onFlushed(endOffset));
+            flushSoon();
         } else {
             replica.onAppended(endOffset, broker.clockMs());
         }
+    }
+
+    void flushSoon() {
+        long endOffset = broker.log().logEndOffset();
+        broker.later(cluster.random.nextInt(50), () -> onFlushed(endOffset));
     }
 
     private void onFlushed(long offset) {
@@ -114,10 +121,10 @@ final class Leading {
         }
     }
 
-    /** Whether a record of this leader epoch is committed, but not on this broker's disk. */
+    /** Whether this leader has committed a record that is not on its disk. */
     boolean hasCommittedUnflushed() {
         return replica.highWatermark()
-                > Math.max(replica.epochStartOffset(), broker.log().flushedTo());
+                > Math.max(inheritedHighWatermark, broker.log().flushedTo());
     }
 
     void onFetch(int replicaId, long brokerEpoch, FetchPosition position, Consumer<Fetched> reply) {

@@ -51,6 +51,8 @@ enum Mutation {
 
     /** Takes the end of any flush for the end of all. */
     COMMITS_BEFORE_ITS_FLUSH("LeaderReplica", "offset >= flushEndOffset", "true"),
+    /** A new leader takes what it has fetched for flushed. */
+    COMMITS_AN_INHERITED_END_UNFLUSHED("LeaderReplica", "flushedOffset < logEndOffset", "false"),
     /** Commits without waiting for replicas that are about to join. */
     COUNTS_ONLY_THE_AGREED(
             "LeaderRules",

@@ -239,9 +239,14 @@ final class SimulatedBroker extends SimulatedNode {
         }
         following = null;
         log().startEpoch(state.leaderEpoch());
+        LogBounds bounds = bounds(highWatermark);
+        long flushedOffset = cluster.settings.leaderFlushes() ? log().flushedTo() : log().logEndOffset();
         LeaderReplica replica =
-                new LeaderReplica(id, leadership, membership, settings(), bounds(highWatermark), clockMs());
-        leading = new Leading(this, replica);
+                new LeaderReplica(id, leadership, membership, settings(), bounds, flushedOffset, clockMs());
+        leading = new Leading(this, replica, bounds.highWatermark());
+        if (replica.awaitsFlush()) {
+            leading.flushSoon();
+        }
         cluster.say("%d leads in epoch %d from offset %d on", id, state.leaderEpoch(), end(log()));
         cluster.history.onLeading(this, state.leaderEpoch());
         leading.settle();

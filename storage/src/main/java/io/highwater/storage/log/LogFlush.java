@@ -8,7 +8,10 @@ import java.io.SyncFailedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Flushes a log to disk and advances its recovery point. For disk workers; needs no partition's lock. */
+/**
+ * Writes a log to disk. A <em>sync</em> writes the batches, from which a recovery rebuilds the indexes. A <em>flush</em>
+ * also writes the indexes, and advances the recovery point. For disk workers; needs no partition's lock.
+ */
 final class LogFlush {
     private static final Logger log = LoggerFactory.getLogger(LogFlush.class);
 
@@ -23,6 +26,33 @@ final class LogFlush {
     LogFlush(LogState state) {
         this.state = state;
         this.isDirectorySynced = state.recoveryPoint() > state.localStartOffset;
+    }
+
+    /** See {@link PartitionLog#sync}. */
+    boolean sync() throws IOException {
+        while (true) {
+            int truncations = state.truncations();
+            long offset = state.logEndOffset;
+            long from = state.syncedOffset();
+            if (offset <= from) {
+                return true;
+            }
+            boolean newFiles = false;
+            for (Segment segment : state.segments.from(from)) {
+                if (segment.baseOffset() < offset && !isClosed()) {
+                    newFiles |= segment.baseOffset() >= from;
+                    sync(segment);
+                }
+            }
+            if (isClosed()) {
+                return state.syncedOffset() >= offset; // segments may have been left out
+            }
+            syncNames(newFiles);
+            flushEpochs(); // writes only after a change of leader or a truncation
+            if (state.synced(offset, truncations)) {
+                return true;
+            }
+        }
     }
 
     /** Waits until all records so far are on disk. One flush serves all callers that have waited for the one before. */
@@ -77,6 +107,14 @@ final class LogFlush {
         return isClosed;
     }
 
+    private void sync(Segment segment) throws IOException {
+        try (SegmentLease lease = segment.lease()) {
+            if (lease != null) { // else it has been deleted meanwhile
+                state.syncs.run(lease::syncBatches);
+            }
+        }
+    }
+
     private void flush(Segment segment) throws IOException {
         try (SegmentLease lease = segment.lease()) {
             if (lease != null) { // else it has been deleted meanwhile
@@ -104,11 +142,11 @@ final class LogFlush {
     /** See {@link PartitionLog#writeBack}. One thread at a time. */
     void writeBack() throws IOException {
         long endOffset = state.logEndOffset;
-        long from = Math.max(state.recoveryPoint(), Math.min(writtenBackOffset, endOffset));
+        long from = Math.max(state.syncedOffset(), Math.min(writtenBackOffset, endOffset));
         for (Segment segment : state.segments.from(from)) {
             try (SegmentLease lease = state.closed ? null : segment.lease()) {
                 if (lease != null && lease.isOpen()) {
-                    state.syncs.run(lease::writeBack);
+                    state.syncs.run(lease::syncBatches);
                 }
             }
         }
@@ -152,9 +190,9 @@ final class LogFlush {
         state.files.tasks().soon("write the leader epochs of " + state.topicPartition, this::flushEpochs);
     }
 
-    /** Whether more records are unflushed than {@code flush.messages} allows. */
+    /** Whether more records are not synced than {@code flush.messages} allows. */
     boolean isOverdue() {
-        return state.logEndOffset - state.recoveryPoint()
+        return state.logEndOffset - state.syncedOffset()
                 >= state.settings.flush().messages();
     }
 

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The state that the parts of a {@link PartitionLog} share. Written under the partition's lock, read by any thread. The
- * exception is the recovery point, which flushes advance from disk workers.
+ * exceptions are the recovery point and the synced offset, which disk workers advance.
  */
 final class LogState {
     private static final Logger log = LoggerFactory.getLogger(LogState.class);
@@ -72,6 +72,9 @@ final class LogState {
     /** All below it is flushed. Guarded by this, for writing. */
     private volatile long recoveryPoint;
 
+    /** The batches below it are on disk, but maybe not their indexes. Never below the recovery point. Guarded by this, for writing. */
+    private volatile long syncedOffset;
+
     private volatile long lastFlushMs;
 
     /**
@@ -102,12 +105,17 @@ final class LogState {
         this.localStartOffset = Math.max(logStartOffset, segments.first().baseOffset());
         this.logEndOffset = loaded.logEndOffset();
         this.recoveryPoint = loaded.recoveryPoint();
+        this.syncedOffset = recoveryPoint;
         this.firstDirtyOffset = options.firstDirtyOffset() <= loaded.logEndOffset() ? options.firstDirtyOffset() : 0;
         this.recentBatches = new RecentBatchSearch(this);
     }
 
     long recoveryPoint() {
         return recoveryPoint;
+    }
+
+    long syncedOffset() {
+        return syncedOffset;
     }
 
     long lastFlushMs() {
@@ -118,9 +126,18 @@ final class LogState {
         return truncations;
     }
 
+    /** The batches below {@code offset} are on disk. False if the log was truncated meanwhile, so that they may not be. */
+    synchronized boolean synced(long offset, int truncationsBefore) {
+        if (truncations != truncationsBefore) {
+            return false;
+        }
+        syncedOffset = Math.max(syncedOffset, offset);
+        return true;
+    }
+
     /** All below {@code offset} is on disk, unless the log was truncated meanwhile. */
     synchronized void flushed(long offset, int truncationsBefore, long nowMs) {
-        if (truncations == truncationsBefore) {
+        if (synced(offset, truncationsBefore)) {
             lastFlushMs = nowMs;
             recoveryPoint = Math.max(recoveryPoint, offset);
         }
@@ -139,6 +156,7 @@ final class LogState {
     synchronized void truncated(long offset) {
         logEndOffset = offset;
         recoveryPoint = Math.min(recoveryPoint, offset);
+        syncedOffset = Math.min(syncedOffset, offset);
         logStartOffset = Math.min(logStartOffset, offset);
         ownStartOffset = Math.min(ownStartOffset, offset);
         localStartOffset = Math.min(localStartOffset, offset);
@@ -160,6 +178,7 @@ final class LogState {
         copiedEndOffset = LogTiering.UNKNOWN;
         logEndOffset = offset;
         recoveryPoint = offset;
+        syncedOffset = offset;
         int version = truncations + 1;
         truncations = version;
     }

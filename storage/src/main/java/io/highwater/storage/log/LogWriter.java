@@ -70,7 +70,7 @@ final class LogWriter {
                         result.duplicateOf().firstOffset(),
                         result.duplicateOf().lastOffset(),
                         batch.logAppendTimeMs() < 0 ? -1 : result.duplicateOf().timestampMs(),
-                        result.duplicateOf().lastOffset() >= state.recoveryPoint() && flush.isOverdue());
+                        result.duplicateOf().lastOffset() >= state.syncedOffset() && flush.isOverdue());
             }
         }
         long last = header.lastOffset();

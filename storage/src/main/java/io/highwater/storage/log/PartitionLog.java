@@ -41,7 +41,7 @@ public final class PartitionLog implements AutoCloseable {
     private final LogRetention retention;
     private final LogReader reads;
 
-    private PartitionLog(LogState state) {
+    PartitionLog(LogState state) {
         this.state = state;
         this.flush = new LogFlush(state);
         this.preparation = new WritePreparation(state);
@@ -143,6 +143,16 @@ public final class PartitionLog implements AutoCloseable {
     /** All below it is flushed. */
     public long recoveryPoint() {
         return state.recoveryPoint();
+    }
+
+    /** The records below it survive a power loss. Never below the recovery point. */
+    public long syncedOffset() {
+        return state.syncedOffset();
+    }
+
+    /** Whether {@code flush.messages} requires a {@link #sync} before the log's end is acknowledged. */
+    public boolean mustSync() {
+        return flush.isOverdue();
     }
 
     /** Called after an unexpected exception: the log refuses everything until the next open recovers it. */
@@ -492,12 +502,27 @@ public final class PartitionLog implements AutoCloseable {
 
     // ---- flush and close ----
 
-    /** Waits until all records appended so far are on disk; for disk workers. */
+    /**
+     * Waits until all records appended so far survive a power loss. Writes no index, so
+     * it moves no recovery point: a recovery must rebuild the indexes.
+     *
+     * @return false if the log was closed without them
+     */
+    public boolean sync() throws IOException {
+        return flush.sync();
+    }
+
+    /** Lets the recovery point follow the syncs, by a flush of what they have written. */
+    public void flushSynced() throws IOException {
+        flush.upTo(state.syncedOffset());
+    }
+
+    /** Waits until all records appended so far are on disk, with their indexes; for disk workers. */
     public void flush() throws IOException {
         flush.all();
     }
 
-    /** Waits until the system has written the newest batches. Unlike a flush, it moves no recovery point. */
+    /** Waits until the system has written the newest batches. Unlike a {@link #sync}, it promises nothing. */
     public void writeBack() throws IOException {
         flush.writeBack();
     }

@@ -274,7 +274,7 @@ public final class SegmentLease implements AutoCloseable {
     }
 
     /** Writes the batches to the disk and waits for it, but not the indexes. */
-    public void writeBack() throws IOException {
+    public void syncBatches() throws IOException {
         handles().run(() -> FileRules.sync(segment.logFile().channel(), false));
     }
 

@@ -27,6 +27,7 @@ final class FetchResults {
     private final ReplicationThrottle throttle;
     private final Clock clock;
     private final Runnable onIdle;
+    private final SyncRound round;
     private final LongAdder bytes = new LongAdder();
 
     /** @param onIdle called when the disk work of a partition has ended */
@@ -41,6 +42,13 @@ final class FetchResults {
         this.throttle = throttle;
         this.clock = clock;
         this.onIdle = onIdle;
+        this.round = new SyncRound(
+                connector.loop(), (followed, outcome) -> whenDone(followed, outcome, Errors.NONE), onIdle);
+    }
+
+    /** Whether the next request has to wait for the syncs of the last response. */
+    boolean awaitsSyncs() {
+        return round.holdsBack();
     }
 
     /** The number of bytes of records so far. Any thread. */
@@ -52,13 +60,17 @@ final class FetchResults {
     void onResponse(
             FetchResponseData answer, FetchSessionHandler session, LeaderConnection leader, Runnable afterBounds) {
         Map<FollowedPartition, FetchPosition> outOfRange = new LinkedHashMap<>();
-        for (FetchableTopicResponse topic : answer.responses()) {
-            for (PartitionData data : topic.partitions()) {
-                FollowedPartition followed = session.asked(topic.topicId(), data.partitionIndex());
-                if (followed != null && !followed.isRemoved()) {
-                    handle(followed, data, outOfRange);
+        try {
+            for (FetchableTopicResponse topic : answer.responses()) {
+                for (PartitionData data : topic.partitions()) {
+                    FollowedPartition followed = session.asked(topic.topicId(), data.partitionIndex());
+                    if (followed != null && !followed.isRemoved()) {
+                        handle(followed, data, outOfRange);
+                    }
                 }
             }
+        } finally {
+            round.begin(clock.monotonicMs());
         }
         if (!outOfRange.isEmpty()) {
             askBounds(leader, outOfRange, afterBounds);
@@ -83,8 +95,14 @@ final class FetchResults {
         if (error == Errors.NONE) {
             followed.updateLag(data.highWatermark());
         }
+        boolean isSynced = sizeBytes > 0 && followed.partition().followerSide().syncsEachAppend();
+        if (sizeBytes > 0 && !isSynced) {
+            round.onPlainRecords(clock.monotonicMs());
+        }
         if (outcome.isComplete() && outcome.result() == FetcherAction.ASK_BOUNDS) {
             outOfRange.put(followed, asked);
+        } else if (isSynced) {
+            round.add(followed, outcome);
         } else {
             whenDone(followed, outcome, error);
         }

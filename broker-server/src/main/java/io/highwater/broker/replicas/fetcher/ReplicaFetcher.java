@@ -171,7 +171,7 @@ final class ReplicaFetcher {
     private void fetchNext() {
         assert loop.inEventLoop();
         partitions.logChanges();
-        if (closed || fetching) {
+        if (closed || fetching || results.awaitsSyncs()) {
             return;
         }
         long nowMs = clock.monotonicMs();

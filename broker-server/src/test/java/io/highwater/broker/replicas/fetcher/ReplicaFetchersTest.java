@@ -3,6 +3,7 @@ package io.highwater.broker.replicas.fetcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.disk.HeldSyncs;
 import io.highwater.broker.peer.ScriptedLeader;
 import io.highwater.broker.replicas.TestNode;
 import io.highwater.storage.log.FetchedRecords;
@@ -13,7 +14,6 @@ import io.vertx.core.net.NetClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -90,11 +90,11 @@ class ReplicaFetchersTest extends FetchersFixture {
         followWithAnotherTopic(idle);
         follow(LEADER, EPOCH); // returns when the fetcher knows both
 
-        CountDownLatch disk = node.keepDiskBusy();
+        HeldSyncs disk = holdSyncs();
 
         leader.answer(answer(records(0, "a"), 0));
         FetchRequestData duringFlush = leader.nextFetch();
-        disk.countDown();
+        disk.allowAll();
 
         assertThat(duringFlush.topics()).extracting(topic -> topic.topicId()).containsExactly(idle);
         assertThat(duringFlush.maxWaitMs()).isOne();
@@ -118,17 +118,23 @@ class ReplicaFetchersTest extends FetchersFixture {
         leader.nextFetch();
         leader.answer(answer(records(0, "a"), 0));
         leader.nextFetch();
-        CountDownLatch disk = node.keepDiskBusy();
+        HeldSyncs disk = holdSyncs();
         leader.answer(answer(records(1, "b"), 0));
         await().until(() -> partition.logEndOffset() == 2);
 
         config.applyDynamic(Map.of("num.replica.fetchers", "2"), Map.of());
         awaitEventLoops();
         var duringFlush = fetchers.sample();
-        disk.countDown();
+        disk.allowAll();
 
         assertThat(duringFlush).isEmpty();
         awaitSecondFetcher();
+    }
+
+    private HeldSyncs holdSyncs() {
+        HeldSyncs held = new HeldSyncs();
+        node.partitions.disks().forEach(disk -> disk.setFaults(held));
+        return held;
     }
 
     private void awaitSecondFetcher() {

@@ -125,6 +125,11 @@ final class NodeTasks extends DiskWorkers {
     }
 
     @Override
+    protected io.vertx.core.Future<?> sync(Runnable work) {
+        return run(work::run);
+    }
+
+    @Override
     public Runnable after(long delayMs, String name, Task work) {
         Timer timer = new Timer(clock.monotonicMs() + delayMs, unchecked(work));
         timers.add(timer);
