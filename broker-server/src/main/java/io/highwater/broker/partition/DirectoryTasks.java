@@ -62,9 +62,10 @@ public final class DirectoryTasks implements BackgroundTasks {
     /** The same result, but later if the disk is slower than its writers. Hot. */
     <T> Future<T> paced(Future<T> result, int sizeBytes, Deadlines deadlines, long maxWaitMs) {
         long waitMs = Math.min(maxWaitMs, directory.disk().writeBack().waitMs(sizeBytes));
-        if (waitMs <= 0) {
-            return result;
-        }
+        return waitMs <= 0 ? result : after(waitMs, deadlines).compose(over -> result);
+    }
+
+    static Future<Void> after(long waitMs, Deadlines deadlines) {
         Promise<Void> waited = Promise.promise();
         deadlines.set(
                 new Deadlines.Deadline() {
@@ -74,7 +75,7 @@ public final class DirectoryTasks implements BackgroundTasks {
                     }
                 },
                 waitMs);
-        return waited.future().compose(over -> result);
+        return waited.future();
     }
 
     /** Beside the other tasks, because it changes no file. */

@@ -37,6 +37,8 @@ public final class FollowerSide {
     private static final Future<FetcherAction> BACK_OFF = Future.succeededFuture(FetcherAction.BACK_OFF);
     private static final Future<FetcherAction> HALTED = Future.succeededFuture(FetcherAction.HALTED);
 
+    static final long SYNC_AGAIN_MS = 1_000;
+
     private final Uuid topicId;
     private final PartitionLock lock;
     private final PartitionLog log;
@@ -121,9 +123,17 @@ public final class FollowerSide {
         return log.settings().flush().messages() == 1;
     }
 
-    /** The next fetch means to the leader that the records so far are stored. */
+    /**
+     * The next fetch means to the leader that the records so far are stored. So a sync that fails and leaves the log
+     * usable, for example for lack of file handles, is repeated for as long as this replica follows.
+     */
     private Future<FetcherAction> sync() {
-        return maintenance.sync().transform(synced -> synced.succeeded() && synced.result() ? GO_ON : BACK_OFF);
+        return maintenance.sync().transform(synced -> {
+            if (synced.failed() && next() != null) {
+                return DirectoryTasks.after(SYNC_AGAIN_MS, services.deadlines()).compose(waited -> sync());
+            }
+            return synced.succeeded() && synced.result() ? GO_ON : BACK_OFF;
+        });
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.highwater.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.disk.DiskFaults;
 import io.highwater.broker.disk.HeldSyncs;
@@ -181,13 +182,27 @@ class FlushBeforeCommitTest {
     }
 
     @Test
+    void aFollowerFetchesOnlyWhenASyncThatHasFailedWithoutHarmWasRepeated() {
+        Partition partition = room.partition(0, EACH);
+        Future<FetcherAction> ready = fetchOneRecord(partition);
+        Future<Boolean> last = partition.maintenance().sync();
+        disk.failAll(new UncheckedIOException(new IOException("No space left on device")));
+        last.otherwise(false).await();
+        assertThat(ready.isComplete()).isFalse();
+
+        room.disk().setFaults(DiskFaults.NONE);
+
+        await().until(() -> {
+            room.clock.advance(FollowerSide.SYNC_AGAIN_MS);
+            return ready.isComplete();
+        });
+        assertThat(partition.log().syncedOffset()).isOne();
+    }
+
+    @Test
     void aFormerFollowerCommitsOnlyWhenItsEndIsSynced() {
         Partition partition = room.partition(0, EACH);
-        partition.follow(2, 1, 1);
-        FetchPosition asked = Objects.requireNonNull(partition.followerSide().next());
-        MemoryRecords records = MemoryRecords.withRecords(0, Compression.NONE, 1, new SimpleRecord(new byte[1]));
-        var unused = partition.followerSide().onAnswer(asked, new LeaderAnswer(null, 0, 0, null), records);
-        disk.awaitBegun(1);
+        var unused = fetchOneRecord(partition);
 
         partition.lead(new Leadership(2, 2, List.of(1, 2), List.of(1)));
 
@@ -195,6 +210,16 @@ class FlushBeforeCommitTest {
         CompletableFuture<Long> committed = nextCommit(partition);
         disk.allowAll();
         assertThat(committed.join()).isOne();
+    }
+
+    /** Returns when its sync has begun. */
+    private Future<FetcherAction> fetchOneRecord(Partition partition) {
+        partition.follow(2, 1, 1);
+        FetchPosition asked = Objects.requireNonNull(partition.followerSide().next());
+        MemoryRecords records = MemoryRecords.withRecords(0, Compression.NONE, 1, new SimpleRecord(new byte[1]));
+        Future<FetcherAction> ready = partition.followerSide().onAnswer(asked, new LeaderAnswer(null, 0, 0, null), records);
+        disk.awaitBegun(1);
+        return ready;
     }
 
     private Partition alone() {
