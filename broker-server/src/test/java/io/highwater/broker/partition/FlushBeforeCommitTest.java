@@ -217,7 +217,8 @@ class FlushBeforeCommitTest {
         partition.follow(2, 1, 1);
         FetchPosition asked = Objects.requireNonNull(partition.followerSide().next());
         MemoryRecords records = MemoryRecords.withRecords(0, Compression.NONE, 1, new SimpleRecord(new byte[1]));
-        Future<FetcherAction> ready = partition.followerSide().onAnswer(asked, new LeaderAnswer(null, 0, 0, null), records);
+        Future<FetcherAction> ready =
+                partition.followerSide().onAnswer(asked, new LeaderAnswer(null, 0, 0, null), records);
         disk.awaitBegun(1);
         return ready;
     }
