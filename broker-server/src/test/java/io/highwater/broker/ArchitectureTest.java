@@ -157,6 +157,8 @@ class ArchitectureTest {
         check(noClasses()
                 .that()
                 .resideInAPackage(ROOT + "storage..")
+                .and()
+                .haveNameNotMatching(ROOT + "storage.codec.(Lz4|Snappy|Zstd)Decoder")
                 .should()
                 .dependOnClassesThat()
                 .resideOutsideOfPackages(

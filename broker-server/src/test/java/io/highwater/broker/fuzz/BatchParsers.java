@@ -3,7 +3,9 @@ package io.highwater.broker.fuzz;
 import static io.highwater.broker.fuzz.SampleBatches.TIME_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.github.luben.zstd.Zstd;
 import io.highwater.controlplane.TopicDefinition;
+import io.highwater.storage.codec.WholeRecords;
 import io.highwater.storage.log.AppendOrigin;
 import io.highwater.storage.log.FetchedRecords;
 import io.highwater.storage.log.LogSettings;
@@ -11,6 +13,8 @@ import io.highwater.storage.log.ValidatedRecords;
 import io.highwater.storage.segment.BatchHeader;
 import io.highwater.storage.validation.BatchValidator;
 import io.highwater.storage.validation.ValidationBudget;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +28,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
+import org.xerial.snappy.Snappy;
 
 /** Batches from producers and from leaders. */
 final class BatchParsers {
@@ -81,6 +86,39 @@ final class BatchParsers {
                     return validate(SampleBatches.mended(batch.array()), input);
                 })
                 .allocating(1 << 20, 128);
+    }
+
+    /** What is decompressed at once must be what Kafka's stream gives. The variant is the codec. */
+    static Parser wholeRecords() throws IOException {
+        List<CompressionType> codecs = CODECS.subList(1, CODECS.size());
+        byte[] plain = SampleBatches.joined(SampleBatches.batches());
+        List<Input> seeds = new ArrayList<>();
+        for (CompressionType codec : codecs) {
+            seeds.add(new Input(codecs.indexOf(codec), SampleBatches.compressed(plain, codec)));
+        }
+        seeds.add(new Input(codecs.indexOf(CompressionType.SNAPPY), Snappy.compress(plain)));
+        seeds.add(new Input(codecs.indexOf(CompressionType.ZSTD), Zstd.compress(plain)));
+        return Parser.of("WholeRecords", seeds, input -> {
+                    CompressionType codec = input.among(codecs);
+                    try (WholeRecords whole = WholeRecords.decompress(ByteBuffer.wrap(input.bytes()), codec)) {
+                        if (whole != null) {
+                            assertThat(ByteBuffer.wrap(whole.bytes(), 0, whole.size()))
+                                    .isEqualTo(streamed(input.bytes(), codec));
+                        }
+                        return whole != null;
+                    }
+                })
+                .allocating(1 << 20, 128);
+    }
+
+    private static ByteBuffer streamed(byte[] compressed, CompressionType codec) {
+        try (InputStream stream = Compression.of(codec)
+                .build()
+                .wrapForInput(ByteBuffer.wrap(compressed), RecordBatch.MAGIC_VALUE_V2, BUFFERS)) {
+            return ByteBuffer.wrap(stream.readAllBytes());
+        } catch (IOException | RuntimeException e) {
+            throw new AssertionError("Kafka's stream refuses what was decompressed at once", e);
+        }
     }
 
     static Parser fetched() {

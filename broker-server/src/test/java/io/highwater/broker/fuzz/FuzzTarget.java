@@ -46,7 +46,8 @@ enum FuzzTarget {
                         ShareBatchParser.of(),
                         RemoteParsers.range(),
                         MetadataLogParsers.batches(metadata),
-                        MetadataFileParser.of(files));
+                        MetadataFileParser.of(files),
+                        BatchParsers.wholeRecords());
             case PROTOBUF -> List.of(TelemetryParsers.points(), TelemetryParsers.compressed());
             case PEM -> new PemParsers().all();
             case SETTINGS ->

@@ -33,16 +33,15 @@ public final class Codecs {
      * @throws CodecUnavailableException if it does not work
      */
     public static void require(CompressionType codec) {
-        if (codec == CompressionType.NONE) {
-            return;
-        }
-        Optional<String> problem = TRIED.get(codec);
-        if (problem == null) {
-            problem = load(codec, List.of());
-        }
-        if (problem.isPresent()) {
+        if (codec != CompressionType.NONE && !works(codec)) {
             throw new CodecUnavailableException(unavailable(codec) + "; its log has the cause");
         }
+    }
+
+    /** Loads the codec if this is its first use. */
+    static boolean works(CompressionType codec) {
+        Optional<String> problem = TRIED.get(codec);
+        return (problem == null ? load(codec, List.of()) : problem).isEmpty();
     }
 
     /** Before the records of a batch are read. */

@@ -10,8 +10,9 @@ import java.nio.ByteBuffer;
  */
 public final class SnappyFraming {
     static final int INFLATION_MAX = 32;
+    static final int STREAM_HEADER_BYTES = 16;
 
-    private static final int STREAM_HEADER_BYTES = 16;
+    private static final int MAX_SIZE_BYTES = 5;
     private static final byte[] MAGIC = {(byte) 0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0};
 
     private SnappyFraming() {}
@@ -23,7 +24,7 @@ public final class SnappyFraming {
      */
     public static void check(ByteBuffer stream) throws IOException {
         if (!startsWithMagic(stream)) {
-            checkBlock(stream.duplicate());
+            checkBlock(stream, stream.remaining());
             return;
         }
         while (stream.hasRemaining()) {
@@ -43,12 +44,12 @@ public final class SnappyFraming {
                 throw new IOException("a snappy frame of " + frameBytes + " bytes exceeds the " + stream.remaining()
                         + " that are there");
             }
-            checkBlock(stream.slice(stream.position(), frameBytes));
+            checkBlock(stream, frameBytes);
             stream.position(stream.position() + frameBytes);
         }
     }
 
-    private static boolean startsWithMagic(ByteBuffer stream) {
+    static boolean startsWithMagic(ByteBuffer stream) {
         if (stream.remaining() < MAGIC.length) {
             return false;
         }
@@ -60,21 +61,23 @@ public final class SnappyFraming {
         return true;
     }
 
-    private static void checkBlock(ByteBuffer block) throws IOException {
-        long inflated = 0;
-        int blockBytes = block.remaining();
-        for (int shift = 0; ; shift += 7) {
-            if (shift > 28 || !block.hasRemaining()) {
-                throw new IOException("a snappy block has no length");
-            }
-            int part = block.get() & 0xff;
-            inflated |= (long) (part & 0x7f) << shift;
-            if (part < 0x80) {
-                break;
-            }
-        }
+    private static void checkBlock(ByteBuffer stream, int blockBytes) throws IOException {
+        long inflated = declaredSize(stream, stream.position(), blockBytes);
         if (inflated > (long) blockBytes * INFLATION_MAX) {
             throw new IOException("a snappy block of " + blockBytes + " bytes claims to inflate to " + inflated);
         }
+    }
+
+    /** The size after decompression, with which a block begins. */
+    static long declaredSize(ByteBuffer stream, int blockAt, int blockBytes) throws IOException {
+        long inflated = 0;
+        for (int i = 0; i < Math.min(blockBytes, MAX_SIZE_BYTES); i++) {
+            int part = stream.get(blockAt + i) & 0xff;
+            inflated |= (long) (part & 0x7f) << (7 * i);
+            if (part < 0x80) {
+                return inflated;
+            }
+        }
+        throw new IOException("a snappy block has no length");
     }
 }

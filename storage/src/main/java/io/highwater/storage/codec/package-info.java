@@ -1,5 +1,6 @@
 /**
- * Loads the codecs, and tells a codec that cannot load from bad records. Any thread. Everything that decompresses asks
+ * Loads the codecs, tells a codec that cannot load from bad records, and decompresses ordinary batches at once. Any
+ * thread. Everything that decompresses asks
  * {@link io.highwater.storage.codec.Codecs} first.
  */
 @NullMarked

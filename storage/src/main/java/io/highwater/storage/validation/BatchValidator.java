@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks a batch before the partition's lock is taken, and prepares it: under the lock only offset and leader epoch
  * have to be set. Stateless; any thread. Hot: a batch that keeps its codec is read once for its checksum and once
- * record by record, nothing is copied and nothing allocated per record.
+ * record by record, and nothing is allocated per record.
  *
  * <p>May change the sender's bytes in place, even if the batch is refused.
  */
@@ -35,7 +35,16 @@ public final class BatchValidator {
 
     private static final byte MAGIC = RecordBatch.MAGIC_VALUE_V2;
 
-    private final RecordDecompressor source = new RecordDecompressor();
+    private final RecordDecompressor source;
+
+    /** One validator serves all partitions. */
+    public BatchValidator() {
+        this(new RecordDecompressor());
+    }
+
+    BatchValidator(RecordDecompressor source) {
+        this.source = source;
+    }
 
     /**
      * Checks the records of one partition's append.

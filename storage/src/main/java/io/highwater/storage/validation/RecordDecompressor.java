@@ -1,6 +1,7 @@
 package io.highwater.storage.validation;
 
 import io.highwater.storage.codec.SnappyFraming;
+import io.highwater.storage.codec.WholeRecords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.compress.Compression;
@@ -10,13 +11,23 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
- * Opens the records of a batch for reading, decompressed if necessary. A thread may have one open at a time, because it
- * keeps one set of buffers.
+ * Opens the records of a batch for reading, decompressed if necessary: as {@link WholeRecords}, or else through Kafka's
+ * stream, which alone refuses bad bytes. A thread may have one open at a time, because it keeps one set of buffers.
  */
 final class RecordDecompressor {
     private static final int READ_AHEAD_BYTES = 4096;
 
     private final ThreadLocal<Buffers> buffers = ThreadLocal.withInitial(Buffers::new);
+    private final boolean alwaysStreams;
+
+    RecordDecompressor() {
+        this(false);
+    }
+
+    /** @param alwaysStreams for tests, which compare the two ways */
+    RecordDecompressor(boolean alwaysStreams) {
+        this.alwaysStreams = alwaysStreams;
+    }
 
     /** The buffers of one thread. */
     private static final class Buffers {
@@ -34,6 +45,10 @@ final class RecordDecompressor {
         records.position(DefaultRecordBatch.RECORD_BATCH_OVERHEAD);
         if (codec == CompressionType.NONE) {
             return RecordInput.of(records);
+        }
+        WholeRecords whole = alwaysStreams ? null : WholeRecords.decompress(records, codec);
+        if (whole != null) {
+            return RecordInput.of(whole);
         }
         if (codec == CompressionType.SNAPPY) {
             SnappyFraming.check(records.duplicate());

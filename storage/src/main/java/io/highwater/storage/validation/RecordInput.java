@@ -1,9 +1,11 @@
 package io.highwater.storage.validation;
 
+import io.highwater.storage.codec.WholeRecords;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.InvalidRecordException;
 
@@ -22,7 +24,13 @@ abstract class RecordInput implements Closeable {
 
     /** Reads from a decompressor; the array is used until this is closed. */
     static RecordInput of(InputStream records, byte[] readAhead) {
-        return new InStream(records, readAhead);
+        return new InStream(records, readAhead, 0);
+    }
+
+    /** Reads the records in place, and closes them when this is closed. */
+    static RecordInput of(WholeRecords records) {
+        // All was read ahead. A third subclass would stop the JIT from inlining next().
+        return new InStream(new AfterWholeRecords(records), records.bytes(), records.size());
     }
 
     /** Bytes read or skipped so far. */
@@ -135,6 +143,34 @@ abstract class RecordInput implements Closeable {
         public void close() {}
     }
 
+    /** The empty rest. */
+    private static final class AfterWholeRecords extends InputStream {
+        private final WholeRecords records;
+        private boolean isClosed;
+
+        AfterWholeRecords(WholeRecords records) {
+            this.records = records;
+        }
+
+        @Override
+        public int read() {
+            return -1;
+        }
+
+        @Override
+        public int read(byte[] target, int offset, int length) {
+            return -1;
+        }
+
+        @Override
+        public void close() {
+            if (!isClosed) {
+                isClosed = true;
+                records.close();
+            }
+        }
+    }
+
     /** Reads ahead in chunks, because reading single bytes from a decompressor is slow. */
     private static final class InStream extends RecordInput {
         private final InputStream records;
@@ -145,9 +181,10 @@ abstract class RecordInput implements Closeable {
         /** Bytes taken from the stream before those in {@link #ahead}. */
         private long before;
 
-        InStream(InputStream records, byte[] ahead) {
+        InStream(InputStream records, byte[] ahead, int filled) {
             this.records = records;
             this.ahead = ahead;
+            this.end = filled;
         }
 
         @Override
@@ -167,15 +204,7 @@ abstract class RecordInput implements Closeable {
         void skip(int count) throws IOException {
             int left = count - takeAhead(count);
             while (left > 0) {
-                // A stream may skip fewer bytes than asked, even none, before its end. Reading a byte shows whether it
-                // is the end.
-                long skipped = records.skip(left);
-                if (skipped <= 0) {
-                    if (records.read() < 0) {
-                        throw tooShort();
-                    }
-                    skipped = 1;
-                }
+                long skipped = skipSome(left);
                 before += skipped;
                 left -= (int) skipped;
             }
@@ -214,12 +243,43 @@ abstract class RecordInput implements Closeable {
             before += at;
             at = 0;
             end = 0;
-            int read = records.read(ahead, 0, ahead.length);
+            int read = readSome();
             while (read == 0) {
-                read = records.read(ahead, 0, ahead.length);
+                read = readSome();
+                if (read > 0) {
+                    // Only LZ4 can do this. Kafka's consumer takes such a block for the end of the records.
+                    throw new IOException("a block that holds no bytes is followed by more records");
+                }
             }
             end = Math.max(0, read);
             return read > 0;
+        }
+
+        private int readSome() throws IOException {
+            try {
+                return records.read(ahead, 0, ahead.length);
+            } catch (BufferUnderflowException e) {
+                throw checksumCutOff(e);
+            }
+        }
+
+        private long skipSome(int most) throws IOException {
+            try {
+                // A stream may skip fewer bytes than asked, even none, before its end. Reading a byte shows whether it
+                // is the end.
+                long skipped = records.skip(most);
+                if (skipped <= 0 && records.read() < 0) {
+                    throw tooShort();
+                }
+                return Math.max(1, skipped);
+            } catch (BufferUnderflowException e) {
+                throw checksumCutOff(e);
+            }
+        }
+
+        /** Kafka's LZ4 stream reads checksums without looking whether they are there. */
+        private static IOException checksumCutOff(BufferUnderflowException cause) {
+            return new IOException("they end within a checksum", cause);
         }
     }
 }
