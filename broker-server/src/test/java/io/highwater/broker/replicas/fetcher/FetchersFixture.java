@@ -79,13 +79,17 @@ abstract class FetchersFixture {
     }
 
     static BrokerConfig config() {
-        return BrokerConfig.of(Map.of(
+        return BrokerConfig.of(settings());
+    }
+
+    static Map<String, String> settings() {
+        return Map.of(
                 "process.roles", "broker,controller",
                 "node.id", "1",
                 "controller.listener.names", "CONTROLLER",
                 "listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
                 "controller.quorum.bootstrap.servers", "127.0.0.1:9093",
-                "replica.fetch.backoff.ms", "500"));
+                "replica.fetch.backoff.ms", "500");
     }
 
     final void startFetchers() {

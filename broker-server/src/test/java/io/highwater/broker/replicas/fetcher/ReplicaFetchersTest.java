@@ -3,6 +3,7 @@ package io.highwater.broker.replicas.fetcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.disk.HeldSyncs;
 import io.highwater.broker.peer.ScriptedLeader;
 import io.highwater.broker.replicas.TestNode;
@@ -11,7 +12,9 @@ import io.highwater.storage.log.WritePreparation;
 import io.netty.channel.ChannelOption;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetClientOptions;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -31,12 +34,22 @@ import org.junit.jupiter.api.Test;
 
 /** Tests a follower with a real log and its fetcher. The test plays the leader. */
 class ReplicaFetchersTest extends FetchersFixture {
-    /** For {@code replica.socket.receive.buffer.bytes}. Linux doubles the configured size. */
+    /** A fixed size would limit a distant link to that many bytes in each round trip. */
+    @Test
+    void theSystemSizesTheReceiveBufferByDefault() {
+        assertThat(ReplicaFetchers.sockets(PeerSettings.of(config())).getReceiveBufferSize())
+                .isEqualTo(-1);
+    }
+
+    /** Kafka's default counts as set, too. Linux doubles the configured size. */
     @Test
     void connectionsToLeadersHaveTheConfiguredReceiveBuffer() throws Exception {
-        int configured = PeerSettings.of(config()).receiveBufferBytes();
-        assertThat(configured).isEqualTo(65_536);
-        NetClient client = vertx.createNetClient(ReplicaFetchers.sockets(PeerSettings.of(config())));
+        int configured = 65_536;
+        Map<String, String> settings = new HashMap<>(settings());
+        settings.put("replica.socket.receive.buffer.bytes", Integer.toString(configured));
+        NetClientOptions sockets = ReplicaFetchers.sockets(PeerSettings.of(BrokerConfig.of(settings)));
+        assertThat(sockets.getReceiveBufferSize()).isEqualTo(configured);
+        NetClient client = vertx.createNetClient(sockets);
 
         NetSocketInternal socket = (NetSocketInternal) client.connect(leader.port(), "127.0.0.1")
                 .toCompletionStage()
