@@ -6,6 +6,7 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
 /** One gzip member without optional fields, and nothing behind it (RFC 1952). Hot. */
+@SuppressWarnings("ByteBufferBackingArray") // the source begins where its array does
 final class GzipDecoder implements WholeDecoder {
     /** The magic number, the method "deflate", and no flags. */
     private static final int START = 0x00088b1f;

@@ -11,6 +11,7 @@ import net.jpountz.xxhash.XXHashFactory;
  * One LZ4 frame of independent blocks of up to 64 KiB without checksums, and nothing behind it. Like Kafka's stream,
  * this does not compare the content with its optional size or checksum. Hot.
  */
+@SuppressWarnings("ByteBufferBackingArray") // the source begins where its array does
 final class Lz4Decoder implements WholeDecoder {
     private static final int MAGIC = 0x184d2204;
     private static final int FLAGS_AT = 4;

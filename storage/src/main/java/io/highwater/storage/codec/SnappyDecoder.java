@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import org.xerial.snappy.Snappy;
 
 /** One raw snappy block, as librdkafka writes it, or one stream of snappy-java, which has a length before each. Hot. */
+@SuppressWarnings("ByteBufferBackingArray") // the source begins where its array does
 final class SnappyDecoder implements WholeDecoder {
     /** Version 1, which version 1 can read. */
     private static final long VERSIONS = Long.reverseBytes(0x1_0000_0001L);

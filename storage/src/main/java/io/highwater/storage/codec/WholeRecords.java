@@ -76,6 +76,7 @@ public final class WholeRecords implements AutoCloseable {
         inUse.setRelease(false);
     }
 
+    @SuppressWarnings("ByteBufferBackingArray") // allocated here
     private boolean fill(ByteBuffer compressed, CompressionType codec) {
         if (bytes.length == 0) {
             source = ByteBuffer.allocate(MAX_COMPRESSED_BYTES).order(ByteOrder.LITTLE_ENDIAN);

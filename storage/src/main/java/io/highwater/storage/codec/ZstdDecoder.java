@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
  *
  * <p>Calls only what zstd-jni 1.4.9 has, because the test kit uses the version of the application.
  */
+@SuppressWarnings("ByteBufferBackingArray") // the source begins where its array does
 final class ZstdDecoder implements WholeDecoder {
     private static final int MAGIC = 0xfd2fb528;
     private static final int DESCRIPTOR_AT = 4;
