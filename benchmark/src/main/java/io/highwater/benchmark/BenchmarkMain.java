@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.utils.Utils;
 
@@ -26,10 +27,13 @@ public final class BenchmarkMain {
     /** If other programs take more, the figures say little. */
     private static final double MAX_OTHER_CORES = 0.25;
 
+    private static final String ISOLATED_FILE_SYSTEM = "ext4 in memory";
+
     private final Path home;
     private final BenchmarkOptions options;
     private final PerformancePage page;
     private final ProgressLines progress = new ProgressLines();
+    private final List<String> failed = new ArrayList<>();
 
     private BenchmarkMain(Path home, BenchmarkOptions options) {
         this.home = home;
@@ -44,6 +48,7 @@ public final class BenchmarkMain {
                 options.sections()
                         .forEach(section -> section.scenarios()
                                 .forEach(scenario -> System.out.println(section.name() + "/" + scenario.name())));
+                options.wholeSections().forEach(System.out::println);
                 options.network().faults().forEach(fault -> System.out.println(NetworkOptions.scenario(fault)));
                 return;
             }
@@ -67,14 +72,18 @@ public final class BenchmarkMain {
     private boolean run() throws Exception {
         Path target = home.resolve("benchmark/target");
         Path place = Workspace.place(options.data(), target);
+        Path disk = options.data() == null ? target : place;
         NetworkOptions network = options.network();
         Optional<String> obstacle = IsolatedRun.obstacle(
                 System.getProperty("user.name"), System.getenv().getOrDefault("PATH", ""));
-        if (network.isChosen() && obstacle.isPresent()) {
-            throw new IOException(NetworkSection.NAME + " cannot run: " + obstacle.get());
+        boolean isDistanceChosen = options.wholeSections().contains(DistanceSection.NAME);
+        if ((network.isChosen() || isDistanceChosen) && obstacle.isPresent()) {
+            throw new IOException(
+                    (isDistanceChosen ? DistanceSection.NAME : NetworkSection.NAME) + " cannot run: " + obstacle.get());
         }
         if (options.whyPrintOnly() == null) {
             page.checkMarkers(options.sections().stream().map(Section::name).toList());
+            page.checkMarkers(options.wholeSections());
             page.checkMarkers(network.isChosen() ? List.of(NetworkSection.NAME) : List.of());
         } else {
             progress.print("no document is changed, because " + options.whyPrintOnly());
@@ -85,7 +94,6 @@ public final class BenchmarkMain {
         Path logs = Files.createTempDirectory(target, "logs-");
         System.setProperty("benchmark.logs", logs.toString()); // for logback.xml
         progress.print("logs in " + logs);
-        List<String> failed = new ArrayList<>();
         for (Section section : options.sections()) {
             if (options.sections().size() > 1 && section.store() == ClusterPlan.Store.S3 && !S3Server.isInstalled()) {
                 progress.print(section.name() + ": left out, because SeaweedFS's program weed is not on the PATH");
@@ -95,23 +103,35 @@ public final class BenchmarkMain {
                 progress.print(section.name() + ": left out, because only root can mount a file system");
                 continue;
             }
-            Path data = section.needsDisk() && options.data() == null ? target : place;
-            Workspace workspace = new Workspace(data, logs);
-            Runtime.getRuntime().addShutdownHook(new Thread(workspace::close));
-            progress.print(section.name() + ": data in " + data + " on " + workspace.fileSystem());
-            try {
-                boolean isScrub = section.name().equals(Sections.SCRUB);
-                Product theirs = isScrub ? ScrubLoad.withoutScrub(highwater) : baseline;
-                Product ours = isScrub ? ScrubLoad.alwaysScrubbing(highwater) : highwater;
-                measureAndReport(new SectionRunner(workspace, theirs, ours, options.port(), progress), section);
-            } catch (Exception e) {
-                if (workspace.isClosed()) {
-                    return false; // by Ctrl-C
-                }
-                failed.add(section.name());
-                progress.print(section.name() + " FAILED: " + causes(e));
-                Files.writeString(workspace.log(section.name() + "-failure"), Utils.stackTrace(e));
-            }
+            boolean isScrub = section.name().equals(Sections.SCRUB);
+            Product theirs = isScrub ? ScrubLoad.withoutScrub(highwater) : baseline;
+            Product ours = isScrub ? ScrubLoad.alwaysScrubbing(highwater) : highwater;
+            SectionRunner runner = runner(section.name(), section.needsDisk() ? disk : place, logs, theirs, ours);
+            attempt(
+                    section.name(),
+                    options.command(section),
+                    runner.workspace().fileSystem(),
+                    runner,
+                    () -> runner.run(section));
+        }
+        double length = options.factors().length();
+        if (options.wholeSections().contains(ChartSection.NAME)) {
+            SectionRunner runner = runner(ChartSection.NAME, disk, logs, baseline, highwater);
+            attempt(
+                    ChartSection.NAME,
+                    options.command(ChartSection.NAME),
+                    runner.workspace().fileSystem(),
+                    runner,
+                    () -> new ChartSection(length).run(runner));
+        }
+        if (isDistanceChosen) {
+            var runner = new SectionRunner(workspace(target, logs), baseline, highwater, options.port(), progress);
+            attempt(
+                    DistanceSection.NAME,
+                    options.command(DistanceSection.NAME),
+                    ISOLATED_FILE_SYSTEM,
+                    runner,
+                    () -> new DistanceSection(length, logs.toAbsolutePath(), runner).run());
         }
         if (network.isChosen()) {
             failed.addAll(measureAndReportNetwork(baseline, highwater, logs.toAbsolutePath()));
@@ -129,22 +149,51 @@ public final class BenchmarkMain {
         return true;
     }
 
-    private void measureAndReport(SectionRunner runner, Section section) throws Exception {
+    private SectionRunner runner(String section, Path data, Path logs, Product theirs, Product ours)
+            throws IOException {
+        Workspace workspace = workspace(data, logs);
+        progress.print(section + ": data in " + data + " on " + workspace.fileSystem());
+        return new SectionRunner(workspace, theirs, ours, options.port(), progress);
+    }
+
+    private static Workspace workspace(Path data, Path logs) throws IOException {
+        Workspace workspace = new Workspace(data, logs);
+        Runtime.getRuntime().addShutdownHook(new Thread(workspace::close));
+        return workspace;
+    }
+
+    /** Notes a failure, and throws only after Ctrl-C. */
+    private void attempt(
+            String section, String command, String fileSystem, SectionRunner runner, Callable<List<FigureRow>> run)
+            throws IOException {
+        try {
+            measureAndReport(section, command, machine(fileSystem), runner.baseline(), run);
+        } catch (Exception e) {
+            if (runner.workspace().isClosed()) {
+                throw new IOException("stopped during " + section);
+            }
+            failed.add(section);
+            progress.print(section + " FAILED: " + causes(e));
+            Files.writeString(runner.workspace().log(section + "-failure"), Utils.stackTrace(e));
+        }
+    }
+
+    private void measureAndReport(
+            String section, String command, String machine, Product baseline, Callable<List<FigureRow>> run)
+            throws Exception {
         long startNanos = System.nanoTime();
         double othersBefore = ProcFiles.otherCpuSeconds();
-        List<FigureRow> rows = runner.run(section);
+        List<FigureRow> rows = run.call();
         double otherCores =
                 Math.max(0, ProcFiles.otherCpuSeconds() - othersBefore) / ((System.nanoTime() - startNanos) / 1e9);
-        String machine = machine(runner.workspace().fileSystem());
-        FigureTable table =
-                new FigureTable(runner.baseline().name(), rows, options.command(section), machine, otherCores);
+        FigureTable table = new FigureTable(baseline.name(), rows, command, machine, otherCores);
         System.out.println("\n" + table.markdown());
         if (otherCores > MAX_OTHER_CORES) {
-            progress.print("WARNING: other programs were busy; repeat " + section.name() + " on a quiet machine");
+            progress.print("WARNING: other programs were busy; repeat " + section + " on a quiet machine");
         }
         if (options.whyPrintOnly() == null) {
-            page.write(section.name(), table);
-            progress.print(section.name() + ": written to " + PerformancePage.PAGE);
+            page.write(section, table);
+            progress.print(section + ": written to " + PerformancePage.PAGE);
         }
     }
 
@@ -152,11 +201,11 @@ public final class BenchmarkMain {
     private List<String> measureAndReportNetwork(Product baseline, Product highwater, Path logs) throws Exception {
         NetworkOptions network = options.network();
         Results results = new Results(Objects.requireNonNullElse(network.results(), logs.resolve("network.tsv")));
-        List<String> failed =
+        List<String> failedFaults =
                 new NetworkSection(network, results, options.port(), logs, progress).run(baseline, highwater);
         List<String> products = List.of(baseline.name(), highwater.name());
         String command = "bin/benchmark " + (options.against() == null ? "" : "--against DIR ") + NetworkSection.NAME;
-        String tables = results.markdown(products, command, machine("ext4 in memory"));
+        String tables = results.markdown(products, command, machine(ISOLATED_FILE_SYSTEM));
         System.out.println("\n" + tables);
         if (options.whyPrintOnly() == null && results.missing(products) > 0) {
             progress.print("no document is changed, because " + results.missing(products) + " results are missing");
@@ -164,7 +213,7 @@ public final class BenchmarkMain {
             page.write(NetworkSection.NAME, tables);
             progress.print(NetworkSection.NAME + ": written to " + PerformancePage.PAGE);
         }
-        return failed;
+        return failedFaults;
     }
 
     private static String machine(String fileSystem) throws IOException {

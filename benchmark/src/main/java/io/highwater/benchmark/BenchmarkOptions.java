@@ -16,17 +16,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * The command line, which {@code bin/benchmark --help} explains.
  *
+ * @param wholeSections those that have no scenarios to choose from
  * @param whyPrintOnly why the figures are not written to the documents; null if they are
  */
 record BenchmarkOptions(
         Sections factors,
         List<Section> sections,
+        List<String> wholeSections,
         NetworkOptions network,
         @Nullable Path against,
         @Nullable Path data,
         int port,
         boolean list,
         @Nullable String whyPrintOnly) {
+    private static final List<String> WHOLE_SECTIONS = List.of(ChartSection.NAME, DistanceSection.NAME);
+
     /** The brokers inherit these, and then do not have their default settings. */
     private static final List<String> TUNING = List.of(
             "JAVA_OPTS",
@@ -72,6 +76,9 @@ record BenchmarkOptions(
             return new BenchmarkOptions(
                     factors,
                     sections,
+                    names.isEmpty()
+                            ? List.of(ChartSection.NAME)
+                            : WHOLE_SECTIONS.stream().filter(names::contains).toList(),
                     NetworkOptions.parse(given, names),
                     against,
                     path(given, "data"),
@@ -85,12 +92,16 @@ record BenchmarkOptions(
 
     /** The command that repeats a section, without the paths of this machine. */
     String command(Section section) {
+        return command(String.join(" ", names(section)));
+    }
+
+    String command(String names) {
         return "bin/benchmark"
                 + (against == null ? "" : " --against DIR")
                 + (data == null ? "" : " --data DIR")
                 + (factors.length() == 1 ? "" : " --length " + factors.length())
                 + (factors.size() == 1 ? "" : " --size " + factors.size())
-                + " " + String.join(" ", names(section));
+                + " " + names;
     }
 
     private List<String> names(Section chosen) {
@@ -104,6 +115,7 @@ record BenchmarkOptions(
 
     private static List<Section> choose(List<Section> all, List<String> names) {
         List<String> known = new ArrayList<>(NetworkOptions.names());
+        known.addAll(WHOLE_SECTIONS);
         List<Section> chosen = new ArrayList<>();
         for (Section section : all) {
             known.add(section.name());

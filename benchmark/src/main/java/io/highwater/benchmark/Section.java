@@ -25,6 +25,7 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
     boolean needsDisk() {
         return DiskSections.NAMES.contains(name)
                 || needsRoot()
+                || name.equals(ApplicationsSection.NAME)
                 || name.equals(Sections.COLD_DISK)
                 || name.equals(Sections.VERIFY)
                 || name.equals(Sections.SCRUB)

@@ -30,6 +30,17 @@ class BenchmarkOptionsTest {
     }
 
     @Test
+    void theChartIsUsualAndTheDistanceIsNot() throws IOException {
+        BenchmarkOptions both = parse("distance", "chart");
+
+        assertThat(parse().wholeSections()).containsExactly("chart");
+        assertThat(parse("tls").wholeSections()).isEmpty();
+        assertThat(both.wholeSections()).containsExactly("chart", "distance");
+        assertThat(both.sections()).isEmpty();
+        new PerformancePage(Path.of("..")).checkMarkers(both.wholeSections());
+    }
+
+    @Test
     void scenariosAreChosenByName() {
         assertThat(parse("one-node/transactions", "tls").sections())
                 .flatExtracting(Section::scenarios)

@@ -1,29 +1,48 @@
 package io.highwater.benchmark.load;
 
+import io.highwater.benchmark.nodes.MeasuredCluster;
 import io.highwater.benchmark.nodes.MeasuredTopic;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Sends random records to a topic, counts them, and reports each failure. Used by one thread at a time. */
+/** Sends records to a topic, counts them, and reports each failure. Used by one thread at a time. */
 final class CountingWriter {
     static final int KIB = 1024;
 
     private final MeasuredTopic topic;
     private final List<Producer<byte[], byte[]>> producers;
-    private final byte[] value;
+
+    /** Of each record. Null if the records are {@link Orders}. */
+    private final byte @Nullable [] value;
+
     private final AtomicReference<Exception> failure = new AtomicReference<>();
     private long sent;
 
+    /** Its records are random bytes without a key. */
     CountingWriter(MeasuredTopic topic, List<Producer<byte[], byte[]>> producers, int recordBytes) {
         this.topic = topic;
         this.producers = producers;
         value = new byte[recordBytes];
         new Random(0).nextBytes(value);
+    }
+
+    private CountingWriter(MeasuredTopic topic, Producer<byte[], byte[]> producer) {
+        this.topic = topic;
+        producers = List.of(producer);
+        value = null;
+    }
+
+    /** A connected writer of {@link Orders}, whose producer has default settings but for the codec. */
+    static CountingWriter ofOrders(MeasuredCluster cluster, MeasuredTopic topic, String codec) {
+        var writer = new CountingWriter(topic, cluster.clients().producer(Map.of("compression.type", codec)));
+        writer.connect();
+        return writer;
     }
 
     /** Writes to each partition once, so that no turn pays for connections and metadata. */
@@ -43,7 +62,10 @@ final class CountingWriter {
     void send(@Nullable Integer partition, Runnable onAck) {
         checkFailure();
         var producer = producers.get(partition == null ? 0 : partition % producers.size());
-        var unused = producer.send(new ProducerRecord<>(topic.name(), partition, null, value), (metadata, error) -> {
+        var record = value == null
+                ? new ProducerRecord<>(topic.name(), partition, Orders.key(sent), Orders.value(sent))
+                : new ProducerRecord<byte[], byte[]>(topic.name(), partition, null, value);
+        var unused = producer.send(record, (metadata, error) -> {
             if (error == null) {
                 onAck.run();
             } else {
@@ -64,6 +86,10 @@ final class CountingWriter {
 
     MeasuredTopic topic() {
         return topic;
+    }
+
+    boolean hasKeys() {
+        return value == null;
     }
 
     boolean hasSent(byte[] received) {

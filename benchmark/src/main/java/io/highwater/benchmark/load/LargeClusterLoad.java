@@ -3,6 +3,7 @@ package io.highwater.benchmark.load;
 import io.highwater.benchmark.measure.Stopwatch;
 import io.highwater.benchmark.measure.Turn;
 import io.highwater.benchmark.nodes.MeasuredCluster;
+import java.util.List;
 
 /**
  * Three nodes with many partitions are idle; then one that is not the active controller is killed. Even idle they would
@@ -11,6 +12,11 @@ import io.highwater.benchmark.nodes.MeasuredCluster;
 public final class LargeClusterLoad implements MeasuredLoad {
     /** Covers the leaders' look for lagging followers once. */
     private static final int IDLE_MS = 15_000;
+
+    private static final int MAX_IDLE_PERIODS = 6;
+
+    /** Of the CPU of the period before. */
+    private static final double SETTLED_SHARE = 0.85;
 
     private final MeasuredCluster cluster;
     private final int partitionCount;
@@ -24,10 +30,7 @@ public final class LargeClusterLoad implements MeasuredLoad {
     public Turn turn() throws Exception {
         FailoverLoad failover = new FailoverLoad(cluster, FailoverLoad.Victim.LEADER, FailoverLoad.Outage.KILL);
         ManyPartitions partitions = new ManyPartitions(cluster, partitionCount);
-        Thread.sleep(IDLE_MS); // the work of creating the partitions must not count as idle
-        Stopwatch watch = cluster.stopwatch();
-        Thread.sleep(IDLE_MS);
-        Stopwatch.Cost idle = watch.stop();
+        Stopwatch.Cost idle = idleOnceSettled();
         Turn turn = Turn.warm(idle)
                 .quotient("idle CPU, cores", idle.brokerCpu(), idle.seconds())
                 .value("memory, MiB", cluster.memoryMiB())
@@ -46,5 +49,24 @@ public final class LargeClusterLoad implements MeasuredLoad {
     @Override
     public void verify() {
         // The turn has done it, while the nodes ran.
+    }
+
+    /** The work of creating the partitions must not count: waits until the CPU no longer falls and the compilers rest. */
+    private Stopwatch.Cost idleOnceSettled() throws Exception {
+        Stopwatch.Cost last = idle();
+        for (int periods = 2; ; periods++) {
+            double cpuBefore = last.brokerCpu();
+            last = idle();
+            boolean isSettled = last.brokerCpu() > SETTLED_SHARE * cpuBefore && Turn.areWarm(List.of(Turn.warm(last)));
+            if (isSettled || periods == MAX_IDLE_PERIODS) {
+                return last;
+            }
+        }
+    }
+
+    private Stopwatch.Cost idle() throws Exception {
+        Stopwatch watch = cluster.stopwatch();
+        Thread.sleep(IDLE_MS);
+        return watch.stop();
     }
 }

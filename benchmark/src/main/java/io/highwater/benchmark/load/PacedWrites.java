@@ -8,8 +8,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
 /**
- * Writes to one partition after the other at a fixed rate. Latency counts from when a record was due, so a broker that
- * holds up the client gains nothing.
+ * Writes at a fixed rate, to the partition of each key or else to one after the other. Latency counts from when a
+ * record was due, so a broker that holds up the client gains nothing.
  */
 final class PacedWrites implements AutoCloseable {
     private final CountingWriter writer;
@@ -31,7 +31,7 @@ final class PacedWrites implements AutoCloseable {
         new Thread(task, "paced-writes").start();
     }
 
-    /** Waits until each partition has acknowledged a record that was due after this call. */
+    /** Waits until each partition has acknowledged a record that was due after this call. Not with keys. */
     void awaitAllPartitions() throws Exception {
         long nowNanos = elapsedNanos();
         Poll.until("all partitions to accept writes", () -> task.isDone() || oldestAckedNanos() > nowNanos);
@@ -70,7 +70,7 @@ final class PacedWrites implements AutoCloseable {
 
     private void send(long dueNanos) {
         int partition = (int) (writer.sent() % ackedNanos.length);
-        writer.send(partition, () -> onAck(partition, dueNanos));
+        writer.send(writer.hasKeys() ? null : partition, () -> onAck(partition, dueNanos));
     }
 
     private synchronized void onAck(int partition, long dueNanos) {

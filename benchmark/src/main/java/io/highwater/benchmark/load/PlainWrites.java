@@ -7,7 +7,11 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -22,6 +26,8 @@ final class PlainWrites {
     private static final long SYNC_EVERY_MS = 200;
     private static final int FLOOD_BLOCK_BYTES = 1 << 20;
     private static final int FLOOD_BLOCKS = 256;
+
+    private static final int MAX_SYNCS_AT_ONCE = 64;
 
     private PlainWrites() {}
 
@@ -49,6 +55,44 @@ final class PlainWrites {
         }
     }
 
+    /**
+     * The latencies of {@link Orders} at a fixed rate, until each is appended and synced in all files of its partition.
+     * The files stay in the directory for the next call.
+     */
+    static Histogram synced(Path directory, int partitions, int replicas, int perSecond, long ms) throws Exception {
+        List<FileChannel> files = new ArrayList<>();
+        ExecutorService threads = Executors.newFixedThreadPool(MAX_SYNCS_AT_ONCE);
+        try {
+            for (int i = 0; i < partitions * replicas; i++) {
+                Path path = directory.resolve("synced-" + i);
+                files.add(FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND));
+            }
+            for (int i = 0; i < MAX_SYNCS_AT_ONCE; i++) {
+                threads.submit(() -> {}).get(); // starts a thread, so that no record waits for that
+            }
+            List<CompletableFuture<Long>> waits = new ArrayList<>();
+            long startNanos = System.nanoTime();
+            for (int number = 0; number * 1000L < perSecond * ms; number++) {
+                long dueNanos = startNanos + number * 1_000_000_000L / perSecond;
+                LockSupport.parkNanos(dueNanos - System.nanoTime());
+                byte[] order = Orders.value(number);
+                int first = number % partitions * replicas;
+                var copies = files.subList(first, first + replicas).stream()
+                        .map(file -> CompletableFuture.runAsync(() -> appendAndSync(file, order), threads));
+                waits.add(CompletableFuture.allOf(copies.toArray(CompletableFuture<?>[]::new))
+                        .thenApply(done -> Math.max(0, System.nanoTime() - dueNanos) / 1000));
+            }
+            Histogram micros = Turn.latencies();
+            waits.forEach(wait -> micros.recordValue(wait.join()));
+            return micros;
+        } finally {
+            threads.shutdownNow();
+            for (FileChannel file : files) {
+                file.close();
+            }
+        }
+    }
+
     /** Overwrites and syncs a file as fast as the disk allows, while that is wanted. Returns the bytes. */
     static long flood(Path path, BooleanSupplier goesOn) throws IOException {
         ByteBuffer block = random(FLOOD_BLOCK_BYTES);
@@ -62,6 +106,15 @@ final class PlainWrites {
             }
         }
         return bytes;
+    }
+
+    private static void appendAndSync(FileChannel file, byte[] bytes) {
+        try {
+            file.write(ByteBuffer.wrap(bytes));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        sync(file);
     }
 
     private static void sync(FileChannel file) {

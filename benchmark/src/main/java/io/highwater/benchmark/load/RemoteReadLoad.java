@@ -34,7 +34,7 @@ public final class RemoteReadLoad implements MeasuredLoad {
         return Turn.warm(cost)
                 .quotient("MB/s", bytes / 1e6, cost.seconds())
                 .quotient("plain files, MB/s", bytes / 1e6, plainSeconds)
-                .quotient("share of plain speed", plainSeconds, cost.seconds())
+                .withoutRatio("plain files, MB/s")
                 .quotient("CPU, s/GB", cost.brokerCpu(), bytes / 1e9);
     }
 

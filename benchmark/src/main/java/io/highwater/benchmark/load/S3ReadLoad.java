@@ -31,7 +31,6 @@ public final class S3ReadLoad implements MeasuredLoad {
         return Turn.warm(cost)
                 .quotient("MB/s", bytes / 1e6, cost.seconds())
                 .quotient("plain download, MB/s", bytes / 1e6, plainSeconds)
-                .quotient("share of plain speed", plainSeconds, cost.seconds())
                 .quotient("CPU, s/GB", cost.brokerCpu(), bytes / 1e9);
     }
 

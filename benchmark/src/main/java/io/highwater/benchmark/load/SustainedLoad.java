@@ -20,6 +20,7 @@ public final class SustainedLoad implements MeasuredLoad {
     /** The warm-up is not repeated if the replicas would then have more. */
     private static final long MAX_BYTES = 22_000_000_000L;
 
+    private static final String FLOOR = "p99 of plain writes, ms";
     private static final long FLOOR_MS = 10_000;
     private static final long ASK_EVERY_NANOS = 10_000_000;
 
@@ -41,24 +42,31 @@ public final class SustainedLoad implements MeasuredLoad {
 
     @Override
     public Turn turn() throws Exception {
-        var writer = new CountingWriter(
-                cluster.createTopic(PARTITIONS, topicSettings),
-                List.of(cluster.clients().producer(LARGE_BATCHES)),
-                CountingWriter.KIB);
-        writer.connect();
+        CountingWriter writer = newWriter();
         double freeSeconds = MAX_BYTES / ((double) perSecond * CountingWriter.KIB * cluster.size()) - seconds;
         Turn.warmUp((int) (freeSeconds * 1000 / WARM_UP_MS), () -> run(writer, WARM_UP_MS));
-        Turn turn = run(writer, (long) (seconds * 1000));
-        writer.verify();
-        cluster.clear();
+        Turn turn = measure(writer);
         if (!isFirst()) {
             return turn;
         }
         long bytesPerSecond = (long) perSecond * CountingWriter.KIB * cluster.size();
-        return turn.percentile(
-                "p99 of plain writes, ms",
-                PlainWrites.floor(cluster.scratch().resolve("floor"), bytesPerSecond, FLOOR_MS),
-                99);
+        Histogram floor = PlainWrites.floor(cluster.scratch().resolve("floor"), bytesPerSecond, FLOOR_MS);
+        return turn.percentile(FLOOR, floor, 99).withoutRatio(FLOOR);
+    }
+
+    /** This load with one warm-up of the given length, and without plain writes. */
+    public MeasuredLoad brief(double warmUpSeconds) {
+        return new MeasuredLoad() {
+            @Override
+            public Turn turn() throws Exception {
+                CountingWriter writer = newWriter();
+                run(writer, (long) (warmUpSeconds * 1000));
+                return measure(writer);
+            }
+
+            @Override
+            public void verify() {}
+        };
     }
 
     /** Each turn has counted its records. */
@@ -68,6 +76,22 @@ public final class SustainedLoad implements MeasuredLoad {
     /** The run with default settings comes first, and warms the brokers up for the other. */
     private boolean isFirst() {
         return topicSettings.isEmpty();
+    }
+
+    private CountingWriter newWriter() throws Exception {
+        var writer = new CountingWriter(
+                cluster.createTopic(PARTITIONS, topicSettings),
+                List.of(cluster.clients().producer(LARGE_BATCHES)),
+                CountingWriter.KIB);
+        writer.connect();
+        return writer;
+    }
+
+    private Turn measure(CountingWriter writer) throws Exception {
+        Turn turn = run(writer, (long) (seconds * 1000));
+        writer.verify();
+        cluster.clear();
+        return turn;
     }
 
     private Turn run(CountingWriter writer, long ms) throws Exception {

@@ -8,10 +8,13 @@ import java.util.concurrent.Callable;
  * Lets two clusters take turns: first to warm up, then to be measured. A round is one turn of each. A phase ends when
  * it has had both its rounds and its seconds. After a warm-up that has seconds, a measurement in which the JIT
  * compilers were busy counts as more warm-up, and is repeated.
+ *
+ * @param maxMeasurements after so many, figures are given with a mark
  */
-public record Alternation(int warmUpRounds, double warmUpSeconds, int rounds, double seconds) {
-    /** After so many, figures are given with a mark. */
-    private static final int MAX_MEASUREMENTS = 12;
+public record Alternation(int warmUpRounds, double warmUpSeconds, int rounds, double seconds, int maxMeasurements) {
+    public Alternation(int warmUpRounds, double warmUpSeconds, int rounds, double seconds) {
+        this(warmUpRounds, warmUpSeconds, rounds, seconds, 12);
+    }
 
     public record Rounds(List<Turn> baseline, List<Turn> highwater) {}
 
@@ -32,7 +35,7 @@ public record Alternation(int warmUpRounds, double warmUpSeconds, int rounds, do
     private List<List<Turn>> run(List<Callable<Turn>> clusters, RoundListener listener) throws Exception {
         phase(true, clusters, listener);
         List<List<Turn>> turns = phase(false, clusters, listener);
-        int max = warmUpSeconds > 0 ? MAX_MEASUREMENTS : 1;
+        int max = warmUpSeconds > 0 ? maxMeasurements : 1;
         for (int done = 1; done < max && !turns.stream().allMatch(Turn::areWarm); done++) {
             turns = phase(false, clusters, listener);
         }

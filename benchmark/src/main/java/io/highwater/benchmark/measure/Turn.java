@@ -1,9 +1,11 @@
 package io.highwater.benchmark.measure;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.HdrHistogram.Histogram;
 
@@ -15,6 +17,7 @@ public final class Turn {
     private static final double MAX_WARM_JIT_CORES = 0.1;
 
     private final Map<String, Reading> readings = new LinkedHashMap<>();
+    private final Set<String> withoutRatio = new HashSet<>();
     private double jitCores;
 
     /** An empty histogram for microseconds, precise to 1 %. */
@@ -53,6 +56,16 @@ public final class Turn {
     public Turn percentile(String figure, Histogram micros, double percent) {
         readings.put(figure, new Reading.Percentile(micros, percent));
         return this;
+    }
+
+    /** The figure tells about the machine or a library, so a ratio would compare only noise. */
+    public Turn withoutRatio(String figure) {
+        withoutRatio.add(figure);
+        return this;
+    }
+
+    public boolean hasRatio(String figure) {
+        return !withoutRatio.contains(figure);
     }
 
     public List<String> figures() {

@@ -16,14 +16,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Runs {@link TrialsMain} in new namespaces for the network, processes and mounts. When it ends in any way, the kernel
+ * Runs {@link TrialsMain} or {@link DistanceMain} in new namespaces for the network, processes and mounts. When it ends in any way, the kernel
  * removes the nodes, links, rules, disks and data. It ends when this process does, because its input closes.
  *
  * @param other see {@link RoutedCluster#start}
  */
 public record IsolatedRun(Product product, Product other, Layout layout, int firstPort, Path logs) {
     private static final List<String> PROGRAMS =
-            List.of("ip", "ss", "nft", "unshare", "nsenter", "setsid", "mount", "mkfs.ext4", "fsfreeze");
+            List.of("ip", "ss", "nft", "unshare", "nsenter", "setsid", "mount", "mkfs.ext4", "fsfreeze", "perl");
 
     /** The first process of the namespaces. It thaws the disks: a process that waits for one cannot be killed. */
     private static final String INIT = """
@@ -52,15 +52,13 @@ public record IsolatedRun(Product product, Product other, Layout layout, int fir
         return missing.isEmpty()
                 ? Optional.empty()
                 : Optional.of("the PATH lacks " + String.join(", ", missing)
-                        + " (from iproute2, nftables, util-linux and e2fsprogs)");
+                        + " (from iproute2, nftables, util-linux, e2fsprogs and perl)");
     }
 
     /** Measures the faults in turn on one cluster, up to the first that fails. Returns those that it has not tried. */
     public List<NetworkFault> run(List<NetworkFault> faults, Listener listener) throws Exception {
-        Path errors = Files.createDirectories(logs).resolve("trials.log");
-        Process process = new ProcessBuilder(command(faults))
-                .redirectError(errors.toFile())
-                .start();
+        Process process =
+                start(TrialsMain.class, faults.stream().map(NetworkFault::name).toList());
         int tried = 0;
         try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -76,13 +74,49 @@ public record IsolatedRun(Product product, Product other, Layout layout, int fir
             process.waitFor();
         }
         if (tried == 0) {
-            String first = Files.readAllLines(errors).stream().findFirst().orElse("no message");
-            throw new IOException("cannot start " + product.name() + " in namespaces (see " + logs + "): " + first);
+            throw failure("start");
         }
         return faults.subList(tried, faults.size());
     }
 
-    private List<String> command(List<NetworkFault> faults) throws IOException {
+    /** The MB/s of {@link DistanceMain}. Each setting is {@code name=value}. */
+    public double atDistance(double length, List<String> settings) throws Exception {
+        Process process = start(
+                DistanceMain.class,
+                Stream.concat(Stream.of(Double.toString(length)), settings.stream())
+                        .toList());
+        Optional<String> result;
+        try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
+            result = lines.lines()
+                    .filter(line -> line.startsWith(TrialsMain.MEASURED))
+                    .findFirst();
+        } finally {
+            process.getOutputStream().close();
+            process.waitFor();
+        }
+        if (result.isEmpty()) {
+            throw failure("measure");
+        }
+        return Double.parseDouble(result.get().substring(TrialsMain.MEASURED.length()));
+    }
+
+    private Process start(Class<?> main, List<String> words) throws IOException {
+        Files.createDirectories(logs);
+        return new ProcessBuilder(command(main, words))
+                .redirectError(errors().toFile())
+                .start();
+    }
+
+    private IOException failure(String verb) throws IOException {
+        String first = Files.readAllLines(errors()).stream().findFirst().orElse("no message");
+        return new IOException("cannot " + verb + " " + product.name() + " in namespaces (see " + logs + "): " + first);
+    }
+
+    private Path errors() {
+        return logs.resolve("trials.log");
+    }
+
+    private List<String> command(Class<?> main, List<String> words) throws IOException {
         Path directory = Files.createDirectory(logs.resolve("mount")).toAbsolutePath();
         // In a session of its own, so that a signal to our process group does not keep it from thawing.
         List<String> command = new ArrayList<>(List.of("setsid", "--wait"));
@@ -92,12 +126,12 @@ public record IsolatedRun(Product product, Product other, Layout layout, int fir
         command.addAll(List.of(Workspace.javaTool("java"), "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         command.addAll(RoutedCluster.javaOptions(directory, PacketRouter.CLIENTS));
         command.addAll(List.of("-Dbenchmark.logs=" + logs, "-cp", System.getProperty("java.class.path")));
-        command.add(TrialsMain.class.getName());
+        command.add(main.getName());
         command.addAll(List.of(directory.toString(), logs.toString(), layout.name(), Integer.toString(firstPort)));
         for (Product each : List.of(product, other)) {
             command.addAll(List.of(each.name(), String.join("\n", each.format()), String.join("\n", each.start())));
         }
-        faults.forEach(fault -> command.add(fault.name()));
+        command.addAll(words);
         return command;
     }
 }

@@ -1,15 +1,9 @@
 package io.highwater.benchmark.network;
 
-import io.highwater.benchmark.nodes.Layout;
-import io.highwater.benchmark.nodes.Product;
 import io.highwater.benchmark.nodes.RoutedCluster;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Path;
 import java.util.List;
-import org.apache.kafka.common.utils.Utils;
 
-/** Starts one cluster, and prints a line for each fault. Only {@link IsolatedRun} runs it, and cleans up after it. */
+/** Starts one cluster, and prints a line for each fault. Only {@link IsolatedRun} runs it. */
 public final class TrialsMain {
     static final String MEASURED = "measured ";
     static final String FAILED = "failed ";
@@ -19,40 +13,14 @@ public final class TrialsMain {
 
     private TrialsMain() {}
 
+    /** Its own words are the names of the faults. */
     public static void main(String[] words) {
-        new Thread(TrialsMain::haltWhenInputCloses).start();
-        try {
-            RoutedCluster cluster = new RoutedCluster(
-                    Path.of(words[0]), Path.of(words[1]), Layout.valueOf(words[2]), Integer.parseInt(words[3]));
-            measure(
-                    cluster,
-                    product(words, 4),
-                    product(words, 7),
-                    List.of(words).subList(10, words.length));
-        } catch (Exception | Error e) {
-            System.err.print(Utils.stackTrace(e));
-        } finally {
-            Runtime.getRuntime().halt(0);
-        }
+        IsolatedProcess.run(words, process -> measure(process.startCluster(List.of()), process.words()));
     }
 
-    private static Product product(String[] words, int from) {
-        return new Product(
-                words[from],
-                words[from + 1].lines().toList(),
-                words[from + 2].lines().toList());
-    }
-
-    private static void measure(RoutedCluster cluster, Product product, Product other, List<String> faults)
-            throws Exception {
-        ClusterAdmin admin;
-        try {
-            cluster.start(product, other);
-            admin = new ClusterAdmin(cluster);
-            admin.createTopics();
-        } catch (Exception e) {
-            throw cluster.crash().<Exception>map(IOException::new).orElse(e);
-        }
+    private static void measure(RoutedCluster cluster, List<String> faults) throws Exception {
+        ClusterAdmin admin = new ClusterAdmin(cluster);
+        admin.createTopics();
         int warmUpSeconds = FIRST_WARM_UP_SECONDS;
         for (String fault : faults) {
             try {
@@ -64,14 +32,5 @@ public final class TrialsMain {
             }
             warmUpSeconds = WARM_UP_SECONDS;
         }
-    }
-
-    private static void haltWhenInputCloses() {
-        try {
-            System.in.transferTo(OutputStream.nullOutputStream());
-        } catch (IOException e) {
-            System.err.println("cannot read the input: " + e);
-        }
-        Runtime.getRuntime().halt(1);
     }
 }

@@ -137,6 +137,11 @@ public final class MeasuredCluster implements AutoCloseable {
         }
     }
 
+    /** Writes all of the nodes' file system to its disk, which would otherwise happen in the other cluster's turn. */
+    public void syncFileSystem() throws Exception {
+        workspace.run(List.of("sync", "--file-system", directory.toString()), workspace.log("sync"));
+    }
+
     public LoopDisk diskOf(MeasuredNode node) {
         return Objects.requireNonNull(disks.get(nodes.indexOf(node) + 1), "the node has no disk of its own");
     }

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
@@ -48,7 +49,8 @@ public final class OpenClients {
 
     public Consumer<byte[], byte[]> consumer(Map<String, Object> settings) {
         var consumer = new KafkaConsumer<>(with(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer());
-        closers.add(consumer::close);
+        // A member of a group would wait 30 s for nodes that are gone.
+        closers.add(() -> consumer.close(CloseOptions.timeout(Duration.ofSeconds(2))));
         return consumer;
     }
 

@@ -67,6 +67,32 @@ public final class PacketRouter {
         }
     }
 
+    /** From now on, packets between these hosts take half of the round trip in each direction. */
+    public void delay(List<Integer> hosts, int roundTripMs) throws Exception {
+        List<String> command = new ArrayList<>(enter(ROUTER));
+        command.addAll(DelayLine.command(roundTripMs / 2));
+        Path log = workspace.log("delay");
+        Process line = workspace.start(command, log);
+        Poll.until("the device " + DelayLine.DEVICE, () -> {
+            if (!line.isAlive()) {
+                throw new IOException("cannot delay packets (see " + log + ")");
+            }
+            return run(ROUTER, "ip -brief link").stream().anyMatch(link -> link.startsWith(DelayLine.DEVICE));
+        });
+        // What comes back from the device matches no rule, and so takes the usual route.
+        StringBuilder script = new StringBuilder("""
+                cd /proc/sys/net/ipv4/conf; echo 0 > all/rp_filter; echo 0 > DEVICE/rp_filter
+                ip link set dev DEVICE txqueuelen 10000 up
+                ip route add default dev DEVICE table 1
+                """.replace("DEVICE", DelayLine.DEVICE));
+        for (int from : hosts) {
+            for (int to : hosts) {
+                script.append("ip rule add iif " + link(from) + " to " + address(to) + " table 1\n");
+            }
+        }
+        run(ROUTER, script.toString());
+    }
+
     /** The open connections of a host, as {@code ss} prints them. */
     public List<String> connections(int host) throws Exception {
         return run(host, "ss -Htn state established");

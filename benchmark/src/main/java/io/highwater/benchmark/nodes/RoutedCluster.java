@@ -3,6 +3,7 @@ package io.highwater.benchmark.nodes;
 import static java.util.stream.Collectors.joining;
 
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,8 +34,12 @@ public final class RoutedCluster {
         names = new HostsFiles(directory);
     }
 
-    /** Broker 2 and the separate controllers run {@code other}, which is the same product unless the cluster is mixed. */
-    public void start(Product product, Product other) throws Exception {
+    /**
+     * Broker 2 and the separate controllers run {@code other}, which is the same product unless the cluster is mixed.
+     *
+     * @param more settings of all nodes, each as {@code name=value}
+     */
+    public void start(Product product, Product other, List<String> more) throws Exception {
         router.connect(layout.nodes());
         for (int id : layout.nodes()) {
             names.assign(id, router.address(id));
@@ -49,7 +54,9 @@ public final class RoutedCluster {
             Product own = id == 2 || !Layout.BROKERS.contains(id) ? other : product;
             MeasuredNode node =
                     new MeasuredNode(workspace, onHost(id, own), data, workspace.log("node-" + id), firstPort);
-            node.configure(settings(id, data));
+            Properties settings = settings(id, data);
+            settings.load(new StringReader(String.join("\n", more)));
+            node.configure(settings);
             node.format();
             nodes.put(id, node);
         }

@@ -2,17 +2,17 @@ package io.highwater.benchmark.report;
 
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/** Draws pairs of bars as SVG. It has its own background, so it is legible even if the page has the other theme. */
-record BarChart(List<Panel> panels) {
+/** Draws groups of bars as SVG. It has its own background, so it is legible even if the page has the other theme. */
+record BarChart(List<Panel> panels, String baseline, String machine) {
     private static final int WIDTH = 840;
     private static final int MARGIN = 28;
     private static final int TOP = 88;
     private static final int PANEL_WIDTH = 404;
-    private static final int PANEL_HEIGHT = 92;
-    private static final int LABEL_WIDTH = 76;
-    private static final int MAX_BAR_WIDTH = 210;
+    private static final int PANEL_HEIGHT_WITHOUT_BARS = 48;
+    private static final int BAR_HEIGHT = 22;
+    private static final int LABEL_WIDTH = 136;
+    private static final int MAX_BAR_WIDTH = 165;
     private static final int LINE_HEIGHT = 18;
 
     private static final String STYLE = """
@@ -28,27 +28,38 @@ record BarChart(List<Panel> panels) {
             </style>
             """;
 
-    record Panel(String title, String detail, FigureRow row, FigureTable table) {
-        String withUnit(String cell) {
-            String unit = row.figure().substring(row.figure().lastIndexOf(' '));
-            return cell.replaceFirst("[\\d,.]+", "$0" + unit);
+    /** The cell is as in a table. */
+    record Bar(String label, String cell) {}
+
+    /** Highwater's bar is the last. */
+    record Panel(String title, String detail, String unit, List<Bar> bars) {
+        String withUnit(Bar bar) {
+            return bar.cell.replaceFirst("[\\d,.]+", "$0 " + unit);
+        }
+
+        String inWords() {
+            return bars.stream()
+                    .map(bar -> bar.label + ": " + withUnit(bar))
+                    .collect(Collectors.joining("; ", title + ", " + detail + ". ", "."));
         }
     }
 
     /** The chart in words. */
     String description() {
-        return panels.stream()
-                .map(panel -> panel.title + ", " + panel.detail + ": " + panel.withUnit(panel.row.highwater())
-                        + " against " + panel.withUnit(panel.row.baseline()) + ".")
-                .collect(Collectors.joining("\n", heading() + ".\n", ""));
+        return panels.stream().map(Panel::inWords).collect(Collectors.joining("\n", heading() + ".\n", ""));
     }
 
     String svg() {
         StringBuilder body = new StringBuilder(text("heading", MARGIN, 44, heading()));
-        for (int i = 0; i < panels.size(); i++) {
-            body.append(draw(panels.get(i), MARGIN + (i % 2) * PANEL_WIDTH, TOP + (i / 2) * PANEL_HEIGHT));
+        int y = TOP;
+        for (int first = 0; first < panels.size(); first += 2) {
+            int bars = 0;
+            for (int i = first; i < Math.min(first + 2, panels.size()); i++) {
+                body.append(draw(panels.get(i), MARGIN + (i - first) * PANEL_WIDTH, y));
+                bars = Math.max(bars, panels.get(i).bars.size());
+            }
+            y += PANEL_HEIGHT_WITHOUT_BARS + bars * BAR_HEIGHT;
         }
-        int y = TOP + ((panels.size() + 1) / 2) * PANEL_HEIGHT;
         for (String note : notes()) {
             body.append(text("note", MARGIN, y, note));
             y += LINE_HEIGHT;
@@ -63,41 +74,39 @@ record BarChart(List<Panel> panels) {
     }
 
     private String heading() {
-        return "Highwater compared with "
-                + panels.stream()
-                        .map(panel -> panel.table.baseline())
-                        .distinct()
-                        .collect(Collectors.joining(" and "));
+        return "Highwater compared with " + baseline;
     }
 
     private List<String> notes() {
-        String method = "Shorter is better. Default settings, measured in turns by bin/benchmark."
-                + (description().contains(FigureRow.NOT_WARM)
-                        ? " " + FigureRow.NOT_WARM + " JIT compilers still busy."
-                        : "");
-        return Stream.concat(
-                        Stream.of(method),
-                        panels.stream()
-                                .map(panel -> panel.table.machine() + ".")
-                                .distinct())
-                .toList();
+        String notWarm = description().contains(FigureRow.NOT_WARM)
+                ? " " + FigureRow.NOT_WARM + " JIT compilers still busy."
+                : "";
+        return List.of(
+                "Shorter is better. Each bar is the median of three runs of bin/benchmark chart. Default settings unless stated.",
+                machine + "." + notWarm);
     }
 
     private static String draw(Panel panel, int x, int y) {
-        return "<text x='%s' y='%s'><tspan class='title'>%s</tspan><tspan class='note' dx='8'>%s</tspan></text>\n"
-                        .formatted(x, y, escape(panel.title), escape(panel.detail))
-                + bar(panel, false, x, y + 12)
-                + bar(panel, true, x, y + 34);
+        StringBuilder svg = new StringBuilder(
+                "<text x='%s' y='%s'><tspan class='title'>%s</tspan><tspan class='note' dx='8'>%s</tspan></text>\n"
+                        .formatted(x, y, escape(panel.title), escape(panel.detail)));
+        for (int i = 0; i < panel.bars.size(); i++) {
+            svg.append(bar(panel, i, x, y + 12 + i * BAR_HEIGHT));
+        }
+        return svg.toString();
     }
 
-    private static String bar(Panel panel, boolean highwater, int x, int y) {
-        String cell = highwater ? panel.row.highwater() : panel.row.baseline();
-        double max = Math.max(FigureRow.value(panel.row.baseline()), FigureRow.value(panel.row.highwater()));
-        int width = (int) Math.max(1, Math.round(MAX_BAR_WIDTH * FigureRow.value(cell) / max));
-        return text("note", x, y + 13, highwater ? "Highwater" : "Kafka")
+    private static String bar(Panel panel, int index, int x, int y) {
+        Bar bar = panel.bars.get(index);
+        double max = panel.bars.stream()
+                .mapToDouble(each -> FigureRow.value(each.cell))
+                .max()
+                .orElseThrow();
+        int width = (int) Math.max(1, Math.round(MAX_BAR_WIDTH * FigureRow.value(bar.cell) / max));
+        return text("note", x, y + 13, bar.label)
                 + "<rect class='%s' x='%s' y='%s' width='%s' height='17' rx='2'/>\n"
-                        .formatted(highwater ? "highwater" : "baseline", x + LABEL_WIDTH, y, width)
-                + text("value", x + LABEL_WIDTH + width + 8, y + 13, panel.withUnit(cell));
+                        .formatted(index == panel.bars.size() - 1 ? "highwater" : "baseline", x + LABEL_WIDTH, y, width)
+                + text("value", x + LABEL_WIDTH + width + 8, y + 13, panel.withUnit(bar));
     }
 
     private static String text(String style, int x, int y, String content) {

@@ -1,16 +1,10 @@
 package io.highwater.benchmark.report;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/** The result of a section. Its Markdown is the only copy, so it can be read back for the chart. */
+/** The result of a section. */
 public record FigureTable(String baseline, List<FigureRow> rows, String command, String machine, double otherCores) {
-    private static final Pattern FOOTER = Pattern.compile("`(.+)`: (.+); other load ([\\d.]+) cores");
-
     public String markdown() {
         boolean isAlone = rows.stream().allMatch(row -> row.baseline().isEmpty());
         StringBuilder text = new StringBuilder(
@@ -27,26 +21,6 @@ public record FigureTable(String baseline, List<FigureRow> rows, String command,
             previous = row.scenario();
         }
         return text + String.format(Locale.ROOT, "\n`%s`: %s; other load %.2f cores.\n", command, machine, otherCores);
-    }
-
-    /** Empty if the text has no table yet. */
-    static Optional<FigureTable> parse(String markdown) {
-        Matcher footer = FOOTER.matcher(markdown);
-        if (!footer.find()) {
-            return Optional.empty();
-        }
-        List<String[]> lines = markdown.lines()
-                .filter(line -> line.startsWith("| "))
-                .map(line -> line.split(" *\\| *", -1))
-                .toList();
-        List<FigureRow> rows = new ArrayList<>();
-        String scenario = "";
-        for (String[] cells : lines.subList(1, lines.size())) {
-            scenario = cells[1].isEmpty() ? scenario : cells[1];
-            rows.add(new FigureRow(scenario, cells[2], cells[3], cells[4], cells[5]));
-        }
-        return Optional.of(new FigureTable(
-                lines.get(0)[3], rows, footer.group(1), footer.group(2), Double.parseDouble(footer.group(3))));
     }
 
     private static String line(String... cells) {

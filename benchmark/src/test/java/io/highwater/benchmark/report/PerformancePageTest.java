@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
-import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,38 +45,10 @@ class PerformancePageTest {
     }
 
     @Test
-    void theChartShowsTheTablesOfEarlierRunsToo() throws Exception {
-        page.write("disk", table("100,000 records/s", "p99, ms", 400, 1200));
-
-        new PerformancePage(home).write("start", table("first record", "time, s", 4, 2));
-
-        Path chart = home.resolve(PerformancePage.CHART);
-        assertThat(DocumentBuilderFactory.newInstance()
-                        .newDocumentBuilder()
-                        .parse(chart.toFile())
-                        .getDocumentElement()
-                        .getTextContent())
-                .contains("Kafka 4.4.0", "p99 of writes at 100,000 records/s", "1,200 ms", "4.00 s†", "R&D <1>");
-        assertThat(Files.readString(chart))
-                .containsPattern("'highwater' .* width='105'")
-                .containsPattern("'baseline' .* width='70'");
-        assertThat(Files.readString(home.resolve("README.md")))
-                .contains("2.00 s against 4.00 s", PerformancePage.CHART);
-    }
-
-    @Test
-    void aTableIsReadBackAsItWasWritten() {
-        FigureTable table = table("produce", "CPU, s/GB", 3, 1);
-
-        assertThat(FigureTable.parse(table.markdown())).contains(table);
-    }
-
-    @Test
     void aFigureThatIsZeroForKafkaHasNoRatio() {
         FigureTable table = table("reconnect", "errors", 0, 3);
 
         assertThat(table.markdown()).contains("| errors | 0 | 3.00 |  |");
-        assertThat(FigureTable.parse(table.markdown())).contains(table);
     }
 
     @Test

@@ -1,0 +1,82 @@
+package io.highwater.benchmark;
+
+import io.highwater.benchmark.Section.Scenario;
+import io.highwater.benchmark.load.CompressedOrdersLoad;
+import io.highwater.benchmark.load.FlushedOrdersLoad;
+import io.highwater.benchmark.load.PacedOrdersLoad;
+import io.highwater.benchmark.load.TailGroupsLoad;
+import io.highwater.benchmark.measure.Alternation;
+import io.highwater.benchmark.report.FigureRow;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What applications write: small keyed records from a producer with default settings, to three replicas on a disk.
+ *
+ * @param length the factor for times
+ * @param size the factor for the rates
+ */
+record ApplicationsSection(double length, double size) {
+    static final String NAME = "applications";
+
+    /** Fewer give no interval. */
+    private static final int MIN_ROUNDS = 5;
+
+    private static final int SECONDS = 20;
+    private static final int MAX_MEASUREMENTS = 3;
+
+    /** Full speed comes first, because it warms the brokers up soonest. */
+    Section section() {
+        int tailRate = rate(200);
+        return new Section(
+                NAME,
+                3,
+                false,
+                false,
+                List.of(
+                        new Scenario(
+                                "zstd",
+                                "zstd, 12 partitions, full speed",
+                                timed(50, MAX_MEASUREMENTS),
+                                CompressedOrdersLoad::new),
+                        wide(25, MAX_MEASUREMENTS),
+                        flushed(12),
+                        flushed(100),
+                        new Scenario(
+                                "groups",
+                                TailGroupsLoad.GROUPS + " groups read the tail, " + perSecond(tailRate),
+                                timed(25, MAX_MEASUREMENTS),
+                                cluster -> new TailGroupsLoad(cluster, tailRate))));
+    }
+
+    Scenario wide(int warmUpSeconds, int maxMeasurements) {
+        int rate = rate(1000);
+        return new Scenario(
+                "lz4",
+                "lz4, 300 partitions, " + perSecond(rate),
+                timed(warmUpSeconds, maxMeasurements),
+                cluster -> new PacedOrdersLoad(cluster, 300, Map.of(), "lz4", rate));
+    }
+
+    private Scenario flushed(int partitions) {
+        int rate = rate(500);
+        return new Scenario(
+                "flushed-" + partitions,
+                "flush.messages=1, " + partitions + " partitions, " + perSecond(rate),
+                timed(10, MAX_MEASUREMENTS),
+                cluster -> new FlushedOrdersLoad(cluster, partitions, rate));
+    }
+
+    private Alternation timed(int warmUpSeconds, int maxMeasurements) {
+        return new Alternation(
+                1, warmUpSeconds * length, length < 1 ? 1 : MIN_ROUNDS, SECONDS * length, maxMeasurements);
+    }
+
+    private int rate(int perSecond) {
+        return (int) Math.ceil(perSecond * size);
+    }
+
+    private static String perSecond(int rate) {
+        return FigureRow.number(rate) + " records/s";
+    }
+}

@@ -1,0 +1,35 @@
+package io.highwater.benchmark.load;
+
+import io.highwater.benchmark.measure.Turn;
+import io.highwater.benchmark.nodes.MeasuredCluster;
+import java.util.Map;
+
+/** Each write is flushed. After the brokers, each turn writes and syncs as many plain files at the same rate. */
+public final class FlushedOrdersLoad implements MeasuredLoad {
+    private static final String FLOOR = "p99 of plain writes and syncs, ms";
+    private static final long FLOOR_MS = 400;
+
+    private final MeasuredCluster cluster;
+    private final int partitions;
+    private final int perSecond;
+    private final PacedOrdersLoad writes;
+
+    public FlushedOrdersLoad(MeasuredCluster cluster, int partitions, int perSecond) throws Exception {
+        this.cluster = cluster;
+        this.partitions = partitions;
+        this.perSecond = perSecond;
+        writes = new PacedOrdersLoad(cluster, partitions, Map.of("flush.messages", "1"), "none", perSecond);
+    }
+
+    @Override
+    public Turn turn() throws Exception {
+        Turn turn = writes.turn();
+        var floor = PlainWrites.synced(cluster.scratch(), partitions, cluster.size(), perSecond, FLOOR_MS);
+        return turn.percentile(FLOOR, floor, 99).withoutRatio(FLOOR);
+    }
+
+    @Override
+    public void verify() throws Exception {
+        writes.verify();
+    }
+}
