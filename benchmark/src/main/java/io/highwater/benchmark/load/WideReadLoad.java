@@ -1,7 +1,6 @@
 package io.highwater.benchmark.load;
 
 import io.highwater.benchmark.measure.ProcFiles;
-import io.highwater.benchmark.measure.Stopwatch;
 import io.highwater.benchmark.measure.Turn;
 import io.highwater.benchmark.nodes.MeasuredCluster;
 import io.highwater.benchmark.nodes.MeasuredTopic;
@@ -63,7 +62,6 @@ public final class WideReadLoad implements MeasuredLoad {
     public Turn turn() throws Exception {
         long pid = cluster.node(1).pid();
         long readBefore = ProcFiles.readBytes(pid);
-        Stopwatch watch = cluster.stopwatch();
         ExecutorService threads = Executors.newFixedThreadPool(readers.size());
         try {
             for (Future<?> reading : readers.stream()
@@ -74,12 +72,8 @@ public final class WideReadLoad implements MeasuredLoad {
         } finally {
             threads.shutdownNow();
         }
-        Stopwatch.Cost cost = watch.stop();
         double bytes = (double) writers.stream().mapToLong(CountingWriter::sent).sum() * RECORD_BYTES;
-        return Turn.warm(cost)
-                .quotient("MB/s", bytes / 1e6, cost.seconds())
-                .quotient("downloaded per byte", (double) (ProcFiles.readBytes(pid) - readBefore), bytes)
-                .quotient("CPU, s/GB", cost.brokerCpu(), bytes / 1e9);
+        return new Turn().quotient("downloaded per byte", (double) (ProcFiles.readBytes(pid) - readBefore), bytes);
     }
 
     @Override
