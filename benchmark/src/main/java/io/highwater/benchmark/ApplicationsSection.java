@@ -50,7 +50,7 @@ record ApplicationsSection(double length, double size) {
     }
 
     Scenario wide(int warmUpSeconds, int maxMeasurements) {
-        int rate = rate(1000);
+        int rate = rate(500);
         return new Scenario(
                 "lz4",
                 "lz4, 300 partitions, " + perSecond(rate),

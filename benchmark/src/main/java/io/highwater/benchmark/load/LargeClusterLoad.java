@@ -3,7 +3,6 @@ package io.highwater.benchmark.load;
 import io.highwater.benchmark.measure.Stopwatch;
 import io.highwater.benchmark.measure.Turn;
 import io.highwater.benchmark.nodes.MeasuredCluster;
-import java.util.List;
 
 /**
  * Three nodes with many partitions are idle; then one that is not the active controller is killed. Even idle they would
@@ -16,7 +15,10 @@ public final class LargeClusterLoad implements MeasuredLoad {
     private static final int MAX_IDLE_PERIODS = 6;
 
     /** Of the CPU of the period before. */
-    private static final double SETTLED_SHARE = 0.85;
+    private static final double SETTLED_SHARE = 0.9;
+
+    /** Of the other CPU. The usual limit of 0.1 cores would be much of what idle brokers take. */
+    private static final double MAX_JIT_SHARE = 0.15;
 
     private final MeasuredCluster cluster;
     private final int partitionCount;
@@ -57,7 +59,8 @@ public final class LargeClusterLoad implements MeasuredLoad {
         for (int periods = 2; ; periods++) {
             double cpuBefore = last.brokerCpu();
             last = idle();
-            boolean isSettled = last.brokerCpu() > SETTLED_SHARE * cpuBefore && Turn.areWarm(List.of(Turn.warm(last)));
+            boolean isSettled =
+                    last.brokerCpu() > SETTLED_SHARE * cpuBefore && last.brokerJit() < MAX_JIT_SHARE * last.brokerCpu();
             if (isSettled || periods == MAX_IDLE_PERIODS) {
                 return last;
             }
