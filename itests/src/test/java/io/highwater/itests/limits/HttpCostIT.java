@@ -85,7 +85,7 @@ class HttpCostIT {
                 assertThat(log.length()).isLessThan(20_000 + (user.equals(NOBODY) ? sent * LOG_BYTES_OF_DENIAL : 0));
             }
 
-            floodUntilLimited(node);
+            flood();
             holdAllStreams();
 
             await().atMost(TIMEOUT).until(() -> memory.heapBytes() < idleHeapBytes + 20 * MIB);
@@ -175,22 +175,18 @@ class HttpCostIT {
     }
 
     /** Ever new connections, each with thousands of requests that need no login. */
-    private void floodUntilLimited(NodeProcess node) throws Exception {
+    private void flood() throws Exception {
         byte[] requests =
-                "GET /healthz HTTP/1.1\r\nHost: a\r\n\r\n".repeat(1_000).getBytes(ISO_8859_1);
-        await().atMost(TIMEOUT)
-                .pollInSameThread()
-                .pollInterval(Duration.ofMillis(1))
-                .until(() -> {
-                    try (HttpCrowd crowd = new HttpCrowd(http, "127.0.0.3")) {
-                        for (int i = 0; i < 100; i++) {
-                            crowd.send(requests);
-                        }
-                        var unused = crowd.heads();
-                    }
-                    return node.console().contains("127.0.0.3: its address sends requests faster");
-                });
-        assertBystanderIsServed();
+                "GET /healthz HTTP/1.1\r\nHost: a\r\n\r\n".repeat(3_000).getBytes(ISO_8859_1);
+        for (int round = 0; round < 3; round++) {
+            try (HttpCrowd crowd = new HttpCrowd(http, "127.0.0.3")) {
+                for (int i = 0; i < CROWD; i++) {
+                    crowd.send(requests);
+                }
+                assertBystanderIsServed();
+                assertLittleIsHeld("a flood");
+            }
+        }
     }
 
     private void holdAllStreams() throws IOException {

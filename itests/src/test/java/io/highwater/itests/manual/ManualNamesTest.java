@@ -25,9 +25,9 @@ class ManualNamesTest {
     private static final Pattern PACKAGE =
             Pattern.compile("(broker|controlplane|coordination|replication|storage|tiering|wire)\\..*");
 
-    /** Files, loggers, hosts, and the properties of Java, of frameworks and of Kubernetes. */
+    /** Files, loggers, hosts, and the properties of Linux, of Java, of frameworks and of Kubernetes. */
     private static final Pattern NO_SETTING = Pattern.compile(
-            "(io|org|java|networkaddress|quarkus|spring|image|spec)\\..*|.*\\.(properties|json|txt|md|js|ya?ml|xml|pem|p12|sh"
+            "(io|org|java|net|networkaddress|quarkus|spring|image|spec)\\..*|.*\\.(properties|json|txt|md|js|ya?ml|xml|pem|p12|sh"
                     + "|jar|log|metadata|logger|service|version|tmp|internal|mjs|jsa|com|kafka|local)");
 
     /** Settings of S3 and of plugins, of Kafka's libraries, and of Kafka before 4.0. */
