@@ -79,9 +79,10 @@ class RestingFetchesTest {
                 Leader reading = new Leader(directory.resolve("b"), 2)) {
             for (List<String> events : triples()) {
                 for (String event : events) {
-                    assertThat(resting.round(EVENTS.get(event)))
+                    Consumer<Leader> happening = Objects.requireNonNull(EVENTS.get(event));
+                    assertThat(resting.round(happening))
                             .as("at %s of %s", event, events)
-                            .isEqualTo(reading.round(EVENTS.get(event)));
+                            .isEqualTo(reading.round(happening));
                     for (int round = pauses.nextInt(CALM_ROUNDS); round > 0; round--) {
                         assertThat(resting.round(none -> {}))
                                 .as("after %s of %s", event, events)
