@@ -16,11 +16,11 @@ import org.apache.kafka.common.protocol.Errors;
  * library keys them by name and needs cubic time for equal keys.
  */
 public final class UnknownTopicIds {
-    /** With more, the connection is closed. The response is made in one piece, which takes only quadratic time. */
-    public static final int MAX_IN_METADATA = 10_000;
+    /** With more, the connection is closed. The response's collection never grows, so it needs only quadratic time. */
+    private static final int MAX_IN_METADATA = 10_000;
 
     /** Fewer, because the broker reads the controller's response with that library. */
-    public static final int MAX_IN_DELETION = 2_000;
+    private static final int MAX_IN_DELETION = 2_000;
 
     private UnknownTopicIds() {}
 

@@ -107,7 +107,7 @@ final class PartitionLock {
         }
     }
 
-    /** Whoever has held the lock may have changed something. */
+    /** Also publishes the fetch position and wakes resting followers, because any holder may have changed the log. */
     private void unlock() {
         List<RestingFetch> outdated;
         try {

@@ -93,7 +93,7 @@ final class HttpTurns extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** For a connection that is about to be closed, whoever has the turn. */
+    /** Flushes without waiting for a turn, because the connection is about to be closed. */
     static void flushAtOnce(Channel connection) {
         ChannelHandlerContext meter = connection.pipeline().context(FlushMeter.class);
         (meter == null ? connection : meter).flush();
