@@ -19,6 +19,10 @@
       <artifactId>console</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.highwater</groupId>
+      <artifactId>testkit</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-tcnative-boringssl-static</artifactId>
       <classifier>linux-x86_64</classifier>

@@ -5,15 +5,19 @@ import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
+import io.highwater.controlplane.TopicView;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the internal state of running brokers. */
 final class ClusterInspection {
@@ -53,7 +57,8 @@ final class ClusterInspection {
         return broker == null || broker.fenced();
     }
 
-    private static Optional<ClusterImage> newestImage(List<TestBroker> brokers) {
+    /** Empty if no broker runs. */
+    static Optional<ClusterImage> newestImage(List<TestBroker> brokers) {
         return brokers.stream()
                 .map(TestBroker::inside)
                 .filter(Objects::nonNull)
@@ -93,12 +98,54 @@ final class ClusterInspection {
         Await.until(all::isDone, Await.TIMEOUT, failure);
     }
 
-    /** Whether no running broker has one of the topics in its metadata. */
-    static boolean noneKnows(List<TestBroker> brokers, Set<String> topics) {
-        return brokers.stream()
-                .map(TestBroker::inside)
-                .allMatch(inside -> inside == null
-                        || topics.stream().allMatch(topic -> inside.image().topic(topic) == null));
+    /** All partitions, with the longest log among their running replicas. */
+    static Map<TopicIdPartition, ConnectedClients.Log> logs(List<TestBroker> brokers) {
+        Map<TopicIdPartition, ConnectedClients.Log> logs = new HashMap<>();
+        for (TopicView topic : newestImage(brokers).map(ClusterImage::topics).orElse(List.of())) {
+            for (PartitionView partition : topic.partitions()) {
+                logs.put(
+                        new TopicIdPartition(topic.id(), partition.index(), topic.name()),
+                        new ConnectedClients.Log(logEndOffset(state(partition, brokers)), partition.leaderEpoch()));
+            }
+        }
+        return logs;
+    }
+
+    /** That of the longest running replica; 0 if there is none. */
+    static long logEndOffset(PartitionState state) {
+        return state.replicas().values().stream()
+                .mapToLong(ReplicaState::logEndOffset)
+                .max()
+                .orElse(0);
+    }
+
+    /** 0 if there is no such topic. */
+    static int partitionCount(List<TestBroker> brokers, String topic) {
+        return newestImage(brokers)
+                .map(image -> image.topic(topic))
+                .map(view -> view.partitions().size())
+                .orElse(0);
+    }
+
+    static boolean hasOwnSettings(List<TestBroker> brokers, String topic) {
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        return newestImage(brokers)
+                .filter(image -> !image.config(resource).isEmpty())
+                .isPresent();
+    }
+
+    /** Null if enough controllers run to change metadata. */
+    static @Nullable String whyNoQuorum(List<TestBroker> brokers) {
+        List<TestBroker> controllers =
+                brokers.stream().filter(TestBroker::isController).toList();
+        List<Integer> missing = controllers.stream()
+                .filter(broker -> !broker.isRunning() || broker.isPaused())
+                .map(TestBroker::id)
+                .toList();
+        return missing.size() * 2 < controllers.size()
+                ? null
+                : "the brokers " + missing + " are stopped or paused, and more than half of the " + controllers.size()
+                        + " that are controllers must run; a cluster needs three brokers to go on without one";
     }
 
     static boolean isActiveController(TestBroker broker) {

@@ -1,111 +1,127 @@
 package io.highwater.testkit;
 
+import static io.highwater.testkit.OwnClients.await;
+import static io.highwater.testkit.OwnClients.awaitUnless;
+import static org.apache.kafka.common.requests.DeleteRecordsRequest.HIGH_WATERMARK;
+
+import io.highwater.broker.inspection.ReplicaState;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
-import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 
 /** Deletes what clients have made in a cluster, while it runs: see {@link HighwaterTestCluster#reset}. */
 final class ClusterReset {
-    private static final long TIMEOUT_SECONDS = 30;
-
+    private final HighwaterTestCluster cluster;
     private final Admin admin;
+    private final TestTopics topics;
+    private final ConnectedClients connected;
 
-    ClusterReset(Admin admin) {
+    ClusterReset(HighwaterTestCluster cluster, Admin admin, TestTopics topics, ConnectedClients connected) {
+        this.cluster = cluster;
         this.admin = admin;
+        this.topics = topics;
+        this.connected = connected;
     }
 
-    /** Returns the names of the deleted topics. */
-    Set<String> run() {
-        try {
-            Set<String> topics = deleteTopics();
-            deleteGroups();
-            deleteUsers();
-            return topics;
-        } catch (ExecutionException | TimeoutException e) {
-            throw new IllegalStateException("could not reset the cluster", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while resetting the cluster", e);
-        }
-    }
-
-    private Set<String> deleteTopics() throws ExecutionException, InterruptedException, TimeoutException {
+    /** @param declared the topics with which the cluster has started, with their numbers of partitions */
+    void run(List<NewTopic> declared) {
         // Internal topics are not listed: they hold what is deleted below.
-        Set<String> topics = get(admin.listTopics().names());
-        for (KafkaFuture<Void> deleted :
-                admin.deleteTopics(topics).topicNameValues().values()) {
-            getUnless(deleted, UnknownTopicOrPartitionException.class);
+        Set<String> names = new HashSet<>(await(admin.listTopics().names(), "list the topics"));
+        List<NewTopic> missing = new ArrayList<>();
+        for (NewTopic topic : declared) {
+            if (names.contains(topic.name()) && isAsDeclared(topic) && empty(topic.name())) {
+                names.remove(topic.name());
+            } else {
+                missing.add(topic);
+            }
         }
-        return topics;
+        connected.onDeleting(names, ClusterInspection.logs(cluster.brokers()));
+        topics.delete(names);
+        deleteGroups();
+        deleteUsers();
+        // Until then a broker may take records for a deleted topic from a client that means a new one of that name.
+        cluster.awaitSameMetadata();
+        topics.create(missing);
+    }
+
+    /** An open transaction would hold back the next test's readers. */
+    private boolean isAsDeclared(NewTopic topic) {
+        String name = topic.name();
+        return cluster.partitionCount(name) == topic.numPartitions()
+                && !ClusterInspection.hasOwnSettings(cluster.brokers(), name)
+                && IntStream.range(0, topic.numPartitions()).allMatch(partition -> {
+                    PartitionState state = cluster.state(name, partition);
+                    ReplicaState leader = state.replica(state.leader());
+                    return leader != null && leader.lastStableOffset() == leader.logEndOffset();
+                });
+    }
+
+    /** Returns false for a compacted topic, whose records cannot be deleted. */
+    private boolean empty(String name) {
+        Map<TopicPartition, RecordsToDelete> ends = new HashMap<>();
+        for (int partition = 0; partition < cluster.partitionCount(name); partition++) {
+            ends.put(new TopicPartition(name, partition), RecordsToDelete.beforeOffset(HIGH_WATERMARK));
+        }
+        return awaitUnless(admin.deleteRecords(ends).all(), "empty the topic " + name, PolicyViolationException.class);
     }
 
     /** A group with members stays, but the deletion of its topics has removed its offsets. */
-    private void deleteGroups() throws ExecutionException, InterruptedException, TimeoutException {
-        List<String> groups = get(admin.listGroups().all()).stream()
+    private void deleteGroups() {
+        List<String> groups = await(admin.listGroups().all(), "list the groups").stream()
                 .map(GroupListing::groupId)
                 .toList();
-        for (KafkaFuture<Void> deleted :
-                admin.deleteConsumerGroups(groups).deletedGroups().values()) {
-            getUnless(deleted, GroupNotEmptyException.class, GroupIdNotFoundException.class);
-        }
+        admin.deleteConsumerGroups(groups)
+                .deletedGroups()
+                .forEach((group, deleted) -> awaitUnless(
+                        deleted,
+                        "delete the group " + group,
+                        GroupNotEmptyException.class,
+                        GroupIdNotFoundException.class));
     }
 
     /** Deletes passwords, ACLs and quotas. */
-    private void deleteUsers() throws ExecutionException, InterruptedException, TimeoutException {
+    private void deleteUsers() {
         List<UserScramCredentialAlteration> passwords = new ArrayList<>();
-        get(admin.describeUserScramCredentials().all()).forEach((user, description) -> {
+        await(admin.describeUserScramCredentials().all(), "list the users").forEach((user, description) -> {
             for (ScramCredentialInfo password : description.credentialInfos()) {
                 passwords.add(new UserScramCredentialDeletion(user, password.mechanism()));
             }
         });
         if (!passwords.isEmpty()) {
-            get(admin.alterUserScramCredentials(passwords).all());
+            await(admin.alterUserScramCredentials(passwords).all(), "delete the passwords");
         }
-        getUnless(admin.deleteAcls(List.of(AclBindingFilter.ANY)).all(), SecurityDisabledException.class);
+        awaitUnless(
+                admin.deleteAcls(List.of(AclBindingFilter.ANY)).all(),
+                "delete the ACLs",
+                SecurityDisabledException.class);
         List<ClientQuotaAlteration> quotas = new ArrayList<>();
-        get(admin.describeClientQuotas(ClientQuotaFilter.all()).entities())
+        await(admin.describeClientQuotas(ClientQuotaFilter.all()).entities(), "list the quotas")
                 .forEach((entity, limits) -> quotas.add(new ClientQuotaAlteration(
                         entity,
                         limits.keySet().stream()
                                 .map(name -> new ClientQuotaAlteration.Op(name, null))
                                 .toList())));
         if (!quotas.isEmpty()) {
-            get(admin.alterClientQuotas(quotas).all());
-        }
-    }
-
-    private static <T> T get(KafkaFuture<T> answer) throws ExecutionException, InterruptedException, TimeoutException {
-        return answer.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-    }
-
-    @SafeVarargs
-    private static void getUnless(KafkaFuture<?> answer, Class<? extends Exception>... harmless)
-            throws ExecutionException, InterruptedException, TimeoutException {
-        try {
-            get(answer);
-        } catch (ExecutionException e) {
-            for (Class<? extends Exception> each : harmless) {
-                if (each.isInstance(e.getCause())) {
-                    return;
-                }
-            }
-            throw e;
+            await(admin.alterClientQuotas(quotas).all(), "delete the quotas");
         }
     }
 }

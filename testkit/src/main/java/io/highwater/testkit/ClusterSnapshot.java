@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.kafka.common.TopicIdPartition;
 
 /**
  * What the brokers of a cluster had on disk at one moment. {@link HighwaterTestCluster#snapshot} makes it, and
@@ -20,8 +21,14 @@ public final class ClusterSnapshot {
     /** Files that brokers have in common with this snapshot, with the time of their last change. */
     private final Map<Path, FileTime> linked = new HashMap<>();
 
-    /** @param brokers none of them runs */
-    ClusterSnapshot(List<TestBroker> brokers, Path directory) {
+    private final Map<TopicIdPartition, ConnectedClients.Log> logs;
+
+    /**
+     * @param brokers none of them runs
+     * @param logs as they were just before the brokers stopped
+     */
+    ClusterSnapshot(List<TestBroker> brokers, Path directory, Map<TopicIdPartition, ConnectedClients.Log> logs) {
+        this.logs = logs;
         for (TestBroker broker : brokers) {
             Path copy = directory.resolve("broker-" + broker.id());
             broker.copyTo(copy).forEach(file -> linked.put(file, changedAt(file)));
@@ -42,6 +49,10 @@ public final class ClusterSnapshot {
     /** Gives the brokers the data of this snapshot. None of them runs. */
     void restore(List<TestBroker> brokers) {
         brokers.forEach(broker -> broker.replaceData(Objects.requireNonNull(copies.get(broker))));
+    }
+
+    Map<TopicIdPartition, ConnectedClients.Log> logs() {
+        return logs;
     }
 
     /** Whether it was made of this broker's cluster. */

@@ -28,7 +28,7 @@ public final class HeldRequests implements Fault {
         this.faults = faults;
         this.fault = new RequestFault(which, "held") {
             @Override
-            void apply(WaitingRequest request) {
+            void apply(WaitingRequest request, RequestFaults ofBroker) {
                 hold(request);
             }
 

@@ -9,7 +9,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Starts a cluster for a test. On a class, all its tests share one cluster; on a method, only that test uses it. Test
+ * Starts a cluster for a test. On a class, all its tests share one cluster; on a method, only that test uses it. In a
+ * Spring test, each application has its own cluster, also as a bean. Test
  * methods, lifecycle methods and constructors may take a {@link HighwaterTestCluster}; a {@code String} parameter with
  * {@link BootstrapServers} gets its address list.
  *
@@ -35,4 +36,25 @@ public @interface HighwaterCluster {
 
     /** Settings of every broker, each as {@code name=value}. */
     String[] config() default {};
+
+    /**
+     * Topics that exist from the start, with a replica on each broker. {@link HighwaterTestCluster#reset} keeps them. In
+     * a Spring test, a name may have placeholders.
+     */
+    String[] topics() default {};
+
+    /**
+     * Number of partitions of the {@link #topics}, and the default of {@code num.partitions}. With 0, the topics have
+     * {@code num.partitions}, which is 1 by default.
+     */
+    int partitions() default 0;
+
+    /** The port for clients of each broker. By default, or with 0, it is any free one. */
+    int[] ports() default {};
+
+    /**
+     * Only for Spring tests: a property that gets the addresses, beside {@code spring.kafka.bootstrap-servers} and
+     * {@code spring.embedded.kafka.brokers}.
+     */
+    String bootstrapServersProperty() default "";
 }

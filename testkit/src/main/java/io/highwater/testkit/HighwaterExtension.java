@@ -1,7 +1,11 @@
 package io.highwater.testkit;
 
+import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolutionException;
@@ -9,16 +13,19 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * Starts the cluster of a {@link HighwaterCluster} when a test parameter first needs it. Stores it with the annotated
+ * Starts the cluster of a {@link HighwaterCluster} when a test parameter first needs it, or with fixed ports before the
+ * first test. Stores it with the annotated
  * class or method, so that JUnit closes it after that. If a test fails, prints the last events of its cluster.
  */
-final class HighwaterExtension implements ParameterResolver, AfterTestExecutionCallback {
+final class HighwaterExtension implements ParameterResolver, BeforeEachCallback, AfterTestExecutionCallback {
     private static final ExtensionContext.Namespace OURS = ExtensionContext.Namespace.create(HighwaterExtension.class);
+
+    private static final String AUTOWIRED = "org.springframework.beans.factory.annotation.Autowired";
 
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
         Class<?> type = parameter.getParameter().getType();
-        return type == HighwaterTestCluster.class
+        return (type == HighwaterTestCluster.class && !isAutowired(parameter))
                 || (type == String.class && parameter.isAnnotated(BootstrapServers.class));
     }
 
@@ -28,31 +35,49 @@ final class HighwaterExtension implements ParameterResolver, AfterTestExecutionC
         return parameter.getParameter().getType() == String.class ? cluster.bootstrapServers() : cluster;
     }
 
+    /** A test that knows the address needs no parameter. */
+    @Override
+    public void beforeEach(ExtensionContext context) {
+        if (withAnnotation(context)
+                .flatMap(HighwaterExtension::annotation)
+                .filter(AnnotatedCluster::isFoundWithoutParameter)
+                .isPresent()) {
+            var unused = cluster(context);
+        }
+    }
+
     @Override
     public void afterTestExecution(ExtensionContext context) {
         if (context.getExecutionException().isPresent()) {
             withAnnotation(context)
-                    .flatMap(HighwaterExtension::running)
+                    .flatMap(at -> running(at, context))
                     .ifPresent(cluster -> System.err.println(cluster.describeLastEvents()));
         }
     }
 
+    /** Then Spring gives it, and JUnit refuses a parameter that two extensions offer. */
+    private static boolean isAutowired(ParameterContext parameter) {
+        return Stream.of(parameter.getParameter(), parameter.getDeclaringExecutable())
+                .flatMap(element -> Arrays.stream(element.getAnnotations()))
+                .anyMatch(each -> each.annotationType().getName().equals(AUTOWIRED));
+    }
+
     /** The cluster of an annotated test or class, if it has been started. */
-    private static Optional<HighwaterTestCluster> running(ExtensionContext at) {
-        return areShared(at)
-                ? annotation(at).map(SharedClusters::get)
-                : Optional.ofNullable(at.getStore(OURS).get(at.getUniqueId(), Running.class))
-                        .map(running -> running.cluster);
+    private static Optional<HighwaterTestCluster> running(ExtensionContext at, ExtensionContext test) {
+        return ofApplication(at, test)
+                .or(() -> Optional.ofNullable(at.getStore(OURS).get(at.getUniqueId(), Running.class))
+                        .map(running -> running.cluster));
     }
 
     private static HighwaterTestCluster cluster(ExtensionContext context) {
         ExtensionContext at = withAnnotation(context)
                 .orElseThrow(() -> new ParameterResolutionException(
                         "neither the test nor its class has the annotation @HighwaterCluster"));
-        HighwaterCluster wanted = annotation(at).orElseThrow();
-        if (areShared(at)) {
-            return SharedClusters.get(wanted);
+        Optional<HighwaterTestCluster> ofApplication = ofApplication(at, context);
+        if (ofApplication.isPresent()) {
+            return ofApplication.get();
         }
+        HighwaterCluster wanted = annotation(at).orElseThrow();
         // A store also searches its parents. The id in the key prevents that a method gets the cluster of its class.
         return at.getStore(OURS)
                 .getOrComputeIfAbsent(at.getUniqueId(), key -> new Running(wanted), Running.class)
@@ -72,22 +97,9 @@ final class HighwaterExtension implements ParameterResolver, AfterTestExecutionC
         return AnnotationSupport.findAnnotation(at.getElement(), HighwaterCluster.class);
     }
 
-    private static boolean areShared(ExtensionContext at) {
-        return at.getTestMethod().isEmpty()
-                && at.getTestClass().filter(SharedClusters::areUsedBy).isPresent();
-    }
-
-    /** Starts a cluster with the settings of an annotation. */
-    static HighwaterTestCluster start(HighwaterCluster wanted) {
-        HighwaterTestCluster.Builder builder = HighwaterTestCluster.builder().brokers(wanted.brokers());
-        for (String setting : wanted.config()) {
-            int equals = setting.indexOf('=');
-            if (equals < 1) {
-                throw new IllegalArgumentException("a setting must be name=value, not '" + setting + "'");
-            }
-            builder.config(setting.substring(0, equals), setting.substring(equals + 1));
-        }
-        return builder.start();
+    /** A nested test may have another application than the annotated class around it. */
+    private static Optional<HighwaterTestCluster> ofApplication(ExtensionContext annotated, ExtensionContext test) {
+        return annotated.getTestMethod().isEmpty() ? ApplicationClusters.of(test) : Optional.empty();
     }
 
     /**
@@ -98,7 +110,11 @@ final class HighwaterExtension implements ParameterResolver, AfterTestExecutionC
         private final HighwaterTestCluster cluster;
 
         Running(HighwaterCluster wanted) {
-            cluster = start(wanted);
+            if (!wanted.bootstrapServersProperty().isEmpty()) {
+                throw new IllegalArgumentException("bootstrapServersProperty only works on the class of a Spring test;"
+                        + " other tests take a parameter with @BootstrapServers");
+            }
+            cluster = AnnotatedCluster.builder(wanted, UnaryOperator.identity()).start();
         }
 
         @Override

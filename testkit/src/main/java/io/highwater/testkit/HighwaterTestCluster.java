@@ -7,12 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -54,11 +56,15 @@ import org.jspecify.annotations.Nullable;
 public final class HighwaterTestCluster implements AutoCloseable {
     private final Path directory;
     private final boolean ownsDirectory;
-    private final TestNetwork network = new TestNetwork();
+    private final List<TestBroker> brokers = new CopyOnWriteArrayList<>();
+    private final ConnectedClients connected = new ConnectedClients(() -> ClusterInspection.newestImage(brokers));
+    private final TestNetwork network = new TestNetwork(connected);
     private final Events events = new Events();
-    private final List<TestBroker> brokers = new ArrayList<>();
-    private final TopicAdmin topics = new TopicAdmin();
+    private final OwnClients own = new OwnClients(this::innerServers);
+    private final TestTopics topics = new TestTopics(this, own);
     private final SharedClients clients = new SharedClients();
+    private final List<NewTopic> declared;
+    private final String host;
     private final Map<String, String> common;
     private final @Nullable MeterRegistry registry;
 
@@ -69,19 +75,42 @@ public final class HighwaterTestCluster implements AutoCloseable {
     private int snapshots;
 
     private HighwaterTestCluster(Builder builder) {
+        this.declared = builder.declaredTopics();
         this.ownsDirectory = builder.directory == null;
         this.directory = builder.directory == null ? temporaryDirectory() : builder.directory;
         this.common = TestSettings.common(builder.brokers, builder.settings);
         this.registry = builder.registry;
         this.controllers = builder.brokers;
-        for (int id = 1; id <= builder.brokers; id++) {
-            Map<String, String> settings = new HashMap<>(common);
-            settings.putAll(builder.settingsOfBroker.getOrDefault(id, Map.of()));
-            Path ofBroker = directory.resolve("broker-" + id);
-            brokers.add(new TestBroker(id, ofBroker, settings, network, events, builder.registry));
+        this.host = builder.host;
+    }
+
+    private HighwaterTestCluster started(Builder builder) {
+        try {
+            for (int id = 1; id <= builder.brokers; id++) {
+                Map<String, String> settings = new HashMap<>(common);
+                settings.putAll(builder.settingsOfBroker.getOrDefault(id, Map.of()));
+                brokers.add(newBroker(settings, id <= builder.ports.size() ? builder.ports.get(id - 1) : 0));
+            }
+            String clusterId = ClusterId.of(brokers);
+            brokers.forEach(broker -> broker.configure(TestSettings.own(broker, brokers, clusterId)));
+            if (!builder.advertised.isEmpty()) {
+                advertise(builder.advertised);
+            }
+            startAll();
+            topics.create(declared.stream()
+                    .filter(topic -> partitionCount(topic.name()) == 0)
+                    .toList());
+            return this;
+        } catch (RuntimeException | AssertionError e) {
+            close();
+            throw e;
         }
-        String clusterId = ClusterId.of(brokers);
-        brokers.forEach(broker -> broker.configure(TestSettings.own(broker, brokers, clusterId)));
+    }
+
+    private TestBroker newBroker(Map<String, String> settings, int port) {
+        int id = brokers.size() + 1;
+        TestListeners listeners = new TestListeners(settings, host, port);
+        return new TestBroker(id, directory.resolve("broker-" + id), settings, listeners, network, events, registry);
     }
 
     /**
@@ -102,7 +131,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
 
     /** The {@code security.protocol} that clients need. */
     String securityProtocol() {
-        return broker(1).securityProtocol();
+        return broker(1).listeners().securityProtocol();
     }
 
     /** The broker with that node id, from 1. */
@@ -125,7 +154,8 @@ public final class HighwaterTestCluster implements AutoCloseable {
 
     /** The active controller; waits until there is one. */
     public TestBroker controller() {
-        Await.until(() -> activeController() != null, Await.TIMEOUT, () -> "no active controller; " + events);
+        Await.until(
+                () -> activeController() != null, Await.TIMEOUT, () -> "no active controller; " + describeLastEvents());
         TestBroker found = activeController();
         if (found == null) {
             throw new IllegalStateException("there is no active controller any more; " + events);
@@ -166,7 +196,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
                 atMost,
                 () -> topic + "-" + partition + " is not as expected (" + condition + "); "
                         + (found.get() == null ? "it does not exist" : "it is\n" + found.get()) + "\n"
-                        + events.about(new TopicPartition(topic, partition)));
+                        + quorumHint() + events.about(new TopicPartition(topic, partition)));
         return Objects.requireNonNull(found.get());
     }
 
@@ -180,7 +210,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
 
     /** The text of the newest of {@link #lastEvents}, for a message. */
     String describeLastEvents() {
-        return events.toString();
+        return quorumHint() + events;
     }
 
     /**
@@ -205,13 +235,83 @@ public final class HighwaterTestCluster implements AutoCloseable {
         network.relays().onLinksChanged();
     }
 
+    /**
+     * Selects requests of an API to any of the present brokers, to cause a fault. {@code first} and {@code nth} count
+     * them together.
+     *
+     * @param api Kafka's name of the API, for example {@code "PRODUCE"} or {@code "OFFSET_COMMIT"}
+     * @throws IllegalArgumentException if there is no such API
+     */
+    public RequestSelection requests(String api) {
+        return new RequestSelection(brokers.stream().map(TestBroker::faults).toList(), KafkaNames.api(api));
+    }
+
+    /**
+     * Makes another broker the leader of a partition, if possible one with a replica in sync, and returns it.
+     *
+     * @throws IllegalStateException if there is none
+     */
+    public TestBroker moveLeader(String topic, int partition) {
+        TestBroker next = moves("move a leader").nextLeader(new TopicPartition(topic, partition));
+        moveLeader(topic, partition, next.id());
+        return next;
+    }
+
+    /**
+     * Makes this broker the leader and the preferred leader of a partition, and returns when it leads. If it has no
+     * replica, it gets that of the former leader.
+     *
+     * @throws IllegalStateException if it is stopped, paused or fenced
+     */
+    public void moveLeader(String topic, int partition, int brokerId) {
+        events.record(broker(brokerId).id(), "is asked to lead " + topic + "-" + partition);
+        moves("move a leader").move(new TopicPartition(topic, partition), broker(brokerId));
+    }
+
+    /** The coordinator of a group, which need not exist yet; waits until there is one. */
+    public TestBroker coordinatorOf(String group) {
+        TopicPartition state = new LeaderMoves(this, own.admin()).partitionOf(group);
+        return leaderOf(state.topic(), state.partition());
+    }
+
+    /** Makes another broker the coordinator of a group, as {@link #moveLeader(String, int)} does, and returns it. */
+    public TestBroker moveCoordinator(String group) {
+        LeaderMoves moves = moves("move a coordinator");
+        TestBroker next = moves.nextLeader(moves.partitionOf(group));
+        moveCoordinator(group, next.id());
+        return next;
+    }
+
+    /** Makes this broker the coordinator of a group, and of those that share its partition of the offsets topic. */
+    public void moveCoordinator(String group, int brokerId) {
+        TopicPartition state = moves("move a coordinator").partitionOf(group);
+        moveLeader(state.topic(), state.partition(), brokerId);
+    }
+
+    /**
+     * Gives clients other addresses of the brokers, such as the mapped ports of a container. Running brokers are
+     * restarted for that. They and the kit then reach each other on loopback.
+     *
+     * @param addresses HOST:PORT for each broker, or one host for all; a host alone keeps the broker's port
+     */
+    public void advertise(List<String> addresses) {
+        List<String> ofEach = AddressRules.checkAdvertised(brokers.size(), addresses);
+        List<TestBroker> running =
+                brokers.stream().filter(TestBroker::isRunning).toList();
+        own.close();
+        BrokersInParallel.end(running, false);
+        brokers.forEach(broker -> broker.listeners().advertise(ofEach.get(broker.id() - 1)));
+        BrokersInParallel.start(running);
+        awaitAllKnown();
+    }
+
     /** Undoes every {@link #cut}. */
     public void heal() {
         network.links().heal();
         network.relays().onLinksChanged();
     }
 
-    /** Ends all faults: cuts, pauses, and held, delayed or failed requests. Does not start brokers that are stopped. */
+    /** Ends all faults of links, clients, disks and requests, and all pauses. Does not start brokers that are stopped. */
     public void endFaults() {
         heal();
         for (TestBroker broker : brokers) {
@@ -273,15 +373,16 @@ public final class HighwaterTestCluster implements AutoCloseable {
     /**
      * As {@link #addBroker()}. The broker is no controller. It gets existing replicas only by {@link #balance}.
      *
-     * @param own its own settings, such as {@code broker.rack}
+     * @param settingsOfIt its own settings, such as {@code broker.rack}
      */
-    public TestBroker addBroker(Map<String, String> own) {
+    public TestBroker addBroker(Map<String, String> settingsOfIt) {
+        requireQuorum("add a broker");
         String clusterId = Objects.requireNonNull(controller().inside()).clusterId();
-        int id = brokers.size() + 1;
         Map<String, String> settings = new HashMap<>(common);
+        settings.remove("listeners"); // its ports are taken
         settings.put("process.roles", "broker");
-        own.forEach((name, value) -> settings.put(name, RelocatedClasses.in(value)));
-        TestBroker broker = new TestBroker(id, directory.resolve("broker-" + id), settings, network, events, registry);
+        settingsOfIt.forEach((name, value) -> settings.put(name, RelocatedClasses.in(value)));
+        TestBroker broker = newBroker(settings, 0);
         try {
             broker.configure(TestSettings.ofAdded(broker, brokers.subList(0, controllers), clusterId));
             broker.start();
@@ -302,7 +403,8 @@ public final class HighwaterTestCluster implements AutoCloseable {
      */
     public void drain(int brokerId) {
         events.record(broker(brokerId).id(), "is drained");
-        ReplicaBalancing.drain(bootstrapServers(), brokerId);
+        requireQuorum("drain a broker");
+        ReplicaBalancing.drain(innerServers(), brokerId);
         awaitSameMetadata();
     }
 
@@ -312,7 +414,8 @@ public final class HighwaterTestCluster implements AutoCloseable {
      * @throws IllegalStateException with the reason, if that is refused or cannot go on for a minute
      */
     public void balance() {
-        ReplicaBalancing.balance(bootstrapServers());
+        requireQuorum("balance");
+        ReplicaBalancing.balance(innerServers());
         awaitSameMetadata();
     }
 
@@ -332,7 +435,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
      * @param configs the topic's own settings
      */
     public void createTopic(String name, int partitions, int replicas, Map<String, String> configs) {
-        create(new NewTopic(name, partitions, (short) replicas).configs(configs), partitions);
+        create(new NewTopic(name, partitions, (short) replicas).configs(configs));
     }
 
     /**
@@ -343,39 +446,76 @@ public final class HighwaterTestCluster implements AutoCloseable {
     public void createTopic(String name, List<List<Integer>> replicas, Map<String, String> configs) {
         Map<Integer, List<Integer>> byPartition = new HashMap<>();
         replicas.forEach(brokersOfOne -> byPartition.put(byPartition.size(), brokersOfOne));
-        create(new NewTopic(name, byPartition).configs(configs), replicas.size());
+        create(new NewTopic(name, byPartition).configs(configs));
     }
 
-    private void create(NewTopic topic, int partitions) {
-        String name = topic.name();
-        boolean exists = ClusterInspection.state(brokers, name, 0).isPresent();
-        topics.create(bootstrapServers(), topic, exists);
-        for (int partition = 0; partition < partitions; partition++) {
-            await(name, partition, PartitionCondition.hasLeader());
-        }
+    private void create(NewTopic topic) {
+        requireQuorum("create the topic " + topic.name());
+        topics.create(List.of(topic));
     }
 
     /**
      * Writes each line of a text file as a record, and returns their number when all are acknowledged. A line is a
-     * value, or a key, a tab and a value.
+     * value, or a key, a tab and a value. A topic that is missing is created.
      */
     public int produce(String topic, Path lines) {
-        return TopicFile.produce(bootstrapServers(), topic, lines);
+        if (partitionCount(topic) == 0) {
+            requireQuorum("create the topic " + topic);
+            topics.createWithDefaults(topic);
+        }
+        return TopicFile.produce(own.connection(), topic, lines);
     }
 
     /**
-     * Deletes all topics, groups, ACLs, quotas and passwords of users, while the brokers run. Clients can stay
-     * connected, but as after any deletion of topics, a consumer may create its topic again, unless the cluster has the
-     * setting {@code auto.create.topics.enable=false}. A group that has members stays, without offsets.
+     * The committed records of a topic, by partition and offset. Those of open and aborted transactions are left out.
+     * Any thread.
+     *
+     * @throws IllegalArgumentException if there is no such topic
+     * @throws IllegalStateException if they need over 128 MiB
+     */
+    public List<TestRecord> records(String topic) {
+        if (partitionCount(topic) == 0) {
+            throw new IllegalArgumentException("no running broker knows the topic " + topic);
+        }
+        return awaitRecords(topic, 0);
+    }
+
+    /**
+     * Waits up to half a minute until the topic has at least so many {@link #records}, and returns all of them.
+     *
+     * @throws AssertionError with the first records and the last events, if it has not in time
+     */
+    public List<TestRecord> awaitRecords(String topic, int count) {
+        return awaitRecords(topic, count, Await.TIMEOUT);
+    }
+
+    /** As {@link #awaitRecords(String, int)}, with another timeout. */
+    public List<TestRecord> awaitRecords(String topic, int count, Duration atMost) {
+        try (TopicReader reader = new TopicReader(own.connection(), topic, () -> partitionCount(topic))) {
+            return reader.read(count, atMost, this::describeLastEvents);
+        }
+    }
+
+    /**
+     * Deletes all topics, groups, ACLs, quotas and passwords of users, while the brokers run. A group that has members
+     * stays. Faults stay too: see {@link #endFaults}.
+     *
+     * <p>Topics of the annotation or the builder stay, without their records. Their offsets go on, so connected clients
+     * notice nothing. One that is compacted, has an open transaction, or has got other settings or partitions is deleted
+     * and created again.
+     *
+     * <p>A connected consumer of a deleted topic begins anew when the topic is back, as its {@code auto.offset.reset}
+     * says. It may bring the topic back itself, by automatic creation; {@code createTopic} replaces such an empty one.
+     *
+     * @throws IllegalStateException if a broker is paused, or too many are stopped
      */
     public void reset() {
-        Set<String> deleted = new ClusterReset(topics.admin(bootstrapServers())).run();
-        Await.until(
-                () -> ClusterInspection.noneKnows(brokers, deleted),
-                Await.TIMEOUT,
-                () -> "not all brokers have deleted the topics " + deleted + "; " + events);
-        // Until then a broker may take records for a deleted topic from a client that means a new one of that name.
-        awaitSameMetadata();
+        requireQuorum("reset the cluster");
+        brokers.stream().filter(TestBroker::isPaused).findFirst().ifPresent(paused -> {
+            throw new IllegalStateException(
+                    "cannot reset the cluster while broker " + paused.id() + " is paused; call endFaults() first");
+        });
+        new ClusterReset(this, own.admin(), topics, connected).run(declared);
     }
 
     /**
@@ -385,10 +525,11 @@ public final class HighwaterTestCluster implements AutoCloseable {
     public ClusterSnapshot snapshot() {
         List<TestBroker> running =
                 brokers.stream().filter(TestBroker::isRunning).toList();
+        var logs = ClusterInspection.logs(brokers);
         BrokersInParallel.end(running, false);
         snapshots++;
         try {
-            return new ClusterSnapshot(brokers, directory.resolve("snapshot-" + snapshots));
+            return new ClusterSnapshot(brokers, directory.resolve("snapshot-" + snapshots), logs);
         } finally {
             BrokersInParallel.start(running);
         }
@@ -396,7 +537,8 @@ public final class HighwaterTestCluster implements AutoCloseable {
 
     /**
      * Replaces the data of all brokers with those of a snapshot, and starts all brokers. Consumers and producers that
-     * are not closed before connect again; a transactional producer gets an error, because the cluster has an older
+     * are not closed before connect again. A consumer that has read records which are gone begins anew, as its
+     * {@code auto.offset.reset} says. A transactional producer gets an error, because the cluster has an older
      * state of its transactions. Brokers that were added after the snapshot are removed.
      *
      * @throws IllegalStateException if a log was truncated since the snapshot, so that the snapshot has changed too
@@ -406,7 +548,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
             throw new IllegalArgumentException("this is a snapshot of another cluster");
         }
         snapshot.refuseIfChanged();
-        BrokersInParallel.end(brokers, true);
+        connected.restore(ClusterInspection.logs(brokers), snapshot.logs(), () -> BrokersInParallel.end(brokers, true));
         while (!snapshot.isOf(broker(brokers.size()))) {
             TestBroker addedLater = brokers.remove(brokers.size() - 1);
             addedLater.wipe();
@@ -443,7 +585,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
     @Override
     public void close() {
         clients.close();
-        topics.close();
+        own.close();
         endFaults();
         BrokersInParallel.end(brokers, ownsDirectory);
         brokers.forEach(TestBroker::close);
@@ -453,14 +595,31 @@ public final class HighwaterTestCluster implements AutoCloseable {
         }
     }
 
-    private HighwaterTestCluster started() {
-        try {
-            startAll();
-            return this;
-        } catch (RuntimeException | AssertionError e) {
-            close();
-            throw e;
+    /** 0 if there is no such topic. */
+    int partitionCount(String topic) {
+        return ClusterInspection.partitionCount(brokers, topic);
+    }
+
+    private String innerServers() {
+        return brokers.stream().map(broker -> broker.listeners().innerAddress()).collect(Collectors.joining(","));
+    }
+
+    /** Refuses at once what would wait for a controller in vain. */
+    private void requireQuorum(String what) {
+        String reason = ClusterInspection.whyNoQuorum(brokers);
+        if (reason != null) {
+            throw new IllegalStateException("cannot " + what + ": " + reason);
         }
+    }
+
+    private String quorumHint() {
+        String reason = ClusterInspection.whyNoQuorum(brokers);
+        return reason == null ? "" : "Nothing can change: " + reason + "\n";
+    }
+
+    private LeaderMoves moves(String what) {
+        requireQuorum(what);
+        return new LeaderMoves(this, own.admin());
     }
 
     /**
@@ -485,6 +644,10 @@ public final class HighwaterTestCluster implements AutoCloseable {
     /** The settings of a new cluster. */
     public static final class Builder {
         private int brokers = 1;
+        private String host = TestListeners.LOOPBACK;
+        private List<Integer> ports = List.of();
+        private List<String> advertised = List.of();
+        private final Map<String, Integer> topics = new LinkedHashMap<>();
         private @Nullable Path directory;
         private @Nullable MeterRegistry registry;
         private final Map<String, String> settings = new HashMap<>();
@@ -514,6 +677,47 @@ public final class HighwaterTestCluster implements AutoCloseable {
         }
 
         /**
+         * A topic that exists from the start, with a replica on each broker. {@link HighwaterTestCluster#reset} keeps it.
+         *
+         * @param partitions 0 for {@code num.partitions}
+         */
+        public Builder topic(String name, int partitions) {
+            if (partitions < 0) {
+                throw new IllegalArgumentException("the topic " + name + " cannot have " + partitions + " partitions");
+            }
+            topics.put(name, partitions);
+            return this;
+        }
+
+        /** The port for clients of each broker. By default, or with 0, it is any free one. */
+        public Builder ports(int... ofBrokers) {
+            ports = Arrays.stream(ofBrokers).boxed().toList();
+            return this;
+        }
+
+        /**
+         * The address on which the brokers listen for clients, by default 127.0.0.1. With 0.0.0.0, other machines and
+         * containers can connect, if they get an address that they can reach by {@link #advertise}.
+         */
+        public Builder listenOn(String address) {
+            host = address;
+            return this;
+        }
+
+        /** See {@link HighwaterTestCluster#advertise}. */
+        public Builder advertise(List<String> addresses) {
+            advertised = List.copyOf(addresses);
+            return this;
+        }
+
+        private List<NewTopic> declaredTopics() {
+            List<NewTopic> all = new ArrayList<>();
+            topics.forEach((name, partitions) -> all.add(new NewTopic(
+                    name, partitions > 0 ? partitions : TestSettings.defaultPartitions(settings), (short) brokers)));
+            return all;
+        }
+
+        /**
          * The directory for the data. The default is a temporary directory that {@link HighwaterTestCluster#close}
          * deletes.
          */
@@ -536,7 +740,8 @@ public final class HighwaterTestCluster implements AutoCloseable {
                             "there are settings for broker " + id + ", but the ids are 1 to " + brokers);
                 }
             }
-            return new HighwaterTestCluster(this).started();
+            AddressRules.checkPorts(brokers, ports, settings);
+            return new HighwaterTestCluster(this).started(this);
         }
     }
 }

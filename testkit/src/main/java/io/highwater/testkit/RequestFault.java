@@ -15,8 +15,8 @@ abstract class RequestFault implements Fault {
         this.what = what;
     }
 
-    /** Applies the fault to a request. On its event loop. */
-    abstract void apply(WaitingRequest request);
+    /** Applies the fault to a request of a broker. Any thread. */
+    abstract void apply(WaitingRequest request, RequestFaults ofBroker);
 
     /** Whether the fault affects the request. */
     final boolean affects(WaitingRequest request) {

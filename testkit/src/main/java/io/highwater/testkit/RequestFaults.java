@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -38,6 +39,12 @@ final class RequestFaults implements RequestInterceptor {
     /** The waiting requests that have a fault; the others wait behind them. */
     private final Set<WaitingRequest> faulty = ConcurrentHashMap.newKeySet();
 
+    /** Of responses. */
+    private final Set<CompletableFuture<@Nullable Void>> delays = ConcurrentHashMap.newKeySet();
+
+    /** Done unless clients are cut off. */
+    private volatile CompletableFuture<@Nullable Void> clientsHealed = CompletableFuture.completedFuture(null);
+
     /**
      * No faults yet.
      *
@@ -64,23 +71,57 @@ final class RequestFaults implements RequestInterceptor {
         Set<String> named = topics.of(request);
         String connection = request.client().connectionId();
         Deque<WaitingRequest> queue = queues.get(connection);
-        if (queue == null && faults.isEmpty()) {
-            return next.get();
-        }
         WaitingRequest one = new WaitingRequest(request, source.apply(request), named, loop, next);
+        Future<@Nullable ApiMessage> response = one.answer();
         if (queue != null) {
             enqueue(queue, connection, one);
-            return one.answer();
+        } else {
+            Runnable fault = faultFor(one);
+            if (fault == null) {
+                response = next.get();
+            } else {
+                Deque<WaitingRequest> newQueue = new ArrayDeque<>();
+                queues.put(connection, newQueue);
+                enqueue(newQueue, connection, one);
+                fault.run();
+            }
         }
-        RequestFault fault = faultFor(one);
-        if (fault == null) {
-            return next.get();
+        return canBeCut(one) ? withheld(response, () -> clientsHealed) : response;
+    }
+
+    /** See {@link TestBroker#cutClients}. */
+    synchronized void cutClients() {
+        if (clientsHealed.isDone()) {
+            clientsHealed = new CompletableFuture<>();
         }
-        Deque<WaitingRequest> newQueue = new ArrayDeque<>();
-        queues.put(connection, newQueue);
-        enqueue(newQueue, connection, one);
-        apply(fault, one);
-        return one.answer();
+    }
+
+    synchronized void healClients() {
+        clientsHealed.complete(null);
+    }
+
+    /** The response, so long after it is ready, or when all faults end. */
+    Future<@Nullable ApiMessage> delayed(Future<@Nullable ApiMessage> response, Duration by) {
+        return withheld(response, () -> {
+            CompletableFuture<@Nullable Void> over = new CompletableFuture<>();
+            delays.add(over);
+            after(by, () -> {
+                delays.remove(over);
+                over.complete(null);
+            });
+            return over;
+        });
+    }
+
+    /** @param until asked when the response is ready */
+    private static Future<@Nullable ApiMessage> withheld(
+            Future<@Nullable ApiMessage> response, Supplier<CompletableFuture<@Nullable Void>> until) {
+        return response.transform(
+                ready -> Future.fromCompletionStage(until.get()).transform(over -> response));
+    }
+
+    private static boolean canBeCut(WaitingRequest one) {
+        return one.sourceBroker().isEmpty() && !OwnClients.include(one.clientId());
     }
 
     /** The last events. */
@@ -88,10 +129,9 @@ final class RequestFaults implements RequestInterceptor {
         return events.toString();
     }
 
-    <T extends RequestFault> T add(T fault) {
+    void add(RequestFault fault) {
         faults.removeIf(RequestFault::hasEnded);
         faults.add(fault);
-        return fault;
     }
 
     void after(Duration delay, Runnable task) {
@@ -102,7 +142,9 @@ final class RequestFaults implements RequestInterceptor {
     void endAll() {
         faults.forEach(RequestFault::close);
         faults.clear();
+        healClients();
         faulty.forEach(WaitingRequest::pass);
+        delays.forEach(over -> over.complete(null));
     }
 
     /** Called when the broker has ended: waiting requests are lost. The faults stay for its next start. */
@@ -129,18 +171,29 @@ final class RequestFaults implements RequestInterceptor {
             queues.remove(connection, queue);
             return;
         }
-        RequestFault fault = faultFor(next);
+        decide(next);
+    }
+
+    private void decide(WaitingRequest one) {
+        Runnable fault = faultFor(one);
         if (fault == null) {
-            next.pass();
+            one.pass();
         } else {
-            apply(fault, next);
+            fault.run();
         }
     }
 
-    private @Nullable RequestFault faultFor(WaitingRequest one) {
+    /** What to do with a request that is first in its queue; null if it has no fault. */
+    private @Nullable Runnable faultFor(WaitingRequest one) {
+        CompletableFuture<@Nullable Void> healed = clientsHealed;
+        if (!healed.isDone() && canBeCut(one)) {
+            return () -> {
+                var unused = healed.thenRun(() -> decide(one));
+            };
+        }
         for (RequestFault fault : faults) {
             if (fault.affects(one)) {
-                return fault;
+                return () -> apply(fault, one);
             }
         }
         return null;
@@ -149,6 +202,6 @@ final class RequestFaults implements RequestInterceptor {
     private void apply(RequestFault fault, WaitingRequest one) {
         faulty.add(one);
         events.record(brokerId, one + ": " + fault.what());
-        fault.apply(one);
+        fault.apply(one, this);
     }
 }

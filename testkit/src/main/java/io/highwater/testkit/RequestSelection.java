@@ -1,15 +1,16 @@
 package io.highwater.testkit;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalInt;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects requests of one API to one broker, and applies a fault to them. Without a filter it selects all requests, of
- * clients and of other brokers, on all listeners. The last call ({@link #delay}, {@link #fail}, {@link #disconnect} or
- * {@link #hold}) starts the fault. If several faults match a request, the oldest one is applied.
+ * Selects requests of one API to one broker or to all, and applies a fault to them. Without a filter it selects all requests, of
+ * clients and of other brokers, on all listeners. The last call ({@link #delay}, {@link #fail}, {@link #disconnect},
+ * {@link #hold}, {@link #loseResponse} or {@link #delayResponse}) starts the fault. If several faults match a request, the oldest one is applied.
  *
  * <pre>{@code
  * cluster.broker(1).requests("PRODUCE").first(2).fail("NOT_LEADER_OR_FOLLOWER");
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Immutable; any thread.
  */
 public final class RequestSelection {
-    private final RequestFaults faults;
+    private final List<RequestFaults> faults;
     private final ApiKeys api;
     private final @Nullable Integer brokerId;
     private final boolean clientsOnly;
@@ -30,12 +31,12 @@ public final class RequestSelection {
     private final int skipped;
     private final int times;
 
-    RequestSelection(RequestFaults faults, ApiKeys api) {
+    RequestSelection(List<RequestFaults> faults, ApiKeys api) {
         this(faults, api, null, false, null, null, 0, Integer.MAX_VALUE);
     }
 
     private RequestSelection(
-            RequestFaults faults,
+            List<RequestFaults> faults,
             ApiKeys api,
             @Nullable Integer brokerId,
             boolean clientsOnly,
@@ -80,20 +81,26 @@ public final class RequestSelection {
 
     /** Only the next {@code count} matching requests. */
     public RequestSelection first(int count) {
+        if (count < 0) {
+            throw new IllegalArgumentException("a negative number of requests: " + count);
+        }
         return new RequestSelection(faults, api, brokerId, clientsOnly, clientId, topic, skipped, count);
     }
 
     /** Only the {@code n}-th matching request from now on, counted from 1. */
     public RequestSelection nth(int n) {
+        if (n < 1) {
+            throw new IllegalArgumentException("requests are counted from 1, not from " + n);
+        }
         return new RequestSelection(faults, api, brokerId, clientsOnly, clientId, topic, n - 1, 1);
     }
 
     /** Delays the requests before their handler. */
     public Fault delay(Duration by) {
-        return faults.add(new RequestFault(this, "delayed by " + by.toMillis() + " ms") {
+        return start(new RequestFault(this, "delayed by " + by.toMillis() + " ms") {
             @Override
-            void apply(WaitingRequest request) {
-                faults.after(by, request::pass);
+            void apply(WaitingRequest request, RequestFaults ofBroker) {
+                ofBroker.after(by, request::pass);
             }
         });
     }
@@ -107,9 +114,9 @@ public final class RequestSelection {
      */
     public Fault fail(String error) {
         Errors answer = KafkaNames.error(error);
-        return faults.add(new RequestFault(this, "failed with " + error) {
+        return start(new RequestFault(this, "failed with " + error) {
             @Override
-            void apply(WaitingRequest request) {
+            void apply(WaitingRequest request, RequestFaults ofBroker) {
                 request.fail(answer);
             }
         });
@@ -117,9 +124,9 @@ public final class RequestSelection {
 
     /** Closes the connections of the requests instead of passing them to their handler. */
     public Fault disconnect() {
-        return faults.add(new RequestFault(this, "disconnected") {
+        return start(new RequestFault(this, "disconnected") {
             @Override
-            void apply(WaitingRequest request) {
+            void apply(WaitingRequest request, RequestFaults ofBroker) {
                 request.disconnect();
             }
         });
@@ -127,9 +134,40 @@ public final class RequestSelection {
 
     /** Holds the requests before their handler, until the test releases them one by one. */
     public HeldRequests hold() {
-        HeldRequests held = new HeldRequests(this, faults);
-        faults.add(held.fault());
+        HeldRequests held = new HeldRequests(this, faults.get(0));
+        start(held.fault());
         return held;
+    }
+
+    /**
+     * Carries the requests out, and then closes their connections instead of sending the responses. The client cannot
+     * know that its write or commit has succeeded.
+     */
+    public Fault loseResponse() {
+        return start(new RequestFault(this, "carried out, and its response lost") {
+            @Override
+            void apply(WaitingRequest request, RequestFaults ofBroker) {
+                request.loseResponse();
+            }
+        });
+    }
+
+    /**
+     * Carries the requests out, and then delays their responses. Later requests of the connection are carried out too,
+     * but their responses wait.
+     */
+    public Fault delayResponse(Duration by) {
+        return start(new RequestFault(this, "carried out, and its response delayed by " + by.toMillis() + " ms") {
+            @Override
+            void apply(WaitingRequest request, RequestFaults ofBroker) {
+                request.pass(response -> ofBroker.delayed(response, by));
+            }
+        });
+    }
+
+    private Fault start(RequestFault fault) {
+        faults.forEach(ofBroker -> ofBroker.add(fault));
+        return fault;
     }
 
     boolean matches(WaitingRequest request) {

@@ -1,6 +1,7 @@
 package io.highwater.testkit;
 
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.Client;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Map;
@@ -65,13 +66,14 @@ final class RequestTopics {
     Set<String> of(ApiRequest request) {
         ApiMessage body = request.body();
         if (body instanceof FetchRequestData fetch) {
-            return named(ofFetch(request.client().connectionId(), fetch).stream());
+            return named(ofFetch(request.client(), fetch).stream());
         }
         return KNOWN.contains(request.api()) ? named(topics(body)) : Set.of();
     }
 
     /** All known clients use a session on one connection only. */
-    private Set<Topic> ofFetch(String connection, FetchRequestData fetch) {
+    private Set<Topic> ofFetch(Client client, FetchRequestData fetch) {
+        String connection = client.connectionId();
         Set<Topic> now = fetch.topics().stream()
                 .map(topic -> new Topic(topic.topic(), topic.topicId()))
                 .collect(Collectors.toCollection(HashSet::new));
@@ -79,8 +81,8 @@ final class RequestTopics {
             now.addAll(fetched.getOrDefault(connection, Set.of()));
             // Forgotten partitions are ignored, because other partitions of their topic may stay.
         }
-        if (fetch.sessionEpoch() >= 0) {
-            fetched.put(connection, now);
+        if (fetch.sessionEpoch() >= 0 && fetched.put(connection, now) == null) {
+            client.closed().onComplete(closed -> fetched.remove(connection));
         }
         return now;
     }

@@ -1,5 +1,6 @@
 package io.highwater.testkit;
 
+import io.highwater.broker.boot.Reason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -19,21 +20,23 @@ import org.jspecify.annotations.Nullable;
 final class ReservedPort implements AutoCloseable {
     private static final int LOWEST = 15_000;
     private static final int HIGHEST = 32_767;
+    private static final int MAX_PORT = 65_535;
     private static final int ATTEMPTS = 100;
 
-    private final int number;
+    private final InetSocketAddress address;
     private @Nullable Socket holder;
 
     private ReservedPort(Socket holder) {
         this.holder = holder;
-        this.number = holder.getLocalPort();
+        this.address = new InetSocketAddress(holder.getLocalAddress(), holder.getLocalPort());
     }
 
     /** Reserves any free port. */
     static ReservedPort free() {
         for (int attempt = 1; ; attempt++) {
             try {
-                return new ReservedPort(bind(ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST + 1), false));
+                int port = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST + 1);
+                return new ReservedPort(bind(new InetSocketAddress(TestListeners.LOOPBACK, port), false));
             } catch (UncheckedIOException e) {
                 if (attempt == ATTEMPTS) {
                     throw e;
@@ -42,8 +45,24 @@ final class ReservedPort implements AutoCloseable {
         }
     }
 
+    /** Reserves the port that a test has asked for; an empty host stands for all addresses. */
+    static ReservedPort fixed(String host, int port) {
+        if (port < 0 || port > MAX_PORT) {
+            throw new IllegalArgumentException("a port is 0 to " + MAX_PORT + ", not " + port);
+        }
+        try {
+            return new ReservedPort(bind(new InetSocketAddress(host.isEmpty() ? "0.0.0.0" : host, port), true));
+        } catch (UncheckedIOException e) {
+            throw new IllegalStateException(
+                    "cannot listen on " + host + ":" + port + ": " + Reason.of(e.getCause() == null ? e : e.getCause())
+                            + ". Another program or cluster may have the port; Spring keeps the cluster of an earlier"
+                            + " test unless that has @DirtiesContext",
+                    e);
+        }
+    }
+
     int number() {
-        return number;
+        return address.getPort();
     }
 
     /** Ends the reservation, so that the broker can listen on the port. */
@@ -57,7 +76,7 @@ final class ReservedPort implements AutoCloseable {
     /** Reserves the port again, when the broker no longer listens on it. */
     void reserve() {
         if (holder == null) {
-            holder = bind(number, true);
+            holder = bind(address, true);
         }
     }
 
@@ -67,16 +86,16 @@ final class ReservedPort implements AutoCloseable {
     }
 
     /** @param reused whether the port is free although there are ended connections, or other reservations of this kind */
-    private static Socket bind(int port, boolean reused) {
+    private static Socket bind(InetSocketAddress address, boolean reused) {
         // Bound, but not listening or connected: the system gives the port to no other program.
         Socket socket = new Socket();
         try {
             socket.setReuseAddress(reused);
-            socket.bind(address(port));
+            socket.bind(address);
             return socket;
         } catch (IOException e) {
             close(socket);
-            throw new UncheckedIOException("cannot reserve port " + port, e);
+            throw new UncheckedIOException("cannot reserve port " + address.getPort(), e);
         }
     }
 

@@ -2,6 +2,7 @@ package io.highwater.testkit;
 
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.NodeInspection;
+import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.boot.StopRequest;
 import io.highwater.broker.boot.TestHooks;
 import io.highwater.broker.config.BrokerConfig;
@@ -33,9 +34,6 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class TestBroker {
-    static final String CLIENTS = "PLAINTEXT";
-    static final String CONTROLLER = "CONTROLLER";
-
     /** A pause ends by itself after this. */
     public static final Duration LONGEST_PAUSE = Duration.ofMinutes(2);
 
@@ -51,8 +49,7 @@ public final class TestBroker {
     private final int id;
     private final Path directory;
     private final Map<String, String> settings;
-    private final ReservedPort clientPort;
-    private final ReservedPort controllerPort;
+    private final TestListeners listeners;
     private final TestNetwork network;
     private final Events events;
 
@@ -68,6 +65,9 @@ public final class TestBroker {
     /** Whether its disk is new and has to be formatted, which a controller in a quorum does not do by itself. */
     private boolean diskIsNew = true;
 
+    /** Since {@link #damage} it checks all that it reads, so that no consumer gets a damaged batch. */
+    private volatile boolean isDamaged;
+
     private @Nullable DiskBrake brake;
     private @Nullable EventLoopPause pause;
     private @Nullable ScheduledFuture<?> endOfPause;
@@ -76,6 +76,7 @@ public final class TestBroker {
             int id,
             Path directory,
             Map<String, String> settings,
+            TestListeners listeners,
             TestNetwork network,
             Events events,
             @Nullable MeterRegistry registry) {
@@ -85,10 +86,8 @@ public final class TestBroker {
         this.network = network;
         this.events = events;
         this.registry = registry;
-        this.clientPort = ReservedPort.free();
-        this.controllerPort = ReservedPort.free();
-        network.addPort(id, clientPort.number());
-        network.addPort(id, controllerPort.number());
+        this.listeners = listeners;
+        listeners.ports().forEach(port -> network.addPort(id, port));
         this.faults =
                 new RequestFaults(id, network::source, new RequestTopics(this::topicName), network.clock(), events);
     }
@@ -105,12 +104,15 @@ public final class TestBroker {
 
     /** Its address for clients, as host:port; the same after every start. */
     public String address() {
-        return "127.0.0.1:" + clientPort.number();
+        return listeners.clientAddress();
     }
 
-    /** The {@code security.protocol} that its clients need. */
-    String securityProtocol() {
-        return BrokerConfig.of(settings).brokerListeners().get(0).protocol().name;
+    boolean isController() {
+        return settings.getOrDefault("process.roles", "").contains("controller");
+    }
+
+    TestListeners listeners() {
+        return listeners;
     }
 
     /**
@@ -131,7 +133,7 @@ public final class TestBroker {
 
     /** Its address for controllers, as host:port. */
     String controllerAddress() {
-        return "127.0.0.1:" + controllerPort.number();
+        return listeners.controllerAddress();
     }
 
     /** The directory with its data. */
@@ -179,10 +181,9 @@ public final class TestBroker {
         ScheduledFuture<?> timeout =
                 network.clock().schedule(stopRequest::bySignal, atMost.toMillis(), TimeUnit.MILLISECONDS);
         network.relays().onUp(id);
-        clientPort.release();
-        controllerPort.release();
+        listeners.release();
         try {
-            BrokerConfig config = BrokerConfig.of(settings);
+            BrokerConfig config = config();
             if (diskIsNew) {
                 Broker.format(config);
                 diskIsNew = false;
@@ -192,16 +193,25 @@ public final class TestBroker {
                     "a test",
                     stopRequest,
                     new TestHooks(
-                            faults,
+                            (request, loop, handler) ->
+                                    faults.intercept(request, loop, () -> network.answer(request, handler)),
                             destination -> network.relayTo(id, destination),
                             Authorizer.ALLOWS_EVERYTHING,
                             listener -> events.recording(id, listener),
-                            restores * PRODUCER_IDS_BETWEEN_RESTORES));
+                            restores * PRODUCER_IDS_BETWEEN_RESTORES,
+                            () -> isDamaged));
             running = broker;
             if (registry != null) {
                 broker.addMetersTo(registry);
             }
             events.record(id, "started");
+        } catch (StartRefusedException e) {
+            throw timeout.getDelay(TimeUnit.NANOSECONDS) > 0
+                    ? e
+                    : new StartRefusedException(
+                            "broker " + id + " did not serve within " + atMost.toMillis() + " ms; it needs more than"
+                                    + " half of the controllers: " + e.getMessage(),
+                            e);
         } finally {
             timeout.cancel(false);
             if (running == null) {
@@ -312,6 +322,22 @@ public final class TestBroker {
         brake = next;
     }
 
+    /**
+     * Cuts its clients off, until {@link #healClients}, also across a restart. Their requests and its responses wait, as
+     * in a network that loses every packet, but new connections are accepted. It still works with the other brokers, so
+     * it keeps its leaderships.
+     */
+    public void cutClients() {
+        events.record(id, "is cut from clients");
+        faults.cutClients();
+    }
+
+    /** Undoes {@link #cutClients}: what has waited arrives. */
+    public void healClients() {
+        events.record(id, "can be reached by clients");
+        faults.healClients();
+    }
+
     /** Calls {@link #stop} and {@link #start}, with the same data. */
     public void restart() {
         stop();
@@ -337,17 +363,17 @@ public final class TestBroker {
     }
 
     /**
-     * Flips a bit on disk, in its replica's batch with this offset, whether it runs or not. It notices that as it would in production: a short {@code highwater.scrub.interval.ms} finds what nobody reads. An earlier snapshot that shares the segment cannot be restored afterwards.
+     * Flips a bit on disk, in its replica's batch with this offset, whether it runs or not. It notices that at the next
+     * read, and no reader gets the batch; a short {@code highwater.scrub.interval.ms} finds what nobody reads. An earlier
+     * snapshot that shares the segment cannot be restored afterwards.
      *
      * @throws IllegalArgumentException if it has no valid batch with this offset
      */
     public DamagedBatch damage(String topic, int partition, long offset) {
         String name = topic + "-" + partition;
         DamagedBatch batch = new DamagedBatch(
-                BrokerConfig.of(settings).logDirs().stream()
-                        .map(path -> path.resolve(name))
-                        .toList(),
-                offset);
+                config().logDirs().stream().map(path -> path.resolve(name)).toList(), offset);
+        isDamaged = true;
         batch.flipBit();
         events.record(id, "damaged at offset " + offset + " of " + name);
         return batch;
@@ -384,7 +410,7 @@ public final class TestBroker {
      * @throws IllegalArgumentException if there is no such API
      */
     public RequestSelection requests(String api) {
-        return new RequestSelection(faults, KafkaNames.api(api));
+        return new RequestSelection(List.of(faults), KafkaNames.api(api));
     }
 
     /**
@@ -410,8 +436,11 @@ public final class TestBroker {
 
     /** Releases its ports, when the broker is not needed any more. */
     void close() {
-        clientPort.close();
-        controllerPort.close();
+        listeners.close();
+    }
+
+    private BrokerConfig config() {
+        return BrokerConfig.of(listeners.in(settings));
     }
 
     private @Nullable String topicName(Uuid topicId) {
@@ -439,7 +468,6 @@ public final class TestBroker {
     private void ended() {
         network.relays().onDown(id);
         faults.onBrokerEnded();
-        clientPort.reserve();
-        controllerPort.reserve();
+        listeners.reserve();
     }
 }

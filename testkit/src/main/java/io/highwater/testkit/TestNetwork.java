@@ -2,15 +2,19 @@ package io.highwater.testkit;
 
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.thread.Threads;
+import io.vertx.core.Future;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
 
 /** The network between the brokers of a cluster, and the timer for its faults. Any thread. */
 final class TestNetwork implements AutoCloseable {
@@ -21,6 +25,11 @@ final class TestNetwork implements AutoCloseable {
     private final Relays relays = new Relays(links);
     private final Map<Integer, Integer> brokerByPort = new ConcurrentHashMap<>();
     private final ScheduledThreadPoolExecutor clock = Threads.timer("highwater-testkit-clock");
+    private final ConnectedClients clients;
+
+    TestNetwork(ConnectedClients clients) {
+        this.clients = clients;
+    }
 
     NetworkLinks links() {
         return links;
@@ -51,13 +60,19 @@ final class TestNetwork implements AutoCloseable {
 
     /** The broker that has sent a request; empty for a client. */
     OptionalInt source(ApiRequest request) {
-        Integer caller = relays.callerAt(request.client().address().getPort());
+        InetSocketAddress from = request.client().address();
+        Integer caller = from.getAddress().isLoopbackAddress() ? relays.callerAt(from.getPort()) : null;
         if (caller != null) {
             return OptionalInt.of(caller);
         }
         // Connections of a broker to itself are not relayed.
         Matcher name = BROKER.matcher(request.clientId());
         return name.matches() ? OptionalInt.of(Integer.parseInt(name.group(1))) : OptionalInt.empty();
+    }
+
+    /** Answers a request that has passed all faults. */
+    Future<@Nullable ApiMessage> answer(ApiRequest request, Supplier<Future<@Nullable ApiMessage>> handler) {
+        return source(request).isPresent() ? handler.get() : clients.answer(request, handler);
     }
 
     @Override

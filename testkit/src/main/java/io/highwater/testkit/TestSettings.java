@@ -23,7 +23,7 @@ final class TestSettings {
         String replicas = Integer.toString(Math.min(MOST_REPLICAS, brokers));
         String minInSync = brokers == 1 ? "1" : "2";
         settings.put("process.roles", "broker,controller");
-        settings.put("controller.listener.names", TestBroker.CONTROLLER);
+        settings.put("controller.listener.names", TestListeners.CONTROLLER);
         settings.put("offsets.topic.replication.factor", replicas);
         settings.put("transaction.state.log.replication.factor", replicas);
         settings.put("transaction.state.log.min.isr", minInSync);
@@ -60,10 +60,18 @@ final class TestSettings {
         return settings;
     }
 
+    /** {@code num.partitions}. */
+    static int defaultPartitions(Map<String, String> given) {
+        String value = given.getOrDefault("num.partitions", "1").trim();
+        if (!value.matches("\\d{1,9}")) {
+            throw new IllegalArgumentException("num.partitions must be a number, not '" + value + "'");
+        }
+        return Integer.parseInt(value);
+    }
+
     /** The same for a broker that joins the running cluster of these controllers, and is none itself. */
     static Map<String, String> ofAdded(TestBroker broker, List<TestBroker> controllers, String clusterId) {
         Map<String, String> settings = own(broker, controllers, clusterId);
-        settings.put("listeners", TestBroker.CLIENTS + "://" + broker.address());
         settings.put("highwater.cluster.id", clusterId);
         settings.put("controller.quorum.election.timeout.ms", ELECTION_MS);
         settings.replace(
@@ -71,15 +79,11 @@ final class TestSettings {
         return settings;
     }
 
-    /** The settings of one broker: its addresses and those of the others. */
+    /** The settings of one broker: its id, and the addresses of the controllers. */
     static Map<String, String> own(TestBroker broker, List<TestBroker> all, String clusterId) {
         Map<String, String> settings = new HashMap<>();
         settings.put("node.id", Integer.toString(broker.id()));
         settings.put("log.dirs", broker.directory().toString());
-        settings.put(
-                "listeners",
-                TestBroker.CLIENTS + "://" + broker.address() + "," + TestBroker.CONTROLLER + "://"
-                        + broker.controllerAddress());
         if (all.size() == 1) {
             settings.put("controller.quorum.bootstrap.servers", broker.controllerAddress());
         } else {

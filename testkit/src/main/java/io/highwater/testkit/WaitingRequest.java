@@ -2,6 +2,7 @@ package io.highwater.testkit;
 
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.UnanswerableException;
+import io.highwater.wire.frame.LeasedRecords;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -78,7 +80,20 @@ final class WaitingRequest {
 
     /** Passes it to its handler. */
     void pass() {
-        decide(() -> handler.get().onComplete(answer));
+        pass(UnaryOperator.identity());
+    }
+
+    /** Passes it to its handler, and sends what {@code change} makes of the handler's response. */
+    void pass(UnaryOperator<Future<@Nullable ApiMessage>> change) {
+        decide(() -> change.apply(handler.get()).onComplete(answer));
+    }
+
+    /** Passes it to its handler, and closes its connection instead of sending the response. */
+    void loseResponse() {
+        pass(handled -> handled.transform(result -> {
+            LeasedRecords.releaseAll(result.result());
+            return Future.failedFuture(lostConnection());
+        }));
     }
 
     /** Answers it with an error. */
@@ -88,7 +103,11 @@ final class WaitingRequest {
 
     /** Closes its connection. */
     void disconnect() {
-        decide(() -> answer.fail(new UnanswerableException(Errors.NETWORK_EXCEPTION, "a fault of the test")));
+        decide(() -> answer.fail(lostConnection()));
+    }
+
+    private static UnanswerableException lostConnection() {
+        return new UnanswerableException(Errors.NETWORK_EXCEPTION, "a fault of the test");
     }
 
     /** Drops it, because its broker has ended. On any thread, not on its event loop. */

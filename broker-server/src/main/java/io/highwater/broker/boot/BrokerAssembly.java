@@ -168,6 +168,7 @@ final class BrokerAssembly {
                 () -> config.current().getLong("highwater.scrub.interval.ms"),
                 () -> config.current().getLong("highwater.scrub.bytes.per.second"),
                 Clock.SYSTEM);
+        scrubber.checkEveryReadWhile(node.testHooks().checksEveryRead());
         scrubber.addListener(new DamageEventLog(status.journal()));
         PartitionEventLog eventLog = new PartitionEventLog(
                 status.journal(), status.isrHistory(), node.metrics().replicas());

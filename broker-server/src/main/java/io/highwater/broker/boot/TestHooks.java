@@ -4,6 +4,7 @@ import io.highwater.broker.api.RequestInterceptor;
 import io.highwater.broker.partition.PartitionEvents;
 import io.highwater.controlplane.PeerAddresses;
 import io.highwater.controlplane.access.Authorizer;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -15,14 +16,26 @@ import org.jspecify.annotations.Nullable;
  * @param authorizer decides what clients may do
  * @param events wraps the receiver of partition events
  * @param producerIdOffset added to each producer id that the node assigns
+ * @param checksEveryRead whether fetches check also new records for damage, and at any rate
  */
 public record TestHooks(
         @Nullable RequestInterceptor requests,
         PeerAddresses peerAddresses,
         Authorizer authorizer,
         UnaryOperator<PartitionEvents> events,
-        long producerIdOffset) {
+        long producerIdOffset,
+        BooleanSupplier checksEveryRead) {
     /** Changes nothing. */
     public static final TestHooks NONE =
             new TestHooks(null, PeerAddresses.NONE, Authorizer.ALLOWS_EVERYTHING, UnaryOperator.identity(), 0);
+
+    /** With the usual checks of reads. */
+    public TestHooks(
+            @Nullable RequestInterceptor requests,
+            PeerAddresses peerAddresses,
+            Authorizer authorizer,
+            UnaryOperator<PartitionEvents> events,
+            long producerIdOffset) {
+        this(requests, peerAddresses, authorizer, events, producerIdOffset, () -> false);
+    }
 }

@@ -44,6 +44,11 @@ record Arguments(CommandTable command, List<Given> options, List<String> operand
         return all.isEmpty() ? null : all.get(all.size() - 1).value();
     }
 
+    /** Of an option that can be repeated. */
+    List<String> values(Option option) {
+        return all(option).stream().map(Given::value).toList();
+    }
+
     private List<Given> all(Option option) {
         List<Given> all = new ArrayList<>();
         for (Given given : options) {

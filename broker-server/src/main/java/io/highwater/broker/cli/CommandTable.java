@@ -128,6 +128,25 @@ enum CommandTable {
             new Row(BOOTSTRAP_SERVER, "the running cluster"),
             Rows.CLIENT,
             new Row(EXECUTE, "restore; without it, only show what would be restored")),
+    TESTKIT(
+            "",
+            "run brokers for tests in one process, with faults and resets over HTTP; their data are deleted at its end",
+            "0 after a signal, 1 if it cannot start",
+            new Row(Option.BROKERS, "1 to " + TestKitCommand.MAX_BROKERS + "; by default 1"),
+            new Row(Option.TOPIC, "a topic that exists from the start, and that a reset only empties; can be repeated"),
+            new Row(SET, "a setting of all brokers; can be repeated"),
+            new Row(
+                    Option.HOST,
+                    "where the brokers and HTTP listen; by default " + TestKitCommand.DEFAULT_HOST
+                            + ". HTTP has no login"),
+            new Row(
+                    Option.PORT,
+                    "of broker 1, and the others have the next ones; by default " + TestKitCommand.DEFAULT_PORT
+                            + ", with 0 any free ones"),
+            new Row(Option.HTTP_PORT, "by default " + TestKitCommand.DEFAULT_HTTP_PORT + ", with 0 any free one"),
+            new Row(
+                    Option.ADVERTISE,
+                    "the addresses that clients get: one host for all, or HOST:PORT of each broker, with commas")),
     VERSION("", "print the versions of Highwater, of Kafka's protocol, and of Java", ""),
     APIS("", "print the supported versions of each Kafka API, as Markdown", ""),
     /** For the launcher only. */

@@ -59,7 +59,7 @@ public final class Commands {
 
     private static String logLevel(CommandTable command) {
         return switch (command) {
-            case DOCTOR, WHY, REBUILD_INDEX -> "WARN";
+            case DOCTOR, WHY, REBUILD_INDEX, TESTKIT -> "WARN";
             case DRAIN, BALANCE, CAN_STOP -> "ERROR";
             default -> "INFO";
         };
@@ -109,6 +109,7 @@ public final class Commands {
             case WHY -> new WhyCommand(out);
             case DRAIN, BALANCE, CAN_STOP -> new BalanceCommandLine(out, err);
             case REBUILD_INDEX -> new RebuildIndexCommand(out);
+            case TESTKIT -> new TestKitCommand(out);
             case VERSION -> new VersionCommand(out);
             case APIS ->
                 unused -> {

@@ -28,7 +28,13 @@ enum Option {
     UNREGISTER("", "--unregister"),
     ALLOW_FEWER_RACKS("", "--allow-fewer-racks"),
     WAIT("SECONDS", "--wait"),
-    EXECUTE("", "--execute");
+    EXECUTE("", "--execute"),
+    BROKERS("COUNT", "--brokers"),
+    TOPIC("NAME[:PARTITIONS]", "--topic"),
+    HOST("ADDRESS", "--host"),
+    PORT("PORT", "--port"),
+    HTTP_PORT("PORT", "--http-port"),
+    ADVERTISE("LIST", "--advertise");
 
     private final String value;
 

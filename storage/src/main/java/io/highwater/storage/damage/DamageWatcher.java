@@ -17,6 +17,11 @@ public interface DamageWatcher {
     /** A check has found the history of leader epochs wrong; the log's owner should call {@code correctEpochs}. */
     default void onWrongEpochs() {}
 
+    /** Whether even new records are checked, whoever reads them. If so, {@link #onReadChecked} follows. */
+    default boolean checksEveryRead() {
+        return false;
+    }
+
     /** Whether the caller's thread may check what it reads now. If so, {@link #onReadChecked} follows. */
     default boolean mayCheckRead() {
         return false;

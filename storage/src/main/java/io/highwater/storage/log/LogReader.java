@@ -89,7 +89,7 @@ final class LogReader {
     @Nullable
     LogSlice serve(long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch) throws IOException {
         DamageWatcher watcher = state.checks.watcher();
-        boolean checks = maxBytes > 0 && !isHot(fetchOffset) && watcher.mayCheckRead();
+        boolean checks = maxBytes > 0 && (watcher.checksEveryRead() || (!isHot(fetchOffset) && watcher.mayCheckRead()));
         LogSlice slice = read(fetchOffset, maxBytes, upperBound, minOneBatch, checks);
         if (checks) {
             watcher.onReadChecked(slice == null ? 0 : slice.sizeBytes());

@@ -3,9 +3,12 @@ package io.highwater.testkit;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.test.context.ContextCustomizer;
@@ -13,14 +16,18 @@ import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.util.ClassUtils;
 
 /**
- * Connects a Spring application to a cluster: by the property {@code spring.kafka.bootstrap-servers}, and by the bean
- * from which Spring Boot takes its connection. Both wait for the start of the cluster when they are read. Tests with
- * equal annotations share an application, because Spring compares its customizers.
+ * Gives a Spring application a cluster of its own, which starts beside it. The application finds it by properties, by
+ * the bean from which Spring Boot takes its connection, and as a bean. Each waits for the start of the cluster when it
+ * is read. Tests with equal annotations can share an application, because Spring compares its customizers.
  *
- * @param cluster which cluster it needs
+ * @param wanted which cluster it needs
  */
-record SpringConnection(HighwaterCluster cluster) implements ContextCustomizer {
-    private static final String PROPERTY = "spring.kafka.bootstrap-servers";
+record SpringConnection(HighwaterCluster wanted) implements ContextCustomizer {
+    static final String BEAN = "highwaterTestCluster";
+
+    /** Spring Boot's, and the one that tests written for Spring's embedded broker refer to. */
+    private static final List<String> PROPERTIES =
+            List.of("spring.kafka.bootstrap-servers", "spring.embedded.kafka.brokers");
 
     /** Spring Boot's interface for the connection: the name from version 4 on, and the one before. */
     private static final List<String> CONNECTIONS = List.of(
@@ -29,51 +36,62 @@ record SpringConnection(HighwaterCluster cluster) implements ContextCustomizer {
 
     @Override
     public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration unused) {
-        SharedClusters.enter(cluster);
+        StartingCluster cluster = new StartingCluster(
+                AnnotatedCluster.builder(wanted, context.getEnvironment()::resolveRequiredPlaceholders));
         DefaultListableBeanFactory beans = (DefaultListableBeanFactory) context.getBeanFactory();
         // What is registered first is destroyed last, so all clients are closed before the cluster.
-        beans.registerDisposableBean("highwaterCluster", () -> SharedClusters.leave(cluster));
-        context.getEnvironment().getPropertySources().addFirst(new Address(cluster));
+        beans.registerDisposableBean("highwaterCluster", cluster::close);
+        RootBeanDefinition bean = new RootBeanDefinition(HighwaterTestCluster.class, cluster::get);
+        bean.setDestroyMethodName("");
+        beans.registerBeanDefinition(BEAN, bean);
+
+        Set<String> properties = new LinkedHashSet<>(PROPERTIES);
+        if (!wanted.bootstrapServersProperty().isEmpty()) {
+            properties.add(wanted.bootstrapServersProperty());
+        }
+        context.getEnvironment().getPropertySources().addFirst(new Address(cluster, properties));
         for (String name : CONNECTIONS) {
             if (ClassUtils.isPresent(name, context.getClassLoader())) {
                 Class<?> type = ClassUtils.resolveClassName(name, context.getClassLoader());
-                beans.registerSingleton("highwaterKafkaConnection", connection(type));
+                beans.registerSingleton(
+                        "highwaterKafkaConnection",
+                        Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, new Details(cluster)));
             }
         }
     }
 
-    private Object connection(Class<?> type) {
-        return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, this::answer);
+    private record Details(StartingCluster cluster) implements InvocationHandler {
+        @Override
+        public @Nullable Object invoke(Object connection, Method method, Object @Nullable [] arguments)
+                throws Throwable {
+            return switch (method.getName()) {
+                case "getBootstrapServers" ->
+                    List.of(cluster.get().bootstrapServers().split(","));
+                case "getSecurityProtocol" -> cluster.get().securityProtocol();
+                default ->
+                    method.isDefault()
+                            ? InvocationHandler.invokeDefault(connection, method, arguments)
+                            : method.invoke(this, arguments);
+            };
+        }
     }
 
-    private @Nullable Object answer(Object connection, Method method, Object @Nullable [] arguments) throws Throwable {
-        return switch (method.getName()) {
-            case "getBootstrapServers" -> List.of(address(cluster).split(","));
-            case "getSecurityProtocol" -> SharedClusters.get(cluster).securityProtocol();
-            default ->
-                method.isDefault()
-                        ? InvocationHandler.invokeDefault(connection, method, arguments)
-                        : method.invoke(this, arguments);
-        };
-    }
+    private static final class Address extends EnumerablePropertySource<StartingCluster> {
+        private final Set<String> names;
 
-    private static String address(HighwaterCluster cluster) {
-        return SharedClusters.get(cluster).bootstrapServers();
-    }
-
-    private static final class Address extends EnumerablePropertySource<HighwaterCluster> {
-        private Address(HighwaterCluster cluster) {
+        private Address(StartingCluster cluster, Set<String> names) {
             super("highwater", cluster);
+            this.names = names;
         }
 
         @Override
         public String[] getPropertyNames() {
-            return new String[] {PROPERTY};
+            return names.toArray(String[]::new);
         }
 
         @Override
         public @Nullable Object getProperty(String name) {
-            return name.equals(PROPERTY) ? address(source) : null;
+            return names.contains(name) ? source.get().bootstrapServers() : null;
         }
     }
 }

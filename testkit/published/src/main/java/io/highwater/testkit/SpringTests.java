@@ -2,10 +2,12 @@ package io.highwater.testkit;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
+import org.springframework.test.context.junit.jupiter.SpringExtension;
 
 /**
  * Gives the application of a Spring test the cluster of its {@link HighwaterCluster}. Spring finds it in
@@ -19,11 +21,14 @@ final class SpringTests implements ContextCustomizerFactory {
             HighwaterCluster wanted = AnnotationSupport.findAnnotation(type, HighwaterCluster.class)
                     .orElse(null);
             if (wanted != null) {
-                // The cluster and the application start at the same time.
-                SharedClusters.prepare(type, wanted);
+                ApplicationClusters.add(testClass, SpringTests::clusterOf);
                 return new SpringConnection(wanted);
             }
         }
         return null;
+    }
+
+    private static HighwaterTestCluster clusterOf(ExtensionContext test) {
+        return SpringExtension.getApplicationContext(test).getBean(SpringConnection.BEAN, HighwaterTestCluster.class);
     }
 }

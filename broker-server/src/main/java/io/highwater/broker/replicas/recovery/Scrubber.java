@@ -23,6 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
@@ -64,6 +65,8 @@ public final class Scrubber implements RoleListener, AutoCloseable {
     private final LongAdder suspicions = new LongAdder();
     private final LongAdder findings = new LongAdder();
 
+    private volatile BooleanSupplier checksEveryRead = () -> false;
+
     /** For the thread of the rounds; made when it is needed. */
     private @Nullable SegmentReader pastCache;
 
@@ -84,6 +87,11 @@ public final class Scrubber implements RoleListener, AutoCloseable {
         this.forRounds = new ByteBudget(bytesPerSecond, clock);
         this.forFetches = new ByteBudget(bytesPerSecond, clock);
         this.filter = new SuspicionFilter(clock);
+    }
+
+    /** For tests that damage new records. To be called before the logs are opened. */
+    public void checkEveryReadWhile(BooleanSupplier condition) {
+        checksEveryRead = condition;
     }
 
     /** To be called before the logs are opened. */
@@ -256,6 +264,11 @@ public final class Scrubber implements RoleListener, AutoCloseable {
                     LOG.warn("[{}] {}", partition.topicPartition(), change);
                 }
             });
+        }
+
+        @Override
+        public boolean checksEveryRead() {
+            return checksEveryRead.getAsBoolean();
         }
 
         @Override

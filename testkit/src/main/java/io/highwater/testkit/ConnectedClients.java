@@ -1,0 +1,208 @@
+package io.highwater.testkit;
+
+import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.UnanswerableException;
+import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.TopicView;
+import io.vertx.core.Future;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets clients go on that stay connected while a reset or a restore takes logs back, which no real cluster does. They
+ * remember two things that then are wrong. Any thread.
+ *
+ * <ul>
+ *   <li>A consumer's position would make it skip new records. So its first fetch from there is out of range.
+ *   <li>A client ignores a leader whose epoch is lower than one that it has seen. So metadata leave such an epoch out.
+ * </ul>
+ */
+final class ConnectedClients {
+    private static final int NO_EPOCH = -1;
+
+    private final Supplier<Optional<ClusterImage>> metadata;
+    private final Map<Reader, Position> positions = new HashMap<>();
+    private final Map<Reader, LostOffsets> lost = new HashMap<>();
+    private final Set<String> connections = new HashSet<>();
+
+    /** The highest leader epochs before any restore. */
+    private volatile Map<TopicIdPartition, Integer> epochs = Map.of();
+
+    /** One partition at one moment. */
+    record Log(long endOffset, int leaderEpoch) {}
+
+    private record Reader(String clientId, String topic, int partition) {}
+
+    /** Of a reader's last fetch. It may have got more since. */
+    private record Position(TopicIdPartition log, long offset, String connection) {}
+
+    /**
+     * Where a reader may stand, both inclusive.
+     *
+     * @param deleted the id of a topic that it can still fetch from until that is gone
+     * @param connection whose end shows that the reader has ended; empty if none does
+     */
+    private record LostOffsets(long first, long last, Uuid deleted, String connection) {}
+
+    /** @param metadata the newest of the running brokers */
+    ConnectedClients(Supplier<Optional<ClusterImage>> metadata) {
+        this.metadata = metadata;
+    }
+
+    /** A reset is about to delete these topics. */
+    synchronized void onDeleting(Set<String> topics, Map<TopicIdPartition, Log> logs) {
+        positions.forEach((reader, at) -> {
+            Log log = logs.get(at.log);
+            if (log != null && topics.contains(reader.topic)) {
+                lost.put(
+                        reader,
+                        new LostOffsets(Math.max(1, at.offset), log.endOffset, at.log.topicId(), at.connection));
+            }
+        });
+    }
+
+    /** A restore goes back from some logs to others, when it has ended all brokers with {@code stop}. */
+    void restore(Map<TopicIdPartition, Log> from, Map<TopicIdPartition, Log> to, Runnable stop) {
+        Map<Reader, LostOffsets> undone = undone(from, to);
+        stop.run();
+        synchronized (this) {
+            lost.putAll(undone);
+            Map<TopicIdPartition, Integer> highest = new HashMap<>(epochs);
+            from.forEach((partition, log) -> highest.merge(partition, log.leaderEpoch, Math::max));
+            epochs = highest;
+        }
+    }
+
+    private synchronized Map<Reader, LostOffsets> undone(
+            Map<TopicIdPartition, Log> from, Map<TopicIdPartition, Log> to) {
+        Map<Reader, LostOffsets> undone = new HashMap<>();
+        positions.forEach((reader, at) -> {
+            Log before = from.get(at.log);
+            Log after = to.get(at.log);
+            long first = Math.max(at.offset, after == null ? 1 : after.endOffset + 1);
+            if (before != null && first <= before.endOffset) {
+                undone.put(reader, new LostOffsets(first, before.endOffset, Uuid.ZERO_UUID, ""));
+            }
+        });
+        return undone;
+    }
+
+    /** Answers a client's request, usually by its handler. */
+    Future<@Nullable ApiMessage> answer(ApiRequest request, Supplier<Future<@Nullable ApiMessage>> handler) {
+        if (request.body() instanceof FetchRequestData fetch) {
+            ClusterImage image = metadata.get().orElse(null);
+            if (image == null && hasLostOffsets()) {
+                // The first broker serves a moment before its start returns, and the fetch cannot be judged yet.
+                return Future.failedFuture(new UnanswerableException(Errors.NETWORK_EXCEPTION, "the cluster starts"));
+            }
+            FetchResponseData refusal = image == null ? null : onFetch(request, fetch, image);
+            return refusal == null ? handler.get() : Future.succeededFuture(refusal);
+        }
+        if (request.body() instanceof ListOffsetsRequestData list) {
+            metadata.get().ifPresent(image -> onListOffsets(request.clientId(), list, image));
+        }
+        return request.api() == ApiKeys.METADATA && !epochs.isEmpty()
+                ? handler.get().map(this::withoutLowerEpochs)
+                : handler.get();
+    }
+
+    private synchronized boolean hasLostOffsets() {
+        return !lost.isEmpty();
+    }
+
+    /** Returns null if the fetch may read. */
+    private synchronized @Nullable FetchResponseData onFetch(
+            ApiRequest request, FetchRequestData fetch, ClusterImage image) {
+        String connection = request.client().connectionId();
+        boolean isRefused = false;
+        // The session does not hear of a refused fetch, so the client's next one fails, and it begins a new session.
+        var response = new FetchResponseData().setSessionId(fetch.sessionEpoch() > 0 ? fetch.sessionId() : 0);
+        for (FetchRequestData.FetchTopic asked : fetch.topics()) {
+            TopicView topic = asked.topic().isEmpty() ? image.topic(asked.topicId()) : image.topic(asked.topic());
+            var ofTopic = new FetchResponseData.FetchableTopicResponse()
+                    .setTopic(asked.topic())
+                    .setTopicId(asked.topicId());
+            response.responses().add(ofTopic);
+            for (FetchRequestData.FetchPartition one : asked.partitions()) {
+                boolean isLost = topic != null && onFetch(request.clientId(), connection, topic, one);
+                isRefused |= isLost;
+                ofTopic.partitions()
+                        .add(new FetchResponseData.PartitionData()
+                                .setPartitionIndex(one.partition())
+                                .setErrorCode((isLost ? Errors.OFFSET_OUT_OF_RANGE : Errors.NONE).code())
+                                .setHighWatermark(-1)
+                                .setRecords(MemoryRecords.EMPTY));
+            }
+        }
+        if (connections.add(connection)) {
+            request.client().closed().onComplete(closed -> onClosed(connection));
+        }
+        return isRefused ? response : null;
+    }
+
+    /** Returns whether the reader's offset is one that was taken back. */
+    private boolean onFetch(
+            String clientId, String connection, TopicView topic, FetchRequestData.FetchPartition asked) {
+        Reader reader = new Reader(clientId, topic.name(), asked.partition());
+        long offset = asked.fetchOffset();
+        if (topic.partition(asked.partition()) != null) {
+            var log = new TopicIdPartition(topic.id(), asked.partition(), topic.name());
+            positions.put(reader, new Position(log, offset, connection));
+        }
+        LostOffsets range = takeLost(reader, topic);
+        return range != null && offset >= range.first && offset <= range.last;
+    }
+
+    /** A consumer that asks for an offset has given its position up, or is a new one with the same client id. */
+    private synchronized void onListOffsets(String clientId, ListOffsetsRequestData list, ClusterImage image) {
+        for (ListOffsetsRequestData.ListOffsetsTopic asked : list.topics()) {
+            TopicView topic = image.topic(asked.name());
+            if (topic != null) {
+                asked.partitions()
+                        .forEach(one -> takeLost(new Reader(clientId, topic.name(), one.partitionIndex()), topic));
+            }
+        }
+    }
+
+    private @Nullable LostOffsets takeLost(Reader reader, TopicView topic) {
+        LostOffsets range = lost.get(reader);
+        return range == null || range.deleted.equals(topic.id()) ? null : lost.remove(reader);
+    }
+
+    private synchronized void onClosed(String connection) {
+        connections.remove(connection);
+        positions.values().removeIf(position -> position.connection.equals(connection));
+        lost.values().removeIf(range -> range.connection.equals(connection));
+    }
+
+    private @Nullable ApiMessage withoutLowerEpochs(@Nullable ApiMessage response) {
+        if (!(response instanceof MetadataResponseData shared)) {
+            return response;
+        }
+        MetadataResponseData copy = shared.duplicate();
+        for (MetadataResponseData.MetadataResponseTopic topic : copy.topics()) {
+            for (MetadataResponseData.MetadataResponsePartition one : topic.partitions()) {
+                var partition = new TopicIdPartition(topic.topicId(), one.partitionIndex(), topic.name());
+                if (one.leaderEpoch() < epochs.getOrDefault(partition, NO_EPOCH)) {
+                    one.setLeaderEpoch(NO_EPOCH);
+                }
+            }
+        }
+        return copy;
+    }
+}

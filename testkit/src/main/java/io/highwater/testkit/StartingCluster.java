@@ -1,0 +1,31 @@
+package io.highwater.testkit;
+
+import io.highwater.broker.thread.Threads;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** A cluster that starts in the background. Any thread. */
+final class StartingCluster implements AutoCloseable {
+    private final CompletableFuture<HighwaterTestCluster> started;
+
+    StartingCluster(HighwaterTestCluster.Builder builder) {
+        started = CompletableFuture.supplyAsync(
+                builder::start, task -> Threads.create("highwater-start", task).start());
+    }
+
+    /** Waits for the start, and throws its failure. */
+    HighwaterTestCluster get() {
+        try {
+            return started.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException refusal ? refusal : e;
+        }
+    }
+
+    @Override
+    public void close() {
+        if (started.handle((cluster, failure) -> failure == null).join()) {
+            get().close();
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.highwater.testkit;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/** Creates and deletes the topics of a cluster. One thread at a time. */
+final class TestTopics {
+    private final HighwaterTestCluster cluster;
+    private final OwnClients clients;
+
+    /** Deleted by a reset, and not created since. A connected client may have created them, only by asking for them. */
+    private final Set<String> deleted = new HashSet<>();
+
+    TestTopics(HighwaterTestCluster cluster, OwnClients clients) {
+        this.cluster = cluster;
+        this.clients = clients;
+    }
+
+    /** Returns when all have leaders. */
+    void create(List<NewTopic> topics) {
+        if (topics.isEmpty()) {
+            return;
+        }
+        List<NewTopic> missing = new ArrayList<>(topics);
+        Await.until(
+                () -> {
+                    missing.removeAll(tryToCreate(missing));
+                    return missing.isEmpty();
+                },
+                Await.TIMEOUT,
+                () -> "clients create the topic " + missing.get(0).name() + " again and again");
+        for (NewTopic topic : topics) {
+            deleted.remove(topic.name());
+            cluster.await(topic.name(), 0, PartitionCondition.hasLeader());
+            for (int partition = 1; partition < cluster.partitionCount(topic.name()); partition++) {
+                cluster.await(topic.name(), partition, PartitionCondition.hasLeader());
+            }
+        }
+    }
+
+    /** Creates a missing topic with the brokers' defaults, as a client may do at the same moment. */
+    void createWithDefaults(String name) {
+        deleted.remove(name);
+        create(List.of(new NewTopic(name, Optional.empty(), Optional.empty())));
+    }
+
+    /** Returns when the controller has deleted them. */
+    void delete(Set<String> names) {
+        deleted.addAll(names);
+        clients.admin()
+                .deleteTopics(names)
+                .topicNameValues()
+                .forEach((name, done) -> OwnClients.awaitUnless(
+                        done, "delete the topic " + name, UnknownTopicOrPartitionException.class));
+    }
+
+    private List<NewTopic> tryToCreate(List<NewTopic> topics) {
+        List<String> existing = topics.stream()
+                .map(NewTopic::name)
+                .filter(name -> cluster.partitionCount(name) > 0)
+                .toList();
+        var results = clients.admin().createTopics(topics).values();
+        List<NewTopic> created = new ArrayList<>();
+        for (NewTopic topic : topics) {
+            String name = topic.name();
+            String what = "create the topic " + name;
+            var result = Objects.requireNonNull(results.get(name));
+            if (OwnClients.awaitUnless(result, what, TopicExistsException.class)) {
+                created.add(topic);
+            } else if (deleted.contains(name) && isEmpty(name)) {
+                delete(Set.of(name));
+            } else if (existing.contains(name) || deleted.contains(name)) {
+                OwnClients.await(result, what); // throws
+            } else {
+                created.add(topic); // if the first response is lost, the client asks again, and then the topic exists
+            }
+        }
+        return created;
+    }
+
+    private boolean isEmpty(String name) {
+        return IntStream.range(0, cluster.partitionCount(name))
+                .allMatch(partition -> ClusterInspection.logEndOffset(cluster.state(name, partition)) == 0);
+    }
+}

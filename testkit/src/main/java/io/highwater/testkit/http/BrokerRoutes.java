@@ -1,0 +1,68 @@
+package io.highwater.testkit.http;
+
+import io.highwater.testkit.HighwaterTestCluster;
+import io.highwater.testkit.TestBroker;
+import io.highwater.testkit.http.KitRoute.Nothing;
+import io.highwater.testkit.http.KitRoute.PathValues;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The routes for the faults of one broker, of its disk, and of its links. */
+record BrokerRoutes(HighwaterTestCluster cluster) {
+    private static final String BROKER = "POST /brokers/{broker}/";
+
+    record SlowSyncs(
+            @Field("How much longer each sync takes.") int ms) {}
+
+    record BatchPlace(
+            @Field("The topic's name.") String topic,
+            @Field("The partition's index.") int partition,
+            @Field("Of any record in the batch.") long offset) {}
+
+    record LinkTarget(@Field("The other broker's id.") int to) {}
+
+    List<KitRoute<?, ?>> all() {
+        RouteList routes = new RouteList();
+        add(routes, "kill", "Ends it like SIGKILL", TestBroker::kill);
+        add(routes, "stop", "Stops it with a controlled shutdown", TestBroker::stop);
+        add(routes, "start", "Starts it again", TestBroker::start);
+        add(routes, "restart", "Stops and starts it", TestBroker::restart);
+        add(routes, "wipe", "Deletes the data of a stopped broker", TestBroker::wipe);
+        add(routes, "pause", "Pauses it like SIGSTOP, for at most two minutes", TestBroker::pause);
+        add(routes, "resume", "Ends the pause", TestBroker::resume);
+        add(routes, "cut-clients", "Requests of clients and its responses to them wait", TestBroker::cutClients);
+        add(routes, "heal-clients", "Ends the cut from clients", TestBroker::healClients);
+        routes.change(
+                BROKER + "cut",
+                "What it sends no longer reaches another broker",
+                LinkTarget.class,
+                (path, link) -> cluster.cut(path.number("broker"), link.to()));
+        routes.change(
+                BROKER + "heal",
+                "Ends that cut",
+                LinkTarget.class,
+                (path, link) -> cluster.heal(path.number("broker"), link.to()));
+        add(routes, "hang-disk", "Hangs its disk, for at most two minutes", TestBroker::hangDisk);
+        routes.change(
+                BROKER + "slow-disk",
+                "Makes each sync of its disk take longer",
+                SlowSyncs.class,
+                (path, slow) -> broker(path).slowDisk(Duration.ofMillis(slow.ms())));
+        add(routes, "resume-disk", "Lets its disk work again", TestBroker::resumeDisk);
+        routes.change(
+                BROKER + "damage",
+                "Flips a bit of a batch on its disk",
+                BatchPlace.class,
+                (path, batch) -> broker(path).damage(batch.topic(), batch.partition(), batch.offset()));
+        return routes.all();
+    }
+
+    private void add(RouteList routes, String word, String summary, Consumer<TestBroker> action) {
+        routes.change(BROKER + word, summary, Nothing.class, (path, none) -> action.accept(broker(path)));
+    }
+
+    private TestBroker broker(PathValues path) {
+        return cluster.broker(path.number("broker"));
+    }
+}

@@ -1,0 +1,193 @@
+package io.highwater.testkit.http;
+
+import io.highwater.broker.boot.Reason;
+import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.broker.observe.http.Json;
+import io.highwater.broker.thread.Threads;
+import io.highwater.controlplane.Hosts;
+import io.highwater.testkit.HighwaterTestCluster;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves the routes. Changes run one after the other, as the kit demands. Routes that only read run beside them, so a
+ * wait holds nothing up, and it ends when its client leaves.
+ */
+final class KitServer implements AutoCloseable {
+    static final int MAX_BODY_BYTES = 64 << 10;
+    static final int MAX_READS = 32;
+
+    private static final int MAX_WAITING_CHANGES = 100;
+    private static final long CLOSE_WAIT_SECONDS = 10;
+    private static final String DESCRIPTION = "/openapi.json";
+    private static final Logger LOG = LoggerFactory.getLogger(KitServer.class);
+
+    private final HighwaterTestCluster cluster;
+    private final String host;
+    private final List<KitRoute<?, ?>> routes;
+    private final String description;
+    private final int port;
+    private final ExecutorService changes = new ThreadPoolExecutor(
+            1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING_CHANGES), Threads.named("testkit-changes"));
+    private final ExecutorService reads = new ThreadPoolExecutor(
+            0, MAX_READS, 1, TimeUnit.MINUTES, new SynchronousQueue<>(), Threads.numbered("testkit-reads"));
+    private final Vertx vertx = Vertx.vertx(new VertxOptions()
+            .setEventLoopPoolSize(1)
+            .setFileSystemOptions(new FileSystemOptions().setClassPathResolvingEnabled(false)));
+
+    record Failure(@Field("What has gone wrong.") String error) {}
+
+    /** @throws IllegalStateException if it cannot listen */
+    KitServer(HighwaterTestCluster cluster, String host, int port) {
+        this.cluster = cluster;
+        this.host = host;
+        this.routes = routes(cluster);
+        this.description = OpenApi.of(routes).encodePrettily();
+        try {
+            this.port = vertx.createHttpServer(new HttpServerOptions()
+                            .setHttp2ClearTextEnabled(false)
+                            .setHandle100ContinueAutomatically(true))
+                    .requestHandler(this::onRequest)
+                    .listen(port, host)
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .join()
+                    .actualPort();
+        } catch (CompletionException e) {
+            close();
+            throw new IllegalStateException(
+                    "cannot listen for HTTP on " + Hosts.withPort(host, port) + ": "
+                            + Reason.of(e.getCause() == null ? e : e.getCause()),
+                    e);
+        }
+    }
+
+    static List<KitRoute<?, ?>> routes(HighwaterTestCluster cluster) {
+        FaultRoutes faults = new FaultRoutes(cluster);
+        List<KitRoute<?, ?>> all = new ArrayList<>(new ClusterRoutes(cluster, faults).all());
+        all.addAll(new TopicRoutes(cluster).all());
+        all.addAll(new BrokerRoutes(cluster).all());
+        all.addAll(faults.all());
+        return all;
+    }
+
+    String url() {
+        return "http://" + Hosts.withPort(Hosts.isWildcard(host) ? "127.0.0.1" : host, port);
+    }
+
+    private void onRequest(HttpServerRequest request) {
+        List<String> ownHosts = new ArrayList<>(List.of(host));
+        cluster.brokers().forEach(broker -> ownHosts.add(Hosts.withoutPort(broker.address())));
+        String refusal = WebPages.whyRefused(request.headers(), ownHosts);
+        if (refusal != null) {
+            fail(request, 403, refusal);
+            return;
+        }
+        Buffer body = Buffer.buffer();
+        request.handler(part -> {
+            if (body.length() <= MAX_BODY_BYTES) {
+                body.appendBuffer(part);
+            }
+        });
+        request.endHandler(end -> {
+            try {
+                route(request, body);
+            } catch (IllegalArgumentException e) {
+                fail(request, 400, Reason.of(e));
+            } catch (RejectedExecutionException e) {
+                fail(request, 503, "more than " + MAX_READS + " reads or " + MAX_WAITING_CHANGES + " changes wait");
+            }
+        });
+    }
+
+    private void route(HttpServerRequest request, Buffer body) {
+        String method = request.method().name();
+        if (body.length() > MAX_BODY_BYTES) {
+            fail(request, 413, "the body has more than " + MAX_BODY_BYTES + " bytes");
+            return;
+        }
+        if (request.query() != null) {
+            throw new IllegalArgumentException("no route takes a query; values go into the JSON of the body");
+        }
+        if (method.equals("GET") && request.path().equals(DESCRIPTION)) {
+            respond(request, 200, description);
+            return;
+        }
+        for (KitRoute<?, ?> route : routes) {
+            KitRoute.PathValues path = route.method().equals(method) ? route.match(request.path()) : null;
+            if (path != null) {
+                Future<?> work = (route.onlyReads() ? reads : changes)
+                        .submit(() -> answer(request, route, path, body.toString()));
+                if (route.onlyReads()) {
+                    request.response().closeHandler(closed -> work.cancel(true));
+                }
+                return;
+            }
+        }
+        fail(request, 404, "there is no route " + method + " " + request.path() + "; see GET " + DESCRIPTION);
+    }
+
+    private static void answer(HttpServerRequest request, KitRoute<?, ?> route, KitRoute.PathValues path, String body) {
+        try {
+            respond(request, 200, Json.write(route.answer(path, body)));
+        } catch (IllegalArgumentException e) {
+            fail(request, 400, Reason.of(e));
+        } catch (NoSuchElementException e) {
+            fail(request, 404, Reason.of(e));
+        } catch (IllegalStateException | StartRefusedException e) {
+            fail(request, 409, Reason.of(e));
+        } catch (AssertionError e) {
+            fail(request, 504, Reason.of(e));
+        } catch (RuntimeException e) {
+            if (!request.response().closed()) {
+                LOG.error("{} has failed", route.name(), e);
+            }
+            fail(request, 500, e.toString());
+        }
+    }
+
+    private static void fail(HttpServerRequest request, int status, String reason) {
+        respond(request, status, Json.write(new Failure(reason)));
+    }
+
+    /** Any thread. */
+    private static void respond(HttpServerRequest request, int status, String json) {
+        request.response()
+                .setStatusCode(status)
+                .putHeader("Content-Type", "application/json")
+                .putHeader("X-Content-Type-Options", "nosniff")
+                .end(json + "\n");
+    }
+
+    /** Returns when no change runs any more, so that the cluster can be closed. */
+    @Override
+    public void close() {
+        reads.shutdownNow();
+        changes.shutdownNow();
+        try {
+            if (!changes.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn("A change of the cluster has not ended within {} s", CLOSE_WAIT_SECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        vertx.close().toCompletionStage().toCompletableFuture().join();
+    }
+}

@@ -1,0 +1,5 @@
+/** The test kit as a process, {@code highwater testkit}: its public methods over HTTP and JSON. Not for use from Java. */
+@NullMarked
+package io.highwater.testkit.http;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,139 @@
+package io.highwater.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntConsumer;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A producer, and each kind of consumer, polling or idle, stay connected while a test takes the cluster back. */
+class ConnectedClientsTest {
+    private static final int ROUNDS = 3;
+    private static final String ORDERS = "orders";
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"1, true", "1, false", "3, true", "3, false"})
+    void aDeletedTopicIsReadFromItsStart(int brokers, boolean autoCreates) throws Exception {
+        try (HighwaterTestCluster cluster = builder(brokers)
+                .config("auto.create.topics.enable", Boolean.toString(autoCreates))
+                .start()) {
+            cluster.createTopic(ORDERS, 1, brokers);
+
+            inRounds(cluster, true, round -> {
+                cluster.reset();
+                cluster.createTopic(ORDERS, 1, brokers);
+            });
+
+            assertThat(cluster.records(ORDERS)).extracting(TestRecord::offset).containsExactly(0L, 1L, 2L);
+        }
+    }
+
+    @Test
+    void aDeclaredTopicIsOnlyEmptied() throws Exception {
+        try (HighwaterTestCluster cluster = builder(1).topic(ORDERS, 1).start()) {
+            inRounds(cluster, true, round -> cluster.reset());
+
+            assertThat(cluster.records(ORDERS)).extracting(TestRecord::offset).containsExactly(6L, 7L, 8L);
+        }
+    }
+
+    /** With three brokers, the clients see leader epochs that the snapshot has not reached. */
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void nothingIsSkippedAfterARestore(int brokers) throws Exception {
+        try (HighwaterTestCluster cluster = builder(brokers).topic(ORDERS, 1).start()) {
+            ClusterSnapshot empty = cluster.snapshot();
+
+            inRounds(cluster, false, round -> {
+                cluster.restore(empty);
+                for (int moves = 0; brokers > 1 && round == 1 && moves < 3; moves++) {
+                    cluster.moveLeader(ORDERS, 0);
+                }
+            });
+        }
+    }
+
+    @Test
+    @HighwaterCluster
+    void aNewConsumerWithTheIdOfAClosedOneMaySeek(HighwaterTestCluster cluster) {
+        for (int round = 0; round < 2; round++) {
+            cluster.reset();
+            cluster.createTopic(ORDERS, 1);
+            TestClients.write(cluster, ORDERS, "a", "b", "c", "d".repeat(round + 1), "e");
+            Map<String, Object> settings = Map.of(
+                    "bootstrap.servers",
+                    cluster.bootstrapServers(),
+                    "client.id",
+                    "shop",
+                    "auto.offset.reset",
+                    "none",
+                    "fetch.max.wait.ms",
+                    10);
+            try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+                TopicPartition partition = new TopicPartition(ORDERS, 0);
+                consumer.assign(List.of(partition));
+                consumer.seek(partition, 3 + 2 * round);
+                TestClients.write(cluster, ORDERS, "f");
+
+                assertThat(consumer.poll(Duration.ofSeconds(30))
+                                .iterator()
+                                .next()
+                                .offset())
+                        .isEqualTo(3 + 2 * round);
+            }
+        }
+    }
+
+    private static HighwaterTestCluster.Builder builder(int brokers) {
+        return HighwaterTestCluster.builder()
+                .brokers(brokers)
+                .config("offsets.topic.num.partitions", "1")
+                .config("group.consumer.min.heartbeat.interval.ms", "100")
+                .config("group.consumer.heartbeat.interval.ms", "100");
+    }
+
+    /** @param onlyOnce whether no record may come twice; a group that the cluster has forgotten begins anew */
+    private static void inRounds(HighwaterTestCluster cluster, boolean onlyOnce, IntConsumer takeBack)
+            throws Exception {
+        List<ConnectedConsumer> consumers = new ArrayList<>();
+        try (KafkaProducer<String, String> producer = TestClients.producer(cluster, Map.of())) {
+            for (ConnectedConsumer.Kind kind : ConnectedConsumer.Kind.values()) {
+                consumers.add(new ConnectedConsumer(cluster, ORDERS, kind, true));
+                consumers.add(new ConnectedConsumer(cluster, ORDERS, kind, false));
+            }
+            for (int round = 0; round < ROUNDS; round++) {
+                if (round > 0) {
+                    takeBack.accept(round);
+                }
+                List<String> values = List.of(round + "a", round + "b", round + "c");
+                for (String value : values) {
+                    producer.send(new ProducerRecord<>(ORDERS, value)).get();
+                }
+                for (ConnectedConsumer consumer : consumers) {
+                    List<String> read = consumer.readUntil(values.get(2));
+                    if (onlyOnce) {
+                        assertThat(read).as(consumer.toString()).isEqualTo(values);
+                    } else {
+                        assertThat(read).as(consumer.toString()).containsSequence(values);
+                    }
+                }
+            }
+        } finally {
+            consumers.forEach(ConnectedConsumer::close);
+        }
+    }
+}
