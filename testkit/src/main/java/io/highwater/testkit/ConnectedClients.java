@@ -13,11 +13,15 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -25,15 +29,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets clients go on that stay connected while a reset or a restore takes logs back, which no real cluster does. They
- * remember two things that then are wrong. Any thread.
+ * remember things that then are wrong. Any thread.
  *
  * <ul>
- *   <li>A consumer's position would make it skip new records. So its first fetch from there is out of range.
+ *   <li>A consumer's position would make it skip new records. So a fetch from there is out of range, and
+ *       a commit of it succeeds, but stores no offset.
+ *   <li>A member gives up if its group is gone. So it is told that only its membership is.
  *   <li>A client ignores a leader whose epoch is lower than one that it has seen. So metadata leave such an epoch out.
  * </ul>
  */
 final class ConnectedClients {
     private static final int NO_EPOCH = -1;
+    private static final long NO_OFFSET = -1;
 
     private final Supplier<Optional<ClusterImage>> metadata;
     private final Map<Reader, Position> positions = new HashMap<>();
@@ -42,6 +49,8 @@ final class ConnectedClients {
 
     /** The highest leader epochs before any restore. */
     private volatile Map<TopicIdPartition, Integer> epochs = Map.of();
+
+    private volatile boolean isRestored;
 
     /** One partition at one moment. */
     record Log(long endOffset, int leaderEpoch) {}
@@ -57,7 +66,15 @@ final class ConnectedClients {
      * @param deleted the id of a topic that it can still fetch from until that is gone
      * @param connection whose end shows that the reader has ended; empty if none does
      */
-    private record LostOffsets(long first, long last, Uuid deleted, String connection) {}
+    private record LostOffsets(long first, long last, Uuid deleted, String connection) {
+        boolean isIn(TopicView topic) {
+            return !deleted.equals(topic.id());
+        }
+
+        boolean contains(long offset) {
+            return offset >= first && offset <= last;
+        }
+    }
 
     /** @param metadata the newest of the running brokers */
     ConnectedClients(Supplier<Optional<ClusterImage>> metadata) {
@@ -85,6 +102,7 @@ final class ConnectedClients {
             Map<TopicIdPartition, Integer> highest = new HashMap<>(epochs);
             from.forEach((partition, log) -> highest.merge(partition, log.leaderEpoch, Math::max));
             epochs = highest;
+            isRestored = true;
         }
     }
 
@@ -106,7 +124,7 @@ final class ConnectedClients {
     Future<@Nullable ApiMessage> answer(ApiRequest request, Supplier<Future<@Nullable ApiMessage>> handler) {
         if (request.body() instanceof FetchRequestData fetch) {
             ClusterImage image = metadata.get().orElse(null);
-            if (image == null && hasLostOffsets()) {
+            if (image == null && hasLostOffsets(request.clientId())) {
                 // The first broker serves a moment before its start returns, and the fetch cannot be judged yet.
                 return Future.failedFuture(new UnanswerableException(Errors.NETWORK_EXCEPTION, "the cluster starts"));
             }
@@ -116,13 +134,46 @@ final class ConnectedClients {
         if (request.body() instanceof ListOffsetsRequestData list) {
             metadata.get().ifPresent(image -> onListOffsets(request.clientId(), list, image));
         }
-        return request.api() == ApiKeys.METADATA && !epochs.isEmpty()
-                ? handler.get().map(this::withoutLowerEpochs)
-                : handler.get();
+        if (request.body() instanceof OffsetCommitRequestData commit && hasLostOffsets(request.clientId())) {
+            metadata.get().ifPresent(image -> clearLostOffsets(request.clientId(), commit, image));
+            return handler.get().map(ConnectedClients::withoutUnknownTopics);
+        }
+        return isRestored ? handler.get().map(this::afterRestore) : handler.get();
     }
 
-    private synchronized boolean hasLostOffsets() {
-        return !lost.isEmpty();
+    /** Otherwise the consumer would return to its old position after a rebalance, or its successor would. */
+    private synchronized void clearLostOffsets(String clientId, OffsetCommitRequestData commit, ClusterImage image) {
+        for (OffsetCommitRequestData.OffsetCommitRequestTopic asked : commit.topics()) {
+            TopicView topic = topic(image, asked.name(), asked.topicId());
+            if (topic == null) {
+                continue;
+            }
+            for (OffsetCommitRequestData.OffsetCommitRequestPartition one : asked.partitions()) {
+                LostOffsets range = lost.get(new Reader(clientId, topic.name(), one.partitionIndex()));
+                if (range != null && range.isIn(topic) && range.contains(one.committedOffset())) {
+                    one.setCommittedOffset(NO_OFFSET).setCommittedLeaderEpoch(NO_EPOCH);
+                }
+            }
+        }
+    }
+
+    /** A consumer repeats its commit for a deleted topic until its rebalance times out. */
+    private static @Nullable ApiMessage withoutUnknownTopics(@Nullable ApiMessage response) {
+        if (response instanceof OffsetCommitResponseData commit) {
+            commit.topics().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .filter(one -> one.errorCode() == Errors.UNKNOWN_TOPIC_ID.code())
+                    .forEach(one -> one.setErrorCode(Errors.NONE.code()));
+        }
+        return response;
+    }
+
+    private static @Nullable TopicView topic(ClusterImage image, String name, Uuid id) {
+        return name.isEmpty() ? image.topic(id) : image.topic(name);
+    }
+
+    private synchronized boolean hasLostOffsets(String clientId) {
+        return lost.keySet().stream().anyMatch(reader -> reader.clientId.equals(clientId));
     }
 
     /** Returns null if the fetch may read. */
@@ -133,7 +184,7 @@ final class ConnectedClients {
         // The session does not hear of a refused fetch, so the client's next one fails, and it begins a new session.
         var response = new FetchResponseData().setSessionId(fetch.sessionEpoch() > 0 ? fetch.sessionId() : 0);
         for (FetchRequestData.FetchTopic asked : fetch.topics()) {
-            TopicView topic = asked.topic().isEmpty() ? image.topic(asked.topicId()) : image.topic(asked.topic());
+            TopicView topic = topic(image, asked.topic(), asked.topicId());
             var ofTopic = new FetchResponseData.FetchableTopicResponse()
                     .setTopic(asked.topic())
                     .setTopicId(asked.topicId());
@@ -164,8 +215,12 @@ final class ConnectedClients {
             var log = new TopicIdPartition(topic.id(), asked.partition(), topic.name());
             positions.put(reader, new Position(log, offset, connection));
         }
-        LostOffsets range = takeLost(reader, topic);
-        return range != null && offset >= range.first && offset <= range.last;
+        LostOffsets range = lost.get(reader);
+        if (range != null && range.isIn(topic) && range.contains(offset)) {
+            return true; // again and again: the consumer may drop the response unread
+        }
+        forgetLost(reader, topic);
+        return false;
     }
 
     /** A consumer that asks for an offset has given its position up, or is a new one with the same client id. */
@@ -174,14 +229,13 @@ final class ConnectedClients {
             TopicView topic = image.topic(asked.name());
             if (topic != null) {
                 asked.partitions()
-                        .forEach(one -> takeLost(new Reader(clientId, topic.name(), one.partitionIndex()), topic));
+                        .forEach(one -> forgetLost(new Reader(clientId, topic.name(), one.partitionIndex()), topic));
             }
         }
     }
 
-    private @Nullable LostOffsets takeLost(Reader reader, TopicView topic) {
-        LostOffsets range = lost.get(reader);
-        return range == null || range.deleted.equals(topic.id()) ? null : lost.remove(reader);
+    private void forgetLost(Reader reader, TopicView topic) {
+        lost.computeIfPresent(reader, (same, range) -> range.isIn(topic) ? null : range);
     }
 
     private synchronized void onClosed(String connection) {
@@ -190,10 +244,21 @@ final class ConnectedClients {
         lost.values().removeIf(range -> range.connection.equals(connection));
     }
 
-    private @Nullable ApiMessage withoutLowerEpochs(@Nullable ApiMessage response) {
-        if (!(response instanceof MetadataResponseData shared)) {
-            return response;
+    private @Nullable ApiMessage afterRestore(@Nullable ApiMessage response) {
+        short noGroup = Errors.GROUP_ID_NOT_FOUND.code();
+        short noMember = Errors.UNKNOWN_MEMBER_ID.code();
+        if (response instanceof ConsumerGroupHeartbeatResponseData heartbeat && heartbeat.errorCode() == noGroup) {
+            return heartbeat.setErrorCode(noMember);
+        } else if (response instanceof ShareGroupHeartbeatResponseData heartbeat && heartbeat.errorCode() == noGroup) {
+            return heartbeat.setErrorCode(noMember);
+        } else if (response instanceof StreamsGroupHeartbeatResponseData heartbeat
+                && heartbeat.errorCode() == noGroup) {
+            return heartbeat.setErrorCode(noMember);
         }
+        return response instanceof MetadataResponseData shared ? withoutLowerEpochs(shared) : response;
+    }
+
+    private MetadataResponseData withoutLowerEpochs(MetadataResponseData shared) {
         MetadataResponseData copy = shared.duplicate();
         for (MetadataResponseData.MetadataResponseTopic topic : copy.topics()) {
             for (MetadataResponseData.MetadataResponsePartition one : topic.partitions()) {

@@ -39,6 +39,7 @@ final class ConnectedConsumer implements AutoCloseable {
                 "earliest",
                 "fetch.max.wait.ms",
                 50));
+        settings.put("metadata.recovery.strategy", "none"); // as before 4.0: it never forgets an epoch
         if (kind != Kind.ASSIGNED) {
             settings.put("group.id", name);
             settings.put("group.protocol", kind.name());

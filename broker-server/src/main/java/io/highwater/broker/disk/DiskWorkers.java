@@ -139,8 +139,13 @@ public class DiskWorkers implements AutoCloseable {
      * @return cancels the work if it has not started
      */
     public Runnable after(long delayMs, String name, Task work) {
-        ScheduledFuture<?> scheduled = executor.schedule(() -> runLogging(name, work), delayMs, TimeUnit.MILLISECONDS);
-        return () -> scheduled.cancel(false);
+        try {
+            ScheduledFuture<?> scheduled =
+                    executor.schedule(() -> runLogging(name, work), delayMs, TimeUnit.MILLISECONDS);
+            return () -> scheduled.cancel(false);
+        } catch (RejectedExecutionException closed) {
+            return () -> {};
+        }
     }
 
     /**

@@ -25,6 +25,16 @@ class DiskWorkersTest {
     }
 
     @Test
+    void workForLaterIsDroppedOnceItIsClosed() {
+        disk.close();
+        CountDownLatch done = new CountDownLatch(1);
+
+        disk.after(0, "late work", done::countDown).run();
+
+        assertThat(done.getCount()).isOne();
+    }
+
+    @Test
     void anExceptionFailsTheFuture() throws Exception {
         CountDownLatch seen = new CountDownLatch(1);
         Future<Void> failed = disk.run(() -> {

@@ -18,7 +18,7 @@ import java.util.NoSuchElementException;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -133,11 +133,11 @@ final class KitServer implements AutoCloseable {
         for (KitRoute<?, ?> route : routes) {
             KitRoute.PathValues path = route.method().equals(method) ? route.match(request.path()) : null;
             if (path != null) {
-                Future<?> work = (route.onlyReads() ? reads : changes)
-                        .submit(() -> answer(request, route, path, body.toString()));
+                FutureTask<?> work = new FutureTask<>(() -> answer(request, route, path, body.toString()), true);
                 if (route.onlyReads()) {
                     request.response().closeHandler(closed -> work.cancel(true));
                 }
+                (route.onlyReads() ? reads : changes).execute(work);
                 return;
             }
         }
