@@ -133,6 +133,16 @@ public final class BenchmarkMain {
                     runner,
                     () -> new DistanceSection(length, logs.toAbsolutePath(), runner).run());
         }
+        if (options.wholeSections().contains(TestKitSection.NAME)) {
+            var section = new TestKitSection(length, home.resolve("benchmark/testkit"), logs, progress);
+            Workspace temporary = workspace(Path.of(System.getProperty("java.io.tmpdir")), logs);
+            attempt(
+                    TestKitSection.NAME,
+                    options.command(TestKitSection.NAME),
+                    temporary.fileSystem(),
+                    new SectionRunner(temporary, baseline, highwater, options.port(), progress),
+                    section::run);
+        }
         if (network.isChosen()) {
             failed.addAll(measureAndReportNetwork(baseline, highwater, logs.toAbsolutePath()));
         }
@@ -167,7 +177,10 @@ public final class BenchmarkMain {
             String section, String command, String fileSystem, SectionRunner runner, Callable<List<FigureRow>> run)
             throws IOException {
         try {
-            measureAndReport(section, command, machine(fileSystem), runner.baseline(), run);
+            String baseline = section.equals(TestKitSection.NAME)
+                    ? TestKitSection.BASELINE
+                    : runner.baseline().name();
+            measureAndReport(section, command, machine(fileSystem), baseline, run);
         } catch (Exception e) {
             if (runner.workspace().isClosed()) {
                 throw new IOException("stopped during " + section);
@@ -179,14 +192,14 @@ public final class BenchmarkMain {
     }
 
     private void measureAndReport(
-            String section, String command, String machine, Product baseline, Callable<List<FigureRow>> run)
+            String section, String command, String machine, String baseline, Callable<List<FigureRow>> run)
             throws Exception {
         long startNanos = System.nanoTime();
         double othersBefore = ProcFiles.otherCpuSeconds();
         List<FigureRow> rows = run.call();
         double otherCores =
                 Math.max(0, ProcFiles.otherCpuSeconds() - othersBefore) / ((System.nanoTime() - startNanos) / 1e9);
-        FigureTable table = new FigureTable(baseline.name(), rows, command, machine, otherCores);
+        FigureTable table = new FigureTable(baseline, rows, command, machine, otherCores);
         System.out.println("\n" + table.markdown());
         if (otherCores > MAX_OTHER_CORES) {
             progress.print("WARNING: other programs were busy; repeat " + section + " on a quiet machine");

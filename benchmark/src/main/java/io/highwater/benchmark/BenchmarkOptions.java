@@ -29,7 +29,8 @@ record BenchmarkOptions(
         int port,
         boolean list,
         @Nullable String whyPrintOnly) {
-    private static final List<String> WHOLE_SECTIONS = List.of(ChartSection.NAME, DistanceSection.NAME);
+    private static final List<String> WHOLE_SECTIONS =
+            List.of(ChartSection.NAME, DistanceSection.NAME, TestKitSection.NAME);
 
     /** The brokers inherit these, and then do not have their default settings. */
     private static final List<String> TUNING = List.of(
@@ -66,6 +67,9 @@ record BenchmarkOptions(
             if (against != null && !Files.isExecutable(against.resolve("bin/highwater"))) {
                 throw new IllegalArgumentException(
                         "--against takes a checkout, but " + against + " has no bin/highwater");
+            }
+            if (against != null && names.contains(TestKitSection.NAME)) {
+                throw new IllegalArgumentException(TestKitSection.NAME + " does not take --against");
             }
             List<Section> sections = choose(factors.all(), names);
             Optional<String> tuning = tuning(environment);

@@ -1,0 +1,71 @@
+package io.highwater.benchmark;
+
+import io.highwater.benchmark.measure.Alternation;
+import io.highwater.benchmark.measure.Turn;
+import io.highwater.benchmark.report.FigureRow;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The test kit beside Spring's embedded Kafka. Each turn is one test class in a new JVM, as a user runs it.
+ *
+ * @param length the factor for the number of turns
+ * @param project has the tests
+ */
+record TestKitSection(double length, Path project, Path logs, ProgressLines progress) {
+    static final String NAME = "testkit";
+    static final String BASELINE = "@EmbeddedKafka";
+
+    private static final int ROUNDS = 5;
+    private static final long MAX_MINUTES = 15;
+
+    List<FigureRow> run() throws Exception {
+        progress.print(NAME + ": building the test kit and the tests");
+        run(List.of(project.resolve("build").toString()));
+        Alternation turns = new Alternation(0, 0, (int) Math.ceil(ROUNDS * length), 0);
+        Alternation.RoundListener listener = (phase, percent) -> progress.printIfDue(NAME + ": " + percent + " %");
+        List<FigureRow> rows = new ArrayList<>();
+        for (String test : List.of("PlainTest", "SpringTest")) {
+            rows.addAll(FigureRow.of(
+                    test.equals("PlainTest") ? "JUnit, three brokers" : "Spring Boot, three brokers",
+                    turns.run(() -> turn("kafka", test), () -> turn("highwater", test), listener)));
+        }
+        rows.addAll(FigureRow.alone("reset()", turns.alone(() -> turn("highwater", "ResetTest"), listener)));
+        return rows;
+    }
+
+    private Turn turn(String product, String test) throws IOException, InterruptedException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String classPath = Files.readString(project.resolve("target/" + product + "/classpath"))
+                .strip();
+        Turn turn = new Turn();
+        for (String line : run(List.of(java, "-cp", classPath, "com.example.shop.Timing", test))) {
+            String[] parts = line.split("\t", -1);
+            if (parts[0].equals("FIGURE")) {
+                turn.median(parts[1], Double.parseDouble(parts[2]));
+            }
+        }
+        return turn;
+    }
+
+    /** Returns the output of a command that succeeds. */
+    private List<String> run(List<String> command) throws IOException, InterruptedException {
+        Path log = logs.resolve(NAME + ".log");
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            if (!process.waitFor(MAX_MINUTES, TimeUnit.MINUTES) || process.exitValue() != 0) {
+                throw new IOException(command.get(command.size() - 1) + " has failed: see " + log);
+            }
+        } finally {
+            process.destroyForcibly();
+        }
+        return Files.readAllLines(log);
+    }
+}

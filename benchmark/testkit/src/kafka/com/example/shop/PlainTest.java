@@ -1,0 +1,13 @@
+package com.example.shop;
+
+import org.junit.jupiter.api.Test;
+import org.springframework.kafka.test.EmbeddedKafkaBroker;
+import org.springframework.kafka.test.context.EmbeddedKafka;
+
+@EmbeddedKafka(count = 3, topics = "orders", partitions = 1)
+class PlainTest {
+    @Test
+    void firstRecord(EmbeddedKafkaBroker cluster) {
+        PlainClients.writeAndRead(cluster.getBrokersAsString(), Timing::printFirstRecord);
+    }
+}
