@@ -30,6 +30,7 @@
   <build>
     <directory>target/${product}</directory>
     <sourceDirectory>src</sourceDirectory>
+    <resources><resource><directory>resources</directory></resource></resources>
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>

@@ -20,7 +20,11 @@ record TestKitSection(double length, Path project, Path logs, ProgressLines prog
     static final String NAME = "testkit";
     static final String BASELINE = "@EmbeddedKafka";
 
-    private static final int ROUNDS = 5;
+    private static final int ROUNDS = 3;
+
+    /** The last run gives the figure for a later cluster. */
+    private static final int RUNS_IN_JVM = 3;
+
     private static final long MAX_MINUTES = 15;
 
     List<FigureRow> run() throws Exception {
@@ -42,8 +46,9 @@ record TestKitSection(double length, Path project, Path logs, ProgressLines prog
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String classPath = Files.readString(project.resolve("target/" + product + "/classpath"))
                 .strip();
+        String runs = test.equals("ResetTest") ? "1" : Integer.toString(RUNS_IN_JVM);
         Turn turn = new Turn();
-        for (String line : run(List.of(java, "-cp", classPath, "com.example.shop.Timing", test))) {
+        for (String line : run(List.of(java, "-cp", classPath, "com.example.shop.Timing", test, runs))) {
             String[] parts = line.split("\t", -1);
             if (parts[0].equals("FIGURE")) {
                 turn.median(parts[1], Double.parseDouble(parts[2]));
@@ -61,7 +66,7 @@ record TestKitSection(double length, Path project, Path logs, ProgressLines prog
                 .start();
         try {
             if (!process.waitFor(MAX_MINUTES, TimeUnit.MINUTES) || process.exitValue() != 0) {
-                throw new IOException(command.get(command.size() - 1) + " has failed: see " + log);
+                throw new IOException("a build or test has failed: see " + log);
             }
         } finally {
             process.destroyForcibly();

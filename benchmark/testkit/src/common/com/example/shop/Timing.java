@@ -7,20 +7,30 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
-/** Runs the test class with the given name, whose tests print their figures. */
+/** Runs a test class, whose tests print their figures. */
 final class Timing {
+    /** Of the current run; 0 for the first. */
+    private static volatile long startMs;
+
     private Timing() {}
 
-    public static void main(String[] name) {
-        SummaryGeneratingListener results = new SummaryGeneratingListener();
-        LauncherFactory.create()
-                .execute(
-                        LauncherDiscoveryRequestBuilder.request()
-                                .selectors(DiscoverySelectors.selectClass("com.example.shop." + name[0]))
-                                .build(),
-                        results);
-        results.getSummary().printFailuresTo(new PrintWriter(System.out, true));
-        System.exit(results.getSummary().getTotalFailureCount() == 0 ? 0 : 1);
+    /** Arguments: the name of the class, and how often to run it. */
+    public static void main(String[] words) {
+        for (int run = 0; run < Integer.parseInt(words[1]); run++) {
+            SummaryGeneratingListener results = new SummaryGeneratingListener();
+            LauncherFactory.create()
+                    .execute(
+                            LauncherDiscoveryRequestBuilder.request()
+                                    .selectors(DiscoverySelectors.selectClass("com.example.shop." + words[0]))
+                                    .build(),
+                            results);
+            if (results.getSummary().getTotalFailureCount() > 0) {
+                results.getSummary().printFailuresTo(new PrintWriter(System.out, true));
+                System.exit(1);
+            }
+            startMs = nowMs();
+        }
+        System.exit(0);
     }
 
     /** Since the start of the JVM. */
@@ -33,6 +43,6 @@ final class Timing {
     }
 
     static void printFirstRecord() {
-        print("first record, s", nowMs() / 1000.0);
+        print(startMs == 0 ? "first record in a new JVM, s" : "of a later cluster, s", (nowMs() - startMs) / 1000.0);
     }
 }

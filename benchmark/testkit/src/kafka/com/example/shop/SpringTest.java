@@ -4,9 +4,11 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.kafka.test.context.EmbeddedKafka;
+import org.springframework.test.annotation.DirtiesContext;
 
 @SpringBootTest(properties = "spring.kafka.consumer.auto-offset-reset=earliest")
-@EmbeddedKafka(count = 3, topics = "orders", partitions = 1)
+@EmbeddedKafka(count = 3, topics = "orders", partitions = 1, brokerProperties = PlainTest.STAYS_ALIVE)
+@DirtiesContext
 class SpringTest {
     @Test
     void firstRecord(@Autowired Shop shop) throws InterruptedException {

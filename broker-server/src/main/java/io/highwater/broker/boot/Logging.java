@@ -11,6 +11,7 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.spi.FilterReply;
 import io.highwater.broker.config.KafkaLoggers;
 import io.highwater.broker.security.LogEscaping;
+import java.util.List;
 import org.slf4j.Logger;
 
 /**
@@ -71,6 +72,17 @@ public final class Logging extends ContextAwareBase implements Configurator {
         InitialLogLevels.apply(context, System.getProperty(LEVEL, "INFO"), System.getProperty(LOGGERS, ""))
                 .forEach(problem -> System.err.println("highwater: " + problem));
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    /** Lets only errors through of the loggers that warn about settings and dead brokers, which tests have on purpose. */
+    public static void hideWarningsOfTests(LoggerContext context) {
+        for (String name : List.of(
+                "io.highwater.Summary",
+                "io.highwater.broker.replicas.fetcher.LeaderConnector",
+                "io.highwater.controlplane.quorum.UnreachableControllers",
+                "org.apache.kafka.raft")) {
+            context.getLogger(name).setLevel(Level.ERROR);
+        }
     }
 
     /**

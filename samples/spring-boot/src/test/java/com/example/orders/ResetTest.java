@@ -34,7 +34,9 @@ class ResetTest {
         orders.place("a book");
 
         assertThat(orders.next()).isEqualTo("a book");
-        assertThat(cluster.awaitRecords("orders", 1)).extracting(TestRecord::value).containsExactly("a book");
+        assertThat(cluster.awaitRecords("orders", 1))
+                .extracting(TestRecord::value)
+                .containsExactly("a book");
     }
 
     @Test

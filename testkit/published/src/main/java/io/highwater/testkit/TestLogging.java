@@ -6,7 +6,6 @@ import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import io.highwater.broker.boot.Logging;
-import java.util.List;
 
 /**
  * The logging of the published jar, which contains a Logback of its own, apart from the one of the tests. It prints to
@@ -17,12 +16,6 @@ public final class TestLogging extends ContextAwareBase implements Configurator 
     /** The libraries in this jar, whose names begin like ours. */
     private static final String LIBRARIES = "io.highwater.testkit.shaded";
 
-    /** These warn about settings and dead brokers, which tests have on purpose. */
-    private static final List<String> USUAL = List.of(
-            "io.highwater.Summary",
-            "io.highwater.broker.replicas.fetcher.LeaderConnector",
-            "io.highwater.controlplane.quorum.UnreachableControllers");
-
     @Override
     public ExecutionStatus configure(LoggerContext context) {
         Level level = Level.toLevel(System.getProperty("highwater.log.level"), Level.WARN);
@@ -30,7 +23,7 @@ public final class TestLogging extends ContextAwareBase implements Configurator 
         Logging.toConsole(context, "System.err", level, Level.WARN);
         context.getLogger(LIBRARIES).setLevel(quiet ? Level.ERROR : Level.WARN);
         if (quiet) {
-            USUAL.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
+            Logging.hideWarningsOfTests(context);
         }
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }

@@ -1,10 +1,13 @@
 package io.highwater.testkit.http;
 
+import ch.qos.logback.classic.LoggerContext;
+import io.highwater.broker.boot.Logging;
 import io.highwater.broker.cli.TestKitPlugin;
 import io.highwater.broker.observe.http.Json;
 import io.highwater.testkit.HighwaterTestCluster;
 import java.io.PrintStream;
 import java.util.stream.IntStream;
+import org.slf4j.LoggerFactory;
 
 /** Starts the cluster of {@code highwater testkit}, and its HTTP server. */
 public final class TestKitProcess implements TestKitPlugin {
@@ -16,6 +19,10 @@ public final class TestKitProcess implements TestKitPlugin {
 
     @Override
     public AutoCloseable start(Wanted wanted, PrintStream out) {
+        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logs
+                && !logs.getLogger("io.highwater").isInfoEnabled()) {
+            Logging.hideWarningsOfTests(logs);
+        }
         HighwaterTestCluster.Builder builder = HighwaterTestCluster.builder()
                 .brokers(wanted.brokers())
                 .listenOn(wanted.host())
