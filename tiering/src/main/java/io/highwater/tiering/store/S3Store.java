@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -46,9 +47,22 @@ import software.amazon.awssdk.utils.Md5Utils;
  * repeats requests that may succeed later. Only classes whose names begin with S3 know the SDK.
  */
 final class S3Store implements ObjectStore {
-    private static final String WRITE = "write";
     private static final int RANGE_NOT_SATISFIABLE = 416;
     private static final String MAX_IDLE_CONNECTIONS = "http.maxConnections";
+
+    /** The kinds of call, with the rights that they need in Amazon's policies. */
+    private enum Action {
+        LIST("s3:ListBucket"),
+        READ("s3:GetObject, and for a missing object s3:ListBucket on the whole bucket"),
+        WRITE("s3:PutObject"),
+        DELETE("s3:DeleteObject");
+
+        private final String right;
+
+        Action(String right) {
+            this.right = right;
+        }
+    }
 
     private final Bucket bucket;
     private final S3Options options;
@@ -142,7 +156,7 @@ final class S3Store implements ObjectStore {
     public void delete(String key) throws IOException {
         try {
             var unused = call(
-                    "delete",
+                    Action.DELETE,
                     key,
                     () -> client().deleteObject(
                                     request -> request.bucket(bucket.name()).key(bucket.prefix() + key)));
@@ -161,7 +175,7 @@ final class S3Store implements ObjectStore {
                     .prefix(bucket.prefix() + folder + "/")
                     .continuationToken(token)
                     .build();
-            ListObjectsV2Response page = call("list", folder, () -> client().listObjectsV2(request));
+            ListObjectsV2Response page = call(Action.LIST, folder, () -> client().listObjectsV2(request));
             page.contents()
                     .forEach(object ->
                             keys.add(object.key().substring(bucket.prefix().length())));
@@ -216,7 +230,7 @@ final class S3Store implements ObjectStore {
                 .build();
         RequestBody body = RequestBody.fromContentProvider(
                 () -> S3Calls.asProgress(content.newStream()), size, "application/octet-stream");
-        var unused = call(WRITE, key, () -> client().putObject(request, body));
+        var unused = call(Action.WRITE, key, () -> client().putObject(request, body));
     }
 
     private byte[] download(String key, long position, int maxLength) throws IOException {
@@ -231,7 +245,7 @@ final class S3Store implements ObjectStore {
                 .key(bucket.prefix() + key)
                 .range("bytes=" + position + "-" + (position + maxLength - 1))
                 .build();
-        return call("read", key, () -> {
+        return call(Action.READ, key, () -> {
             try {
                 return client().getObject(
                                 request, (response, body) -> read(response, body, position, maxLength, reader));
@@ -262,9 +276,9 @@ final class S3Store implements ObjectStore {
         }
     }
 
-    private <T> T call(String action, String key, Callable<T> work) throws IOException {
+    private <T> T call(Action action, String key, Callable<T> work) throws IOException {
         try {
-            return action.equals(WRITE) ? calls.upload(work) : calls.run(work);
+            return action == Action.WRITE ? calls.upload(work) : calls.run(work);
         } catch (IOException e) {
             throw failure(action, key, String.valueOf(e.getMessage()), e);
         } catch (ExecutionException e) {
@@ -276,15 +290,18 @@ final class S3Store implements ObjectStore {
                 }
                 String said =
                         details.errorCode() == null ? "" : " " + details.errorCode() + ": " + details.errorMessage();
-                throw failure(action, key, "HTTP " + refusal.statusCode() + said, cause);
+                String needed = "AccessDenied".equals(details.errorCode()) ? " (needs " + action.right + ")" : "";
+                throw failure(action, key, "HTTP " + refusal.statusCode() + said + needed, cause);
             }
             throw failure(action, key, innermost(cause).toString(), cause);
         }
     }
 
-    private IOException failure(String action, String key, String reason, Throwable cause) {
+    private IOException failure(Action action, String key, String reason, Throwable cause) {
         String server = bucket.endpoint() == null ? "" : " at " + bucket.endpoint();
-        return new IOException("cannot " + action + " " + locationOf(key) + server + ": " + reason, cause);
+        return new IOException(
+                "cannot " + action.name().toLowerCase(Locale.ROOT) + " " + locationOf(key) + server + ": " + reason,
+                cause);
     }
 
     private static Throwable innermost(Throwable failure) {

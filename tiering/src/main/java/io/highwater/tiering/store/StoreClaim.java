@@ -21,7 +21,8 @@ public final class StoreClaim {
     /** Of the claims' names. */
     public static final String SUFFIX = ".claim";
 
-    private static final String FOLDER = ".claims";
+    static final String FOLDER = ".claims";
+
     private static final int MAX_BYTES = 200;
     /** A claim that has not changed for so many of its periods is of a process that has ended. */
     private static final int WATCHED_PERIODS = 2;

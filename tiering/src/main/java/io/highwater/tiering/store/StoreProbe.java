@@ -1,6 +1,7 @@
 package io.highwater.tiering.store;
 
 import io.highwater.tiering.store.StoreAddress.Directory;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -18,8 +19,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
 
-/** Tries the store of a broker: writes a small object, reads a range of it, and deletes it. A plug-in is only loaded. */
+/**
+ * Tries each kind of call that a broker makes to its store: lists a folder, writes a small object, reads a range of it,
+ * deletes it, and reads it again. A plug-in is only loaded.
+ */
 public final class StoreProbe {
     private static final byte[] CONTENT =
             "Written by highwater doctor. It may be deleted.\n".getBytes(StandardCharsets.UTF_8);
@@ -63,20 +68,14 @@ public final class StoreProbe {
             return;
         }
         try (ObjectStore store = ObjectStores.open(settings)) {
-            Path usageFile = ObjectStores.usageFileOf(settings);
-            if (usageFile != null) {
-                KnownBucket.checkMarkOf(usageFile, store);
-            }
-            StoreClaim.check(store, logDirectories);
-            writeReadDelete(store);
+            probeStore(store, ObjectStores.usageFileOf(settings), logDirectories);
         }
     }
 
     /** A new store is left for the broker to create, which may run as another user. */
     private static void probeDirectory(DirectoryRoot root, List<Path> logDirectories) throws IOException {
         if (!root.isNew()) {
-            StoreClaim.check(new DirectoryStore(root), logDirectories);
-            writeReadDelete(new DirectoryStore(root));
+            probeStore(new DirectoryStore(root), null, logDirectories);
             return;
         }
         Path scratch;
@@ -92,16 +91,46 @@ public final class StoreProbe {
         }
     }
 
-    private static void writeReadDelete(ObjectStore store) throws IOException {
-        String key = "highwater-doctor-" + UUID.randomUUID();
-        store.put(key, CONTENT);
-        try (InputStream range = store.get(key, 3, 20)) {
-            if (!Arrays.equals(range.readAllBytes(), Arrays.copyOfRange(CONTENT, 3, 23))) {
-                throw new IOException(store.locationOf(key) + " has other bytes than were written");
-            }
-        } finally {
-            store.delete(key);
+    /** Listing comes first: without that right, S3 also refuses the other checks' reads of missing objects. */
+    private static void probeStore(ObjectStore store, @Nullable Path usageFile, List<Path> logDirectories)
+            throws IOException {
+        var unused = store.list(StoreClaim.FOLDER);
+        if (usageFile != null) {
+            KnownBucket.checkMarkOf(usageFile, store);
         }
+        StoreClaim.check(store, logDirectories);
+        store.delete(newKey()); // so a login that cannot delete writes nothing
+        writeReadDelete(store);
+    }
+
+    private static void writeReadDelete(ObjectStore store) throws IOException {
+        String key = newKey();
+        Closeable deletion = () -> store.delete(key);
+        try (deletion) {
+            store.put(key, CONTENT);
+            try (InputStream range = store.get(key, 3, 20)) {
+                if (!Arrays.equals(range.readAllBytes(), Arrays.copyOfRange(CONTENT, 3, 23))) {
+                    throw new IOException(store.locationOf(key) + " has other bytes than were written");
+                }
+            }
+        }
+        readMissing(store, key);
+    }
+
+    /** With the suffix of a segment, the object gets the storage class of segments. */
+    private static String newKey() {
+        return "highwater-doctor-" + UUID.randomUUID() + BuiltInStorage.LOG;
+    }
+
+    private static void readMissing(ObjectStore store, String key) throws IOException {
+        try {
+            var unused = store.getAll(key, 1);
+        } catch (MissingObjectException expected) {
+            return;
+        } catch (IOException e) {
+            throw new IOException("a missing object is not reported as missing: " + e.getMessage(), e);
+        }
+        throw new IOException(store.locationOf(key) + " can still be read after its deletion");
     }
 
     private static String describe(Throwable failure) {

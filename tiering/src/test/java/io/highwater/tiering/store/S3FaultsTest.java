@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import io.highwater.tiering.store.BucketWithRights.Right;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BrokenBarrierException;
 import java.util.concurrent.Callable;
@@ -30,6 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Against a server on loopback that misbehaves in ways that SeaweedFS cannot be asked to. */
 @Tag("long")
@@ -178,6 +182,42 @@ class S3FaultsTest {
 
         assertThat(StoreProbe.run(broker, 1, Duration.ofMillis(200)))
                 .contains("the tiered store does not answer within 200 ms");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theProbeNamesEachRightThatIsWithheldAndLeavesNothing(Right right) {
+        BucketWithRights bucket = new BucketWithRights(Set.of(right));
+
+        assertThat(probe(bucket).orElse("no fault"))
+                .contains("403 AccessDenied")
+                .containsPattern(
+                        switch (right) {
+                            case LIST -> "cannot list .*s3:ListBucket";
+                            case SEE_MISSING -> "a missing object is not reported as missing.*s3:ListBucket";
+                            case WRITE, WRITE_IN_CLASS -> "cannot write .*s3:PutObject";
+                            case READ -> "work: cannot read .*s3:GetObject";
+                            case DELETE -> "cannot delete .*s3:DeleteObject";
+                        });
+        assertThat(bucket.objects).isEmpty();
+    }
+
+    @Test
+    void theProbeAcceptsALoginWithAllRights() {
+        BucketWithRights bucket = new BucketWithRights(Set.of());
+
+        assertThat(probe(bucket)).isEmpty();
+        assertThat(bucket.objects).isEmpty();
+    }
+
+    private Optional<String> probe(BucketWithRights bucket) {
+        server.createContext("/", bucket);
+        Map<String, String> broker = Map.of(
+                "highwater.tiered.store", address(),
+                "rsm.config.storage.s3.storage.class", "STANDARD_IA",
+                "rsm.config.storage.aws.access.key.id", "test",
+                "rsm.config.storage.aws.secret.access.key", "test-only");
+        return StoreProbe.run(broker, 1, Duration.ofMinutes(2));
     }
 
     private ObjectStore store(int limitMs, HttpHandler handler) {
