@@ -71,6 +71,7 @@ final class ClusterDoctorCommand implements Command {
     private ClusterFacts survey(ClusterConnection cluster) throws InterruptedException {
         out.println("Connecting to " + cluster.servers());
         try (Admin admin = cluster.admin()) {
+            cluster.checkAddresses(cluster.describe(admin));
             return new ClusterSurvey(admin, out::println).read();
         } catch (ExecutionException | KafkaException e) {
             throw cluster.failure(e);

@@ -23,7 +23,9 @@ record RebuildIndexCommand(PrintStream out) implements Command {
         BrokerConfig config = arguments.config();
         ClusterConnection cluster = arguments.cluster(null);
         boolean writes = arguments.has(Option.EXECUTE);
-        out.println(cluster.introduce(cluster.describe(List.of())));
+        ClusterConnection.Cluster described = cluster.describe(List.of());
+        out.println(cluster.introduce(described));
+        cluster.checkAddresses(described);
         IndexRebuild.Result result;
         try {
             result = IndexRebuild.run(cluster.settings(), config.raw(), config.nodeId(), writes, out::println);

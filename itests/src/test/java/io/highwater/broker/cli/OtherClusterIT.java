@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.broker.cli.client.ClusterConnection;
 import io.highwater.itests.rig.Ports;
 import io.highwater.testkit.HighwaterTestCluster;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** An advertised address, such as localhost, leads to another cluster from the machine of the command. */
 class OtherClusterIT {
@@ -45,6 +50,24 @@ class OtherClusterIT {
 
             assertThat(answer.out() + answer.err()).contains("own-0").doesNotContain("foreign");
         }
+    }
+
+    /** Kafka's clients choose their brokers themselves, so one wrong address is enough. */
+    @ParameterizedTest
+    @CsvSource({"rebuild-index --execute, 1", "verify, 3", "verify --json, 3", "doctor, 1"})
+    void aCommandWithKafkasClientsRefusesToBegin(String command, int exitCode, @TempDir Path store) {
+        List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
+        words.addAll(List.of("--bootstrap-server", meant.broker(1).address()));
+        if (command.startsWith("rebuild-index")) {
+            words.addAll(List.of("--set", "highwater.tiered.store=file:" + store));
+        }
+
+        CommandRun answer = CommandRun.of(words.toArray(String[]::new));
+
+        assertThat(answer.out() + answer.err())
+                .contains("The address of broker 2 leads to another cluster")
+                .doesNotContain("foreign");
+        assertThat(answer.exitCode()).isEqualTo(exitCode);
     }
 
     @Test

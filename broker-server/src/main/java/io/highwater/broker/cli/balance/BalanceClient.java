@@ -26,11 +26,9 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
-import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
-import org.apache.kafka.common.requests.MetadataRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -160,15 +158,11 @@ public final class BalanceClient implements AutoCloseable {
         }
     }
 
-    /** An advertised address, such as localhost, can lead to another cluster from here. */
     private void checkCluster(Node node) throws IOException {
-        var metadata =
-                (MetadataResponseData) connections().sendOnce(node, new MetadataRequest.Builder(List.of(), false));
-        if (!Objects.requireNonNull(known).id().equals(metadata.clusterId())) {
-            throw new Failure(
-                    "The address of broker " + node.id() + " leads to another cluster, " + metadata.clusterId()
-                            + ". Correct its advertised.listeners.",
-                    true);
+        String other = connections()
+                .findOtherCluster(node, Objects.requireNonNull(known).id());
+        if (other != null) {
+            throw new Failure(other, true);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.highwater.broker.cli.client;
 
 import io.highwater.controlplane.SteadyTime;
+import io.highwater.coordination.history.Phrases;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.apache.kafka.clients.NetworkClient;
 import org.apache.kafka.clients.NetworkClientUtils;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -99,6 +101,19 @@ public final class BrokerConnections implements AutoCloseable {
         return NetworkClientUtils.sendAndReceive(client, sent, SteadyTime.INSTANCE)
                 .responseBody()
                 .data();
+    }
+
+    /**
+     * An advertised address, such as localhost, can lead to another cluster from here.
+     *
+     * @return the sentence that says so; null if the broker at this address is of the given cluster
+     */
+    public @Nullable String findOtherCluster(Node broker, String clusterId) throws IOException {
+        var metadata = (MetadataResponseData) sendOnce(broker, new MetadataRequest.Builder(List.of(), false));
+        return clusterId.equals(String.valueOf(metadata.clusterId()))
+                ? null
+                : Phrases.printable("The address of broker " + broker.id() + " leads to another cluster, "
+                        + metadata.clusterId() + ". Correct its advertised.listeners.");
     }
 
     /** Why the newest connection has failed; null if it has not. */

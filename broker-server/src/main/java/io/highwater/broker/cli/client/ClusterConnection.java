@@ -203,6 +203,18 @@ public final class ClusterConnection {
         return new ConnectionTrial(this).findCluster();
     }
 
+    /**
+     * For a command that works with Kafka's clients, which use any advertised address and do not check its cluster.
+     *
+     * @throws StartRefusedException if the address of one of these brokers leads to another cluster
+     */
+    public void checkAddresses(Cluster cluster) {
+        String other = new ConnectionTrial(this).findOtherCluster(cluster);
+        if (other != null) {
+            throw new StartRefusedException(other);
+        }
+    }
+
     /** The line that a command prints before it changes a cluster. */
     public String introduce(Cluster cluster) {
         return Phrases.printable("Cluster " + cluster.id() + " at " + servers() + ".");

@@ -77,9 +77,29 @@ record ConnectionTrial(ClusterConnection connection) {
         return null;
     }
 
+    /** Says which broker's address leads to another cluster; null if none of those that answer does. */
+    @Nullable
+    String findOtherCluster(Cluster cluster) {
+        for (Node broker : cluster.brokers()) {
+            try (BrokerConnections brokers = connections()) {
+                String other = brokers.findOtherCluster(broker, cluster.id());
+                if (other != null) {
+                    return other;
+                }
+            } catch (IOException | KafkaException e) {
+                // The command reports a broker that it needs and cannot use.
+            }
+        }
+        return null;
+    }
+
+    private BrokerConnections connections() {
+        return new BrokerConnections(connection.config(), "highwater-trial", WAIT_MS);
+    }
+
     private Cluster clusterOf(Node node) throws IOException {
         InetAddress unused = InetAddress.getByName(node.host());
-        try (BrokerConnections brokers = new BrokerConnections(connection.config(), "highwater-trial", WAIT_MS)) {
+        try (BrokerConnections brokers = connections()) {
             try {
                 var metadata =
                         (MetadataResponseData) brokers.sendOnce(node, new MetadataRequest.Builder(List.of(), false));

@@ -1,6 +1,7 @@
 package io.highwater.broker.cli.verify;
 
 import io.highwater.broker.boot.Reason;
+import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.cli.client.BrokerConnections;
 import io.highwater.broker.cli.client.ClusterConnection;
 import io.highwater.broker.limits.memory.HeapBound;
@@ -34,6 +35,7 @@ public record ClusterVerifier(ClusterConnection cluster, VerifyProgress progress
         List<VerifyFinding> findings = new ArrayList<>();
         try (Admin admin = cluster.admin();
                 BrokerConnections connections = cluster.brokers("highwater-verify")) {
+            cluster.checkAddresses(cluster.describe(admin));
             Set<String> names = new TreeSet<>(admin.listTopics(new ListTopicsOptions().listInternal(true))
                     .names()
                     .get());
@@ -47,6 +49,8 @@ public record ClusterVerifier(ClusterConnection cluster, VerifyProgress progress
                     findings.add(VerifyFinding.unchecked(name, e));
                 }
             }
+        } catch (StartRefusedException e) {
+            findings.add(VerifyFinding.unchecked(cluster.servers(), Reason.of(e)));
         } catch (ExecutionException | KafkaException e) {
             findings.add(VerifyFinding.unchecked(cluster.servers(), Reason.of(cluster.failure(e))));
         }
