@@ -138,7 +138,7 @@
           </archive>
         </configuration>
         <executions>
-          <!-- Test certificates, for the integration tests too. -->
+          <!-- Test certificates and the condition for loopback addresses, for the integration tests too. -->
           <execution>
             <id>certificates</id>
             <goals>
@@ -146,6 +146,7 @@
             </goals>
             <configuration>
               <includes>
+                <include>io/highwater/broker/net/Loopback.class</include>
                 <include>io/highwater/broker/security/TestCertificate.class</include>
                 <include>io/highwater/broker/security/TestCertificates.class</include>
               </includes>

@@ -9,7 +9,6 @@ import io.highwater.wire.api.ApiSupport;
 import io.highwater.wire.api.ListenerRole;
 import io.highwater.wire.api.VersionRange;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -102,7 +101,7 @@ class StandardAuthorizerTest {
     void anAclHoldsForOpenConnections() throws IOException {
         ApiKeys api = ApiKeys.LIST_OFFSETS;
         ApiMessage request = SampleRequests.of(api, api.latestVersion(), Map.of("granted", Uuid.ZERO_UUID));
-        try (WireClient client = new WireClient(port(ListenerRole.BROKER), InetAddress.getByName(OUTSIDE))) {
+        try (WireClient client = new WireClient(port(ListenerRole.BROKER), OUTSIDE)) {
             assertThat(errors(client.call(1, request, api.latestVersion()), api.latestVersion()))
                     .containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED);
 
@@ -131,7 +130,7 @@ class StandardAuthorizerTest {
 
     private static ApiMessage ask(String from, ListenerRole listener, ApiMessage request, int version)
             throws IOException {
-        try (WireClient client = new WireClient(port(listener), InetAddress.getByName(from))) {
+        try (WireClient client = new WireClient(port(listener), from)) {
             return client.call(1, request, version);
         }
     }

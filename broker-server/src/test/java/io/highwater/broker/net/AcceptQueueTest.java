@@ -9,7 +9,6 @@ import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Future;
 import io.vertx.core.internal.VertxInternal;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -208,7 +207,7 @@ class AcceptQueueTest {
 
     private void flood(int connections) throws IOException {
         for (int i = 0; i < connections; i++) {
-            flood.add(network.add(new WireClient(network.port, InetAddress.getByName("127.0.0.2"))));
+            flood.add(network.add(new WireClient(network.port, "127.0.0.2")));
         }
     }
 

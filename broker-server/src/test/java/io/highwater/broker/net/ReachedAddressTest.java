@@ -163,11 +163,13 @@ class ReachedAddressTest {
         return Broker.start(BrokerConfig.load(null, settings), "a test", new StopRequest());
     }
 
-    /** Two of loopback, and those of the machine's networks. */
+    /** Up to two of loopback, and those of the machine's networks. */
     private static List<InetAddress> ownAddresses() throws IOException {
         List<InetAddress> addresses = new ArrayList<>();
-        for (byte last = 1; last <= 2; last++) {
-            addresses.add(InetAddress.getByAddress(new byte[] {127, 0, 0, last}));
+        for (String loopback : List.of("127.0.0.1", "127.0.0.2")) {
+            if (Loopback.has(loopback)) {
+                addresses.add(InetAddress.getByName(loopback));
+            }
         }
         NetworkInterface.networkInterfaces()
                 .flatMap(NetworkInterface::inetAddresses)

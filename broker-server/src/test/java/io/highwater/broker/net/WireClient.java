@@ -26,12 +26,12 @@ public final class WireClient implements AutoCloseable {
 
     /** Connects to a port of this machine. */
     public WireClient(int port) throws IOException {
-        this(port, InetAddress.getLoopbackAddress());
+        this(new Socket(InetAddress.getLoopbackAddress(), port));
     }
 
-    /** The same from another address of this machine, such as 127.0.0.2. */
-    public WireClient(int port, InetAddress from) throws IOException {
-        this(new Socket(InetAddress.getLoopbackAddress(), port, from, 0));
+    /** The same from another address of this machine, such as 127.0.0.2. Skips the test if there is none. */
+    public WireClient(int port, String from) throws IOException {
+        this(new Socket(InetAddress.getLoopbackAddress(), port, Loopback.assume(from), 0));
     }
 
     WireClient(Socket socket) throws IOException {

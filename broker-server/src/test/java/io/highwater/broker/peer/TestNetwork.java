@@ -1,6 +1,7 @@
 package io.highwater.broker.peer;
 
 import io.highwater.broker.config.LiveConfig;
+import io.highwater.broker.net.Loopback;
 import io.highwater.broker.time.SteppedClock;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PeerAddresses;
@@ -37,7 +38,7 @@ public final class TestNetwork implements AutoCloseable {
     /** The next lookup gives an address that ignores attempts to connect to this port. Needs Linux. */
     public void nextLookupIsDead(int port) throws IOException {
         // On an address from which other tests connect, one of their sockets may have this port.
-        ServerSocket full = new ServerSocket(port, 1, InetAddress.getAllByName("127.77.0.2")[0]);
+        ServerSocket full = new ServerSocket(port, 1, Loopback.assume("127.77.0.2"));
         sockets.add(full);
         try {
             while (true) {

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.net.Loopback;
 import io.highwater.itests.limits.HttpCrowd.Head;
 import io.highwater.itests.rig.NodeProcess;
 import io.highwater.itests.rig.ProcessCluster;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -178,7 +178,7 @@ class HttpCostIT {
         byte[] requests =
                 "GET /healthz HTTP/1.1\r\nHost: a\r\n\r\n".repeat(3_000).getBytes(ISO_8859_1);
         for (int round = 0; round < 3; round++) {
-            try (HttpCrowd crowd = new HttpCrowd(http, "127.0.0.3")) {
+            try (HttpCrowd crowd = new HttpCrowd(http, Loopback.assume("127.0.0.3"))) {
                 for (int i = 0; i < CROWD; i++) {
                     crowd.send(requests);
                 }
@@ -190,7 +190,7 @@ class HttpCostIT {
 
     private void holdAllStreams() throws IOException {
         byte[] stream = new HttpAsk("GET", "/api/live", "").bytes(ADMIN);
-        try (HttpCrowd crowd = new HttpCrowd(http, "127.0.0.4")) {
+        try (HttpCrowd crowd = new HttpCrowd(http, Loopback.assume("127.0.0.4"))) {
             await().atMost(TIMEOUT)
                     .pollInSameThread()
                     .pollInterval(Duration.ofMillis(1))
@@ -227,7 +227,7 @@ class HttpCostIT {
 
     private Head askAlone(HttpAsk ask, String user) throws IOException {
         sent++;
-        try (HttpCrowd one = new HttpCrowd(http, "127.0.0.2")) {
+        try (HttpCrowd one = new HttpCrowd(http, Loopback.assume("127.0.0.2"))) {
             return HttpCrowd.head(one.send(ask.bytes(user)));
         }
     }
@@ -242,7 +242,7 @@ class HttpCostIT {
 
     private String wholeAnswer(String path) throws IOException {
         String request = new String(new HttpAsk("GET", path, "").bytes(ADMIN), ISO_8859_1);
-        try (Socket socket = new Socket("127.0.0.1", http, InetAddress.getByName("127.0.0.2"), 0)) {
+        try (Socket socket = new Socket("127.0.0.1", http, Loopback.assume("127.0.0.2"), 0)) {
             socket.setSoTimeout((int) TIMEOUT.toMillis());
             socket.getOutputStream()
                     .write(request.replace("HTTP/1.1", "HTTP/1.0").getBytes(ISO_8859_1));

@@ -23,7 +23,7 @@ final class HttpCrowd implements AutoCloseable {
     private static final Pattern LENGTH = Pattern.compile("(?i)content-length: (\\d+)");
 
     private final int port;
-    private final String address;
+    private final InetAddress address;
     private final List<Socket> sockets = new ArrayList<>();
 
     /** Of so many sockets the first byte has been read. */
@@ -33,11 +33,11 @@ final class HttpCrowd implements AutoCloseable {
     record Head(int status, long bytes) {}
 
     HttpCrowd(int port) {
-        this(port, "127.0.0.1");
+        this(port, InetAddress.getLoopbackAddress());
     }
 
     /** From a loopback address of its own. */
-    HttpCrowd(int port, String address) {
+    HttpCrowd(int port, InetAddress address) {
         this.port = port;
         this.address = address;
     }

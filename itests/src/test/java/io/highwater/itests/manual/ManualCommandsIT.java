@@ -68,6 +68,7 @@ class ManualCommandsIT {
 
     @Test
     void theTasksOnSeveralMachines() throws Exception {
+        Terminal.assumeMachines();
         ManualPage page = ManualPage.of("docs/operate/deploy.md");
         read(page);
         Stream.of(

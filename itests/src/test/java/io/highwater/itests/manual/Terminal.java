@@ -3,6 +3,7 @@ package io.highwater.itests.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.net.Loopback;
 import io.highwater.itests.rig.KafkaReference;
 import io.highwater.itests.rig.ShortLivedJvm;
 import java.io.File;
@@ -68,6 +69,13 @@ final class Terminal implements AutoCloseable {
         Files.writeString(home.resolve("built"), "1\n"); // marks an installed copy
         Files.writeString(home.resolve("hosts"), "127.0.0.1 localhost\n" + forEachNode("127.0.9.N nodeN\n"));
         Files.writeString(home.resolve(".curlrc"), forEachNode("resolve = nodeN:9404:127.0.9.N\n") + "noproxy = *\n");
+    }
+
+    /** Skips the test unless node1 to node4 have their addresses. */
+    static void assumeMachines() throws IOException {
+        for (String address : forEachNode("127.0.9.N\n").lines().toList()) {
+            Loopback.assume(address);
+        }
     }
 
     private static String forEachNode(String line) {

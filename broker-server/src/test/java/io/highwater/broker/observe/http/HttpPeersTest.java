@@ -1,7 +1,6 @@
 package io.highwater.broker.observe.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.inspection.InspectionRequest;
@@ -11,17 +10,16 @@ import io.highwater.broker.inspection.journal.IsrHistory;
 import io.highwater.broker.inspection.journal.Journal;
 import io.highwater.broker.metrics.Dialects;
 import io.highwater.broker.metrics.Metrics;
+import io.highwater.broker.net.Loopback;
 import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.controlplane.BrokerView;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
-import io.netty.util.NetUtil;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,7 +99,7 @@ class HttpPeersTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aBrokerIsAskedAtAnIpv6Address(boolean isEncrypted, @TempDir Path directory) throws Exception {
-        assumeTrue(NetworkInterface.getByInetAddress(NetUtil.LOCALHOST6) != null, "the machine has IPv6");
+        Loopback.assume("::1");
         HttpSecurity security = isEncrypted ? certificateFor("::1", directory) : HttpSecurity.NONE;
         HttpEndpoint other = new HttpEndpoint(vertx, new Metrics(2, Dialects.usual()), () -> null, security, local());
         HttpPeers caller = new HttpPeers(vertx, security, thread, "one");
