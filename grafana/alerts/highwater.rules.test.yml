@@ -35,6 +35,51 @@ tests:
           - {labels: 'ALERTS{alertname="BrokerDown",alertstate="firing",job="hw",instance="c1",severity="page"}', value: 1}
           - {labels: 'ALERTS{alertname="NoActiveController",alertstate="firing",job="hw",severity="page"}', value: 1}
 
+  - name: a pod that cannot be scheduled, beside brokers that are down, only fenced, or healthy and not scraped
+    interval: 15s
+    input_series:
+      - {series: 'up{job="pending",instance="b1"}', values: '1x40'}
+      - {series: 'kafka_server_kafkaserver_brokerstate{job="pending",instance="b1"}', values: '3x40'}
+      - {series: 'up{job="pending",instance="b2"}', values: '1x40'}
+      - {series: 'kafka_server_kafkaserver_brokerstate{job="pending",instance="b2"}', values: '3x40'}
+      - {series: 'up{job="pending",instance="b3"}', values: '1 stale'}
+      - {series: 'kafka_server_kafkaserver_brokerstate{job="pending",instance="b3"}', values: '3 stale'}
+      - {series: 'kafka_controller_kafkacontroller_activebrokercount{job="pending",instance="b1"}', values: '3 2x29 3x9'}
+      - {series: 'kafka_controller_kafkacontroller_fencedbrokercount{job="pending",instance="b1"}', values: '0 1x29 0x9'}
+      - {series: 'up{job="down",instance="b1"}', values: '1x40'}
+      - {series: 'kafka_server_kafkaserver_brokerstate{job="down",instance="b1"}', values: '3x40'}
+      - {series: 'up{job="down",instance="b2"}', values: '1x40'}
+      - {series: 'kafka_server_kafkaserver_brokerstate{job="down",instance="b2"}', values: '3x40'}
+      - {series: 'up{job="down",instance="b3"}', values: '1 0x39'}
+      - {series: 'kafka_server_kafkaserver_brokerstate{job="down",instance="b3"}', values: '3 stale'}
+      - {series: 'kafka_controller_kafkacontroller_activebrokercount{job="down",instance="b1"}', values: '3 2x29 3x9'}
+      - {series: 'kafka_controller_kafkacontroller_fencedbrokercount{job="down",instance="b1"}', values: '0 1x29 0x9'}
+      - {series: 'up{job="fenced",instance="b1"}', values: '1x40'}
+      - {series: 'kafka_server_kafkaserver_brokerstate{job="fenced",instance="b1"}', values: '3x40'}
+      - {series: 'up{job="fenced",instance="b2"}', values: '1x40'}
+      - {series: 'kafka_server_kafkaserver_brokerstate{job="fenced",instance="b2"}', values: '3x40'}
+      - {series: 'up{job="fenced",instance="b3"}', values: '1x40'}
+      - {series: 'kafka_server_kafkaserver_brokerstate{job="fenced",instance="b3"}', values: '3x40'}
+      - {series: 'kafka_controller_kafkacontroller_activebrokercount{job="fenced",instance="b1"}', values: '3 2x29 3x9'}
+      - {series: 'kafka_controller_kafkacontroller_fencedbrokercount{job="fenced",instance="b1"}', values: '0 1x29 0x9'}
+      - {series: 'up{job="unwatched",instance="b1"}', values: '1x40'}
+      - {series: 'kafka_server_kafkaserver_brokerstate{job="unwatched",instance="b1"}', values: '3x40'}
+      - {series: 'up{job="unwatched",instance="b2"}', values: '1x40'}
+      - {series: 'kafka_server_kafkaserver_brokerstate{job="unwatched",instance="b2"}', values: '3x40'}
+      - {series: 'kafka_controller_kafkacontroller_activebrokercount{job="unwatched",instance="b1"}', values: '3x40'}
+      - {series: 'kafka_controller_kafkacontroller_fencedbrokercount{job="unwatched",instance="b1"}', values: '0x40'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="BrokerMissing",alertstate="firing"}
+        eval_time: 4m
+        exp_samples: []
+      - expr: ALERTS{alertname="BrokerMissing",alertstate="firing"}
+        eval_time: 6m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="BrokerMissing",alertstate="firing",job="pending",severity="page"}', value: 1}
+      - expr: ALERTS{alertname="BrokerMissing",alertstate="firing"}
+        eval_time: 9m
+        exp_samples: []
+
   - name: a broker that does not get ready
     interval: 15s
     input_series:

@@ -12,6 +12,15 @@ groups:
           summary: "{{ $labels.instance }} does not answer"
           description: "Prometheus has not reached {{ $labels.instance }} of {{ $labels.job }} for a minute."
           runbook: "Does the process run, does /healthz answer, what are the last lines of its log? `bin/highwater doctor -c FILE` says whether it can start. Start it again: it recovers by itself. If the machine is lost, move its replicas with highwater drain ID. Until then watch UnderMinIsr and OfflinePartitions."
+      - alert: BrokerMissing
+        # A pod that cannot be scheduled has no address, and so no series up.
+        expr: max by (job) (kafka_controller_kafkacontroller_fencedbrokercount) > 0 unless max by (job) (kafka_controller_kafkacontroller_activebrokercount + kafka_controller_kafkacontroller_fencedbrokercount) <= count by (job) (kafka_server_kafkaserver_brokerstate or up == 0)
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "A broker of {{ $labels.job }} is fenced, and is no target of Prometheus"
+          description: "For five minutes, more brokers have been registered than Prometheus knows."
+          runbook: "/api/cluster lists the fenced brokers. In Kubernetes, kubectl describe pod says why a pod is not scheduled. If the broker was removed for good, unregister it with highwater drain ID --unregister. If it runs, add it to Prometheus, and see FencedBroker."
       - alert: BrokerNotServing
         expr: kafka_server_kafkaserver_brokerstate != 3
         for: 5m
