@@ -1,27 +1,21 @@
-// node kubelet.mjs CONTAINER_SCRIPT: stands in for a kubelet, in a folder that has `rootfs` and `token`. It runs each pod of
-// the API server with the pod's own command, variables and volumes, at a new address, and reports its readiness probe.
+// node kubelet.mjs CONTAINER_SCRIPT: stands in for a kubelet, in a folder that has `rootfs` and `token`. It runs each
+// scheduled pod with the pod's own command, variables and volumes, at a new address, and reports its readiness probe.
 // It writes the pods' names to `hosts`, and what it does to its output.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chownSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
 import https from 'node:https';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { api } from './kubernetes-api.mjs';
 
-const API = 'https://127.0.0.1:6443/api/v1/namespaces/default';
+const HOST_IP = '10.8.0.1';
+// For a pod that names no user, as OpenShift chooses it. The image does not know it.
+const CHOSEN_ID = 1000680000;
 const running = new Map();
 const addresses = new Map();
 let started = 0;
-
-async function api(path, patch) {
-    const response = await fetch(API + path, {
-        method: patch ? 'PATCH' : 'GET',
-        headers: { Authorization: `Bearer ${readFileSync('token', 'utf8').trim()}`, 'Content-Type': 'application/merge-patch+json' },
-        body: patch && JSON.stringify(patch),
-    });
-    return response.json();
-}
 
 const ip = (words) => execFileSync('ip', words.split(' '));
 
@@ -37,30 +31,40 @@ function connect(pod, number) {
     return address;
 }
 
-// A claim's folder lasts as long as the claim, and the others as long as the pod.
+// Such as status.hostIP or metadata.labels['a']. A missing label is empty.
+function fieldOf(pod, { fieldPath }) {
+    const [, part, field, key] = fieldPath.match(/^(\w+)\.(\w+)(?:\['(.+)'])?$/);
+    const value = { ...pod, status: { hostIP: HOST_IP } }[part][field];
+    return key ? (value[key] ?? '') : value;
+}
+
+// A claim's folder lasts as long as the claim, and the others as long as the pod. A pod gets at them only by its fsGroup.
 async function folderOf(pod, volume) {
     const claim = volume.persistentVolumeClaim && (await api(`/persistentvolumeclaims/${volume.persistentVolumeClaim.claimName}`));
     const folder = resolve('volumes', claim ? claim.metadata.uid : `${pod.metadata.uid}-${volume.name}`);
     mkdirSync(claim ? `${folder}/lost+found` : folder, { recursive: true });
-    chownSync(folder, pod.spec.securityContext.runAsUser, 0);
     if (volume.secret) {
         const { data } = await api(`/secrets/${volume.secret.secretName}`);
         Object.entries(data).forEach(([key, value]) => writeFileSync(`${folder}/${key}`, value, 'base64'));
     }
     for (const { path, fieldRef } of volume.downwardAPI?.items ?? []) {
-        writeFileSync(`${folder}/${path}`, pod.metadata.annotations[fieldRef.fieldPath.split("'")[1]]);
+        writeFileSync(`${folder}/${path}`, fieldOf(pod, fieldRef));
     }
+    execFileSync('chgrp', ['-R', `${pod.spec.securityContext.fsGroup ?? CHOSEN_ID}`, folder]);
+    execFileSync('chmod', ['-R', claim || volume.emptyDir ? 'g+rwX' : 'g+rX', folder]);
     return folder;
 }
 
 async function start(pod) {
     const { name, uid } = pod.metadata;
     const [container] = pod.spec.containers;
-    const { runAsUser, runAsGroup } = pod.spec.securityContext;
+    const { runAsUser = CHOSEN_ID, runAsGroup = CHOSEN_ID } = pod.spec.securityContext;
     const number = ++started;
     const address = connect(pod, number);
     const options = ['-N', `pod${number}`, '-h', pod.spec.hostname, '-H', 'hosts', '-u', `${runAsUser}:${runAsGroup}`];
-    container.env.forEach((variable) => options.push('-e', `${variable.name}=${variable.value}`));
+    for (const variable of container.env) {
+        options.push('-e', `${variable.name}=${variable.value ?? fieldOf(pod, variable.valueFrom.fieldRef)}`);
+    }
     for (const mount of container.volumeMounts) {
         mkdirSync(`rootfs${mount.mountPath}`, { recursive: true });
         options.push('-v', `${await folderOf(pod, pod.spec.volumes.find((each) => each.name === mount.name))}:${mount.mountPath}`);
@@ -70,6 +74,7 @@ async function start(pod) {
     const state = { uid, number, address, container, options, isReady: false, ended: once(child, 'exit') };
     child.on('exit', (code) => console.log(running.get(name) === state ? `CRASHED ${name}` : `stopped ${name} with ${code}`));
     running.set(name, state);
+    await api(`/pods/${name}/status`, { status: { podIP: address, podIPs: [{ ip: address }] } });
     console.log(`started ${name} at ${address}`);
 }
 
@@ -85,6 +90,7 @@ async function stop(name, state) {
     process.kill(Number(readFileSync(`${name}.pid`, 'utf8')), 'SIGTERM');
     await state.ended;
     ip(`netns delete pod${state.number}`);
+    await api(`/pods/${name}?gracePeriodSeconds=0`, undefined, 'DELETE');
 }
 
 async function passes({ address, container }, { httpGet, timeoutSeconds }) {
@@ -110,11 +116,14 @@ async function probe(name, state) {
 
 for (;;) {
     const { items: pods } = await api('/pods');
-    for (const [name, state] of [...running]) {
-        await (pods.some((pod) => pod.metadata.uid === state.uid) ? probe(name, state) : stop(name, state));
-    }
-    for (const pod of pods.filter((each) => !running.has(each.metadata.name))) {
-        await start(pod);
+    for (const pod of pods.filter((each) => each.spec.nodeName)) {
+        const { name, deletionTimestamp } = pod.metadata;
+        const state = running.get(name);
+        if (state) {
+            await (deletionTimestamp ? stop(name, state) : probe(name, state));
+        } else {
+            await start(pod);
+        }
     }
     await sleep(500);
 }

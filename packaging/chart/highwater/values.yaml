@@ -43,6 +43,64 @@ logins:
   # A Secret whose keys are users and whose values are passwords, which turns on SASL/PLAIN. It must have the user "node".
   secretName: ""
 
+# A second listener, on port 9094 of each pod, and a Service for each pod. It has the security of the inner listener.
+# Each list has an entry for each pod, from pod 0 on, and may be longer.
+externalAccess:
+  enabled: false
+  # The HOST or HOST:PORT that each pod advertises. By default, this is localhost:19094, localhost:19095 and so on for
+  # ClusterIP, the address of the pod's machine for NodePort, and loadBalancerIPs for LoadBalancer.
+  addresses: []
+  # Allows NodePort and LoadBalancer without TLS, or without logins or certificates of clients.
+  allowInsecure: false
+  service:
+    # ClusterIP, for kubectl port-forward or a gateway; NodePort; or LoadBalancer.
+    type: ClusterIP
+    port: 9094
+    annotations: {}
+    labels: {}
+    nodePorts: []
+    externalTrafficPolicy: ""
+    loadBalancerIPs: []
+    # A map for each pod, such as its name for external-dns.
+    loadBalancerAnnotations: []
+    # These two hold for all pods.
+    loadBalancerClass: ""
+    loadBalancerSourceRanges: []
+
+# Of the headless Service that names the pods.
+service:
+  annotations: {}
+  labels: {}
+
+serviceAccount:
+  create: false
+  # By default the release's name if it is created, and otherwise the namespace's default account.
+  name: ""
+  # Of the created account, such as a cloud role for S3.
+  annotations: {}
+  # Highwater needs no token for the API server, but an injected container may.
+  automount: false
+
+podAnnotations: {}
+podLabels: {}
+
+# Any user works. Where the platform chooses it, as OpenShift does, set runAsUser, runAsGroup and fsGroup to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 1000
+  runAsGroup: 1000
+  fsGroup: 1000
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+containerSecurityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+
+# For example, plugins at /opt/kafka/libs.
+extraVolumes: []
+extraVolumeMounts: []
+
 monitoring:
   # These two need the Prometheus operator.
   podMonitor: false
@@ -58,3 +116,8 @@ nodeSelector: {}
 tolerations: []
 # By default the pods prefer different machines.
 affinity: {}
+# Each pod takes its label topology.kubernetes.io/zone as broker.rack. Kubernetes sets that label from 1.35 on.
+rackAwareness:
+  enabled: false
+# By default none, and with rackAwareness an even spread over the zones.
+topologySpreadConstraints: []

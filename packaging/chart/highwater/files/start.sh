@@ -10,6 +10,24 @@ if [ "$KAFKA_NODE_ID" -lt "$CONTROLLERS" ]; then
     KAFKA_LISTENERS+=,CONTROLLER://:9093
     KAFKA_ADVERTISED_LISTENERS+=,CONTROLLER://$pod.$DOMAIN:9093
 fi
+if [ -n "${CHART_EXTERNAL_ADDRESSES:-}" ]; then
+    read -ra addresses <<< "$CHART_EXTERNAL_ADDRESSES"
+    address=${addresses[KAFKA_NODE_ID]:-}
+    [ -n "$address" ] || { echo "highwater: externalAccess has no address for $pod; add pods with the value nodes" >&2; exit 1; }
+    if [[ $address == :* ]]; then
+        if [[ $CHART_HOST_IP == *:* ]]; then address=[$CHART_HOST_IP]$address; else address=$CHART_HOST_IP$address; fi
+    fi
+    KAFKA_LISTENERS+=,EXTERNAL://:9094
+    KAFKA_ADVERTISED_LISTENERS+=,EXTERNAL://$address
+fi
+if [ -n "${CHART_ZONE+set}" ]; then
+    if [ -z "$CHART_ZONE" ]; then
+        echo "highwater: rackAwareness needs the label topology.kubernetes.io/zone on $pod." \
+            'Kubernetes copies it from the machine only from 1.35 on' >&2
+        exit 1
+    fi
+    export KAFKA_BROKER_RACK=$CHART_ZONE
+fi
 # Helm checks this only if it can see the installed release. Other voters could outvote those that have the metadata.
 first=/var/lib/kafka/data/controllers
 [ -s $first ] || echo "$CONTROLLERS" > $first
@@ -40,6 +58,7 @@ if [ -d $logins ]; then
     users=
     for user in "$logins"/*; do users+=" user_${user##*/}=$(quoted "$user")"; done
     export KAFKA_LISTENER_NAME_CLIENTS_PLAIN_SASL_JAAS_CONFIG="$own$users;"
+    if [ -n "${CHART_EXTERNAL_ADDRESSES:-}" ]; then export KAFKA_LISTENER_NAME_EXTERNAL_PLAIN_SASL_JAAS_CONFIG="$own$users;"; fi
     export KAFKA_LISTENER_NAME_CONTROLLER_PLAIN_SASL_JAAS_CONFIG="$own user_node=$password;"
     protocol=SASL_$protocol
     printf '%s\n' sasl.mechanism=PLAIN "sasl.jaas.config=$own;" >> $client

@@ -9,6 +9,20 @@ app.kubernetes.io/name: highwater
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end -}}
 
+{{/* Takes the context and the user's labels. */}}
+{{- define "highwater.labelsWith" -}}
+{{- include "highwater.labels" (first .) }}
+{{- with last . }}
+{{ toYaml . }}
+{{- end }}
+{{- end -}}
+
+{{/* Empty for the default account of the namespace. */}}
+{{- define "highwater.serviceAccount" -}}
+{{- $account := .Values.serviceAccount | default dict -}}
+{{- if $account.name }}{{ $account.name }}{{ else if $account.create }}{{ include "highwater.name" . }}{{ end -}}
+{{- end -}}
+
 {{/* The name of the service, and what follows a pod's name in its address. */}}
 {{- define "highwater.domain" -}}
 {{- include "highwater.name" . }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain -}}

@@ -4,6 +4,7 @@
 {{- $replicas := min 3 .Values.nodes -}}
 {{- $inSync := ternary 2 1 (eq $replicas 3) -}}
 {{- $own := .Values.settings | default dict -}}
+{{- $isExternal := (.Values.externalAccess).enabled -}}
 {{- $voters := list -}}
 {{- range until (int .Values.controllers) -}}
 {{- $voters = append $voters (printf "%d@%s-%d.%s:9093" . (include "highwater.name" $) . (include "highwater.domain" $)) -}}
@@ -11,7 +12,7 @@
 controller.quorum.voters={{ join "," $voters }}
 controller.listener.names=CONTROLLER
 inter.broker.listener.name=CLIENTS
-listener.security.protocol.map=CLIENTS:{{ $protocol }},CONTROLLER:{{ $protocol }}
+listener.security.protocol.map=CLIENTS:{{ $protocol }},CONTROLLER:{{ $protocol }}{{ if $isExternal }},EXTERNAL:{{ $protocol }}{{ end }}
 # The root of a volume can have a folder lost+found.
 log.dirs=/var/lib/kafka/data/logs
 # A node without a quorum stays up, so that pods with empty volumes find it and begin no second cluster.
@@ -45,8 +46,25 @@ super.users={{ append (include "highwater.value" (list "super.users" $own) | spl
 {{- range $name, $value := $own }}
 {{- if not (kindIs "invalid" $value) }}
 {{ $name }}={{ include "highwater.value" (list $name $own) }}
+{{- if and $isExternal (hasPrefix "listener.name.clients." $name) }}
+listener.name.external.{{ trimPrefix "listener.name.clients." $name }}={{ include "highwater.value" (list $name $own) }}
 {{- end }}
 {{- end }}
+{{- end }}
+{{- end -}}
+
+{{/* As JSON: the settings that the user gives, also as variables, by name. A value from valueFrom is empty. */}}
+{{- define "highwater.given" -}}
+{{- $given := dict -}}
+{{- range $name, $value := .Values.settings -}}
+{{- if not (kindIs "invalid" $value) }}{{ $_ := set $given $name $value }}{{ end -}}
+{{- end -}}
+{{- range .Values.env -}}
+{{- if hasPrefix "KAFKA_" .name -}}
+{{- $_ := set $given (.name | trimPrefix "KAFKA_" | trimPrefix "CFG_" | lower | replace "_" ".") (.value | default "") -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $given -}}
 {{- end -}}
 
 {{/* Takes a name and the user's settings, and gives its value as a properties file has it. */}}

@@ -30,3 +30,77 @@
 {{- if and (get $settings "authorizer.class.name") (not .Values.logins.secretName) (not (get $settings "super.users")) }}
 {{- fail "an authorizer would lock out the nodes: set logins.secretName, or name them in the setting super.users" }}
 {{- end }}
+
+{{- if and (.Values.rackAwareness).enabled (hasKey (include "highwater.given" . | fromJson) "broker.rack") }}
+{{- fail "rackAwareness gives each pod its own broker.rack: remove that setting" }}
+{{- end }}
+{{- if and (.Values.serviceAccount).annotations (not .Values.serviceAccount.create) }}
+{{- fail "serviceAccount.annotations needs serviceAccount.create: the chart does not change an existing account" }}
+{{- end }}
+{{- $security := merge (deepCopy (.Values.containerSecurityContext | default dict)) (.Values.podSecurityContext | default dict) }}
+{{- if and (eq (toString $security.runAsUser) "0") $security.runAsNonRoot (ne (toString (.Values.containerSecurityContext).runAsNonRoot) "false") }}
+{{- fail "runAsUser is 0, so runAsNonRoot would keep the pods from starting" }}
+{{- end }}
+
+{{- $labels := dict "podLabels" .Values.podLabels "service.labels" (.Values.service).labels "externalAccess.service.labels" ((.Values.externalAccess).service).labels }}
+{{- range $value, $given := $labels }}
+{{- range $label, $_ := include "highwater.labels" $ | fromYaml }}
+{{- if hasKey ($given | default dict) $label }}
+{{- fail (printf "%s cannot have %s: the chart finds its objects by that label" $value $label) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- if and (.Values.rackAwareness).enabled (hasKey (.Values.podLabels | default dict) "topology.kubernetes.io/zone") }}
+{{- fail "podLabels cannot have topology.kubernetes.io/zone: with rackAwareness, all pods would be in one rack" }}
+{{- end }}
+{{- range $annotation, $_ := .Values.podAnnotations }}
+{{- if hasPrefix "highwater.io/" $annotation }}
+{{- fail (printf "podAnnotations cannot have %s: the chart keeps its files under that prefix" $annotation) }}
+{{- end }}
+{{- end }}
+
+{{- $volumes := list }}
+{{- range .Values.extraVolumes }}
+{{- if has .name (concat $volumes (list "data" "settings" "tmp" "tls" "logins")) }}
+{{- fail (printf "extraVolumes: the name %s is taken" .name) }}
+{{- end }}
+{{- $volumes = append $volumes .name }}
+{{- end }}
+{{- range $mount := .Values.extraVolumeMounts }}
+{{- if not (has $mount.name $volumes) }}
+{{- fail (printf "extraVolumeMounts: extraVolumes has no volume %s" $mount.name) }}
+{{- end }}
+{{- $path := print (clean $mount.mountPath) "/" }}
+{{- range list "/var/lib/kafka/data" "/mnt/shared/config" "/etc/highwater/tls" "/etc/highwater/logins" }}
+{{- if hasPrefix (print . "/") $path }}
+{{- fail (printf "extraVolumeMounts: only the chart can mount in %s" .) }}
+{{- end }}
+{{- end }}
+{{- if eq $path "/tmp/" }}
+{{- fail "extraVolumeMounts: only the chart can mount /tmp" }}
+{{- end }}
+{{- end }}
+
+{{- if (.Values.externalAccess).enabled }}
+{{- $given := include "highwater.given" . | fromJson }}
+{{- $service := .Values.externalAccess.service | default dict }}
+{{- $type := include "highwater.externalType" . }}
+{{- range $name, $_ := $given }}
+{{- if or (eq $name "listener.security.protocol.map") (hasPrefix "listener.name.external." $name) }}
+{{- fail (printf "with externalAccess, only the chart can set %s: that listener has the security of the listener CLIENTS" $name) }}
+{{- end }}
+{{- end }}
+{{- $clientAuth := get $given (ternary "listener.name.clients.ssl.client.auth" "ssl.client.auth" (hasKey $given "listener.name.clients.ssl.client.auth")) }}
+{{- $isSecured := and .Values.tls.secretName (or .Values.logins.secretName (eq (toString $clientAuth) "required")) }}
+{{- if and (ne $type "ClusterIP") (not $isSecured) (not .Values.externalAccess.allowInsecure) }}
+{{- fail (printf "a %s would open the cluster to all who reach it: set tls.secretName and logins.secretName, or externalAccess.allowInsecure" $type) }}
+{{- end }}
+{{- range $name, $value := $service }}
+{{- if and $value (or (and (hasPrefix "loadBalancer" $name) (ne $type "LoadBalancer")) (and (has $name (list "nodePorts" "externalTrafficPolicy")) (eq $type "ClusterIP"))) }}
+{{- fail (printf "externalAccess.service.%s does not go with the type %s" $name $type) }}
+{{- end }}
+{{- end }}
+{{- if gt (len (printf "%s-%d-external" (include "highwater.name" .) (sub .Values.nodes 1))) 63 }}
+{{- fail "the release's name is too long for the Services of externalAccess" }}
+{{- end }}
+{{- end }}

@@ -1,10 +1,3 @@
-{{- define "highwater.monitoringLabels" -}}
-{{- include "highwater.labels" . }}
-{{- with .Values.monitoring.labels }}
-{{ toYaml . }}
-{{- end }}
-{{- end -}}
-
 {{- if .Values.monitoring.podMonitor }}
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -12,7 +5,7 @@ kind: PodMonitor
 metadata:
   name: {{ include "highwater.name" . | quote }}
   labels:
-    {{- include "highwater.monitoringLabels" . | nindent 4 }}
+    {{- include "highwater.labelsWith" (list . .Values.monitoring.labels) | nindent 4 }}
 spec:
   selector:
     matchLabels:
@@ -33,9 +26,22 @@ kind: PrometheusRule
 metadata:
   name: {{ include "highwater.name" . | quote }}
   labels:
-    {{- include "highwater.monitoringLabels" . | nindent 4 }}
+    {{- include "highwater.labelsWith" (list . .Values.monitoring.labels) | nindent 4 }}
 spec:
   {{- .Files.Get "files/alerts.yml" | nindent 2 }}
+  {{- if .Values.monitoring.podMonitor }}
+    # The rules above know a cluster only by its series. If no pod has an address, there are none.
+    - name: highwater-pods
+      rules:
+        - alert: BrokerMissing
+          expr: absent(up{namespace="{{ .Release.Namespace }}",pod=~"{{ include "highwater.name" . }}-[0-9]+"})
+          for: 5m
+          labels: {severity: page, namespace: {{ quote .Release.Namespace }}, statefulset: {{ include "highwater.name" . | quote }}}
+          annotations:
+            summary: "No pod of {{ .Release.Namespace }}/{{ include "highwater.name" . }} is known to Prometheus"
+            description: "For five minutes, no pod has had an address, or Prometheus has not selected the PodMonitor."
+            runbook: "kubectl describe pod says why a pod is not scheduled. If the pods run, check monitoring.labels."
+  {{- end }}
 {{- end }}
 
 {{- if .Values.monitoring.dashboards }}
@@ -46,7 +52,7 @@ kind: ConfigMap
 metadata:
   name: {{ include "highwater.name" $ }}-dashboard-{{ base $path | trimSuffix ".json" }}
   labels:
-    {{- include "highwater.monitoringLabels" $ | nindent 4 }}
+    {{- include "highwater.labelsWith" (list $ $.Values.monitoring.labels) | nindent 4 }}
     grafana_dashboard: "1"
 data:
   highwater-{{ base $path }}: {{ $.Files.Get $path | toJson }}

@@ -1,3 +1,8 @@
+{{- /* With --reuse-values, a release of an older chart lacks the newer values. So their defaults are here too. */ -}}
+{{- $podSecurity := .Values.podSecurityContext | default (dict "runAsNonRoot" true "runAsUser" 1000 "runAsGroup" 1000 "fsGroup" 1000 "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault")) -}}
+{{- $containerSecurity := .Values.containerSecurityContext | default (dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL"))) -}}
+{{- $hasRacks := (.Values.rackAwareness).enabled -}}
+{{- $isExternal := (.Values.externalAccess).enabled -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -11,7 +16,6 @@ spec:
   serviceName: {{ include "highwater.name" . | quote }}
   # No pod is ready without a quorum, so all must start together. An update still takes one pod at a time.
   podManagementPolicy: Parallel
-  {{- /* With --reuse-values, a release of an older chart has no such value. */}}
   minReadySeconds: {{ ternary .Values.minReadySeconds 60 (hasKey .Values "minReadySeconds") | int }}
   selector:
     matchLabels:
@@ -19,7 +23,7 @@ spec:
   template:
     metadata:
       labels:
-        {{- include "highwater.labels" . | nindent 8 }}
+        {{- include "highwater.labelsWith" (list . .Values.podLabels) | nindent 8 }}
       # Not in a ConfigMap: there a bad setting would also reach the old pods, when one of them restarts.
       annotations:
         highwater.io/server.properties: |
@@ -28,18 +32,18 @@ spec:
           {{- .Files.Get "files/start.sh" | nindent 10 }}
         highwater.io/stop.sh: |
           {{- .Files.Get "files/stop.sh" | nindent 10 }}
+        {{- with .Values.podAnnotations }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
     spec:
-      automountServiceAccountToken: false
+      {{- with include "highwater.serviceAccount" . }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
+      automountServiceAccountToken: {{ (.Values.serviceAccount).automount | default false }}
       # A service named kafka would add variables that look like settings.
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ add 300 .Values.stopWaitSeconds }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 1000
-        runAsGroup: 1000
-        fsGroup: 1000
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+      securityContext: {{ toJson $podSecurity }}
       imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
@@ -56,6 +60,19 @@ spec:
                   matchLabels:
                     {{- include "highwater.labels" . | nindent 20 }}
         {{- end }}
+      {{- if .Values.topologySpreadConstraints }}
+      topologySpreadConstraints: {{ toJson .Values.topologySpreadConstraints }}
+      {{- else if $hasRacks }}
+      # Not only preferred, because a volume usually keeps its pod in the first zone for good.
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: DoNotSchedule
+          nodeTaintsPolicy: Honor
+          labelSelector:
+            matchLabels:
+              {{- include "highwater.labels" . | nindent 14 }}
+      {{- end }}
       containers:
         - name: highwater
           image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
@@ -65,13 +82,22 @@ spec:
             - {name: CLUSTER_ID, value: {{ include "highwater.clusterId" . | quote }}}
             - {name: CONTROLLERS, value: {{ .Values.controllers | quote }}}
             - {name: DOMAIN, value: {{ include "highwater.domain" . | quote }}}
+            {{- if $hasRacks }}
+            - {name: CHART_ZONE, valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}}
+            {{- end }}
             {{- with .Values.env }}
             {{- toYaml . | nindent 12 }}
+            {{- end }}
+            {{- if $isExternal }}
+            {{- include "highwater.externalVariables" . | nindent 12 }}
             {{- end }}
           ports:
             - {name: clients, containerPort: 9092}
             - {name: controller, containerPort: 9093}
             - {name: http, containerPort: 9404}
+            {{- if $isExternal }}
+            - {name: external, containerPort: 9094}
+            {{- end }}
           # This answers during a long recovery too.
           livenessProbe:
             httpGet: {path: /healthz, port: http, scheme: {{ include "highwater.scheme" . | upper }}}
@@ -90,10 +116,7 @@ spec:
                 command: [/bin/bash, /mnt/shared/config/stop.sh, {{ int .Values.stopWaitSeconds | quote }}]
           {{- end }}
           resources: {{ toJson .Values.resources }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
+          securityContext: {{ toJson $containerSecurity }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/kafka/data}
             - {name: settings, mountPath: /mnt/shared/config}
@@ -103,6 +126,9 @@ spec:
             {{- end }}
             {{- if .Values.logins.secretName }}
             - {name: logins, mountPath: /etc/highwater/logins}
+            {{- end }}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
             {{- end }}
       volumes:
         - name: settings
@@ -117,6 +143,9 @@ spec:
         {{- end }}
         {{- with .Values.logins.secretName }}
         - {name: logins, secret: {secretName: {{ quote . }}}}
+        {{- end }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
   volumeClaimTemplates:
     - apiVersion: v1

@@ -3,7 +3,10 @@ kind: Service
 metadata:
   name: {{ include "highwater.name" . | quote }}
   labels:
-    {{- include "highwater.labels" . | nindent 4 }}
+    {{- include "highwater.labelsWith" (list . (.Values.service).labels) | nindent 4 }}
+  {{- with (.Values.service).annotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
 spec:
   clusterIP: None
   # The controllers must find each other before any of them is ready.

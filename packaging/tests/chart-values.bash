@@ -1,0 +1,165 @@
+# shellcheck shell=bash disable=SC2154,SC2016
+# The part of packaging/tests/chart that runs no pod: what the chart makes of its values, and which it refuses.
+
+render() { helm template kafka "$chart" --values /dev/stdin "${@:2}" <<< "$1"; } # VALUES OPTION...
+secrets='tls: {secretName: a}, logins: {secretName: b}'
+
+refuses() { check "refused: $2" fails_with "$1" render "{$2}"; } # REASON VALUES
+outside() { echo "$secrets, externalAccess: {enabled: true, $1}"; } # VALUES
+
+check_settings() {
+    check 'replicas follow the nodes' prints default.replication.factor=3 render '{controllers: 1}'
+    check 'two controllers are refused' fails_with 'odd number' render '{controllers: 2}'
+    check 'the nodes stay super users' prints 'super.users=User:a;User:node' render "{$secrets, settings: {super.users: 'User:a'}}"
+    check 'the certificate keeps its provider' prints config.providers=env,dir render "{$secrets, settings: {config.providers: env}}"
+    check 'an authorizer needs logins' fails_with 'lock out' render '{settings: {authorizer.class.name: A}}'
+    check 'an unknown value is refused' fails_with persistence render '{persistence: {size: 100Gi}}'
+    check 'a size needs its unit' fails_with size render '{storage: {size: 10}}'
+    check 'the listeners are those of the chart' fails_with 'pod to pod' render '{settings: {listeners: A}}'
+    check 'the data stay on the volume' fails_with 'end with the pod' render '{settings: {log.dirs: /tmp/logs}}'
+    check 'also with a variable' fails_with 'end with the pod' render '{env: [{name: KAFKA_METADATA_LOG_DIR, value: /tmp/a}]}'
+    check 'the probes keep their port' fails_with 'use 9404' render '{settings: {highwater.http.port: 9999}}'
+    check 'an update waits between pods' prints 'minReadySeconds: 60' render '{}'
+    check 'a list has commas' prints log.cleanup.policy=compact,delete render '{settings: {log.cleanup.policy: [compact, delete]}}'
+    check 'a large number has no exponent' prints log.retention.bytes=500000000000 render '{settings: {log.retention.bytes: 500000000000}}'
+    check 'a number is not rounded' fails_with 'in quotes' render '{settings: {log.retention.ms: 9223372036854775807}}'
+    check 'a name is not split at its dots' fails_with 'backslash' render '{settings: {log: {retention: {ms: 1}}}}'
+}
+
+check_refusals() {
+    local ports='externalAccess: {enabled: true, service: {type: NodePort, nodePorts: [30001, 30002, 30003]}}'
+    local mutual='settings: {listener.name.clients.ssl.client.auth: required}' volume='extraVolumes: [{name: a, emptyDir: {}}]'
+    refuses 'would open the cluster' "$ports"
+    refuses 'would open the cluster' "$ports, tls: {secretName: a}"
+    refuses 'would open the cluster' "$ports, logins: {secretName: b}"
+    refuses 'would open the cluster' "$ports, $mutual"
+    refuses 'would open the cluster' "$ports, tls: {secretName: a}, $mutual, env: [{name: KAFKA_LISTENER_NAME_CLIENTS_SSL_CLIENT_AUTH, value: none}]"
+    refuses 'would open the cluster' 'externalAccess: {enabled: true, addresses: [a, b, c], service: {type: LoadBalancer}}'
+    check 'certificates of clients are asked for outside too' \
+        prints listener.name.external.ssl.client.auth=required render "{$ports, tls: {secretName: a}, $mutual}"
+    check 'also if a variable asks for them' prints '"name":"KAFKA_LISTENER_NAME_EXTERNAL_SSL_CLIENT_AUTH","value":"required"' \
+        render "{$ports, tls: {secretName: a}, env: [{name: KAFKA_LISTENER_NAME_CLIENTS_SSL_CLIENT_AUTH, value: required}]}"
+    refuses 'security of the listener' "$(outside ''), settings: {listener.name.external.ssl.client.auth: none}"
+    refuses 'security of the listener' "$(outside ''), env: [{name: KAFKA_LISTENER_SECURITY_PROTOCOL_MAP, value: a}]"
+    refuses 'needs externalAccess.service.nodePorts' "$(outside 'service: {type: NodePort}')"
+    refuses 'needs externalAccess.addresses' "$(outside 'service: {type: LoadBalancer}')"
+    refuses 'each of the 3 pods' "$(outside 'addresses: [a, b]')"
+    refuses 'each of the 3 pods' "$(outside 'service: {type: NodePort, nodePorts: [30001]}')"
+    refuses 'each of the 3 pods' "$(outside 'addresses: [a, b, c], service: {type: LoadBalancer, loadBalancerAnnotations: [{}]}')"
+    refuses 'address of its own' "$(outside 'addresses: [a, b, "a:9094"]')"
+    for address in 'a,b' 'SSL://a:1' ::1 a:65536 0.0.0.0 ''; do
+        refuses 'allowed is HOST' "$(outside "addresses: [a, b, '$address']")"
+    done
+    refuses 'does not go with' "$(outside 'service: {nodePorts: [30001, 30002, 30003]}')"
+    refuses 'does not go with' "$(outside 'service: {loadBalancerSourceRanges: [10.0.0.0/8]}')"
+    refuses 'remove that setting' 'rackAwareness: {enabled: true}, settings: {broker.rack: a}'
+    refuses 'remove that setting' 'rackAwareness: {enabled: true}, env: [{name: KAFKA_BROKER_RACK, value: a}]'
+    refuses 'in one rack' 'rackAwareness: {enabled: true}, podLabels: {topology.kubernetes.io/zone: a}'
+    refuses 'needs serviceAccount.create' 'serviceAccount: {name: a, annotations: {a: b}}'
+    refuses runAsNonRoot 'podSecurityContext: {runAsUser: 0}'
+    refuses 'by that label' 'podLabels: {app.kubernetes.io/name: a}'
+    refuses 'by that label' 'service: {labels: {app.kubernetes.io/instance: a}}'
+    refuses 'under that prefix' 'podAnnotations: {highwater.io/start.sh: a}'
+    refuses string 'podAnnotations: {a: true}'
+    refuses 'is taken' 'extraVolumes: [{name: data}]'
+    refuses 'has no volume a' 'extraVolumeMounts: [{name: a, mountPath: /a}]'
+    refuses 'only the chart can mount' "$volume, extraVolumeMounts: [{name: a, mountPath: /var/lib/kafka/data/logs}]"
+    refuses 'only the chart can mount' "$volume, extraVolumeMounts: [{name: a, mountPath: /etc/highwater/tls/}]"
+}
+
+# Without what each release changes, and without what Kubernetes may change in place and 0.4 lacks.
+comparable() {
+    kubectl create --dry-run=client -o json -f - | jq -Sc 'del(.spec.minReadySeconds)
+        | del(.spec.template.metadata.annotations["highwater.io/start.sh", "highwater.io/stop.sh"])' | sort
+}
+
+# Each file of values in chart-0.4 has beside it what `comparable` made of it with the chart of that release.
+renders_as_before() { # CHART
+    local values
+    for values in "$tests"/chart-0.4/*.yaml; do
+        chart=$1 render "$(< "$values")" --set image.tag=own | comparable | diff "${values%.yaml}.jsonl" - || return
+    done
+}
+
+# As with `helm upgrade --reuse-values`, which takes the defaults from the older chart.
+renders_without_newer_defaults() {
+    mkdir older
+    tar -x -C older -f "$chart"
+    sed -i -E '/^(minReadySeconds|externalAccess|service|pod|containerSecurity|extraVolume|rackAwareness|topologySpread)/,/^($|#)/d' \
+        older/highwater/values.yaml
+    renders_as_before older/highwater
+}
+
+# The API server must take the objects, under the restricted policy for pods, and they must say what the values say.
+combination_holds() { # PROTOCOL ADDRESSES HAS_RACKS HAS_EXTRAS VALUES
+    render "{$5}" | kubectl create --dry-run=server --warnings-as-errors -o json -f - > objects.json || return
+    jq -se --arg protocol "$1" --arg addresses "$2" --argjson hasRacks "$3" --argjson hasExtras "$4" '
+        (.[] | select(.kind == "StatefulSet").spec) as $set | $set.template as $pod | $pod.spec.containers[0] as $container
+        | ($container.env | from_entries) as $env | map(select(.kind == "Service")) as $services
+        | ($services | map(select(.spec.clusterIP != "None"))) as $outer
+        | ($addresses != "") as $isExternal
+        | ($pod.metadata.annotations["highwater.io/server.properties"] | capture("protocol.map=(?<map>.*)").map) as $map
+        | $map == "CLIENTS:\($protocol),CONTROLLER:\($protocol)" + (if $isExternal then ",EXTERNAL:\($protocol)" else "" end)
+        and ($env.CHART_EXTERNAL_ADDRESSES // "") == $addresses
+        and ($outer | map(.spec.selector["statefulset.kubernetes.io/pod-name"]) | sort)
+            == (if $isExternal then ["kafka-0", "kafka-1", "kafka-2"] else [] end)
+        and all($outer[]; .spec.ports | map(.targetPort) == ["external"])
+        and ($set.selector.matchLabels | keys) == ["app.kubernetes.io/instance", "app.kubernetes.io/name"]
+        and all($env | has("CHART_ZONE"); . == $hasRacks) and ($pod.spec | has("topologySpreadConstraints")) == $hasRacks
+        and all(
+            $pod.spec.serviceAccountName == "kafka", any(.[]; .kind == "ServiceAccount" and .metadata.annotations.role == "s3"),
+            $pod.metadata.labels.team == "a", $pod.metadata.annotations.note == "b",
+            any($services[]; .metadata.labels.team == "c" and .metadata.annotations.note == "d"),
+            ($pod.spec.securityContext | [.runAsUser, .runAsGroup, .fsGroup]) == [null, null, null],
+            $container.securityContext.readOnlyRootFilesystem == false, any($container.volumeMounts[]; .name == "more");
+            . == $hasExtras)' objects.json
+}
+
+all_combinations_hold() {
+    local protocol addresses has_racks has_extras values
+    local -A security=([PLAINTEXT]='nodes: 3' [SSL]='tls: {secretName: a}' [SASL_PLAINTEXT]='logins: {secretName: b}' [SASL_SSL]=$secrets)
+    local -A access=(
+        ['localhost:19094 localhost:19095 localhost:19096']=''
+        [':30001 :30002 :30003']='service: {type: NodePort, nodePorts: [30001, 30002, 30003], externalTrafficPolicy: Local}'
+        ['a:30001 a:30002 b:1']='addresses: [a, a, "b:1", spare], service: {type: NodePort, nodePorts: [30001, 30002, 30003]}'
+        ['10.7.0.1:443 10.7.0.2:443 [fd00::3]:443']='service: {type: LoadBalancer, port: 443, loadBalancerIPs: [10.7.0.1, 10.7.0.2, "fd00::3"]}'
+        ['a:9094 b:9094 c:9094']='addresses: [a, b, c], service: {type: LoadBalancer, loadBalancerClass: a.test/b, labels: {a: b},
+            annotations: {a: b}, loadBalancerAnnotations: [{a: c}, {}, {}], loadBalancerSourceRanges: [10.0.0.0/8]}')
+    local extras='serviceAccount: {create: true, annotations: {role: s3}}, podLabels: {team: a}, podAnnotations: {note: b},
+        service: {labels: {team: c}, annotations: {note: d}}, containerSecurityContext: {readOnlyRootFilesystem: false},
+        podSecurityContext: {runAsUser: null, runAsGroup: null, fsGroup: null},
+        extraVolumes: [{name: more, emptyDir: {}}], extraVolumeMounts: [{name: more, mountPath: /more}]'
+    for protocol in "${!security[@]}"; do
+        for addresses in '' "${!access[@]}"; do
+            for has_racks in false true; do
+                for has_extras in false true; do
+                    values="${security[$protocol]}, rackAwareness: {enabled: $has_racks}"
+                    [ -z "$addresses" ] || values+=", externalAccess: {enabled: true, allowInsecure: true, ${access[$addresses]}}"
+                    [ $has_extras = false ] || values+=", $extras"
+                    combination_holds "$protocol" "$addresses" $has_racks $has_extras "$values" || { echo "$values"; return 1; }
+                done
+            done
+        done
+    done
+}
+
+pages_without_pods() {
+    render '{monitoring: {podMonitor: true, alerts: true}}' | kubectl create --dry-run=client -o json -f - |
+        jq 'select(.kind == "PrometheusRule").spec' > rules.json
+    promtool test rules /dev/stdin << YAML
+rule_files: [$work/rules.json]
+tests:
+  - input_series: [{series: 'up{namespace="default",pod="kafka-0"}', values: '1x9 stale'}]
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="BrokerMissing",alertstate="firing"})', eval_time: 9m, exp_samples: []}
+      - {expr: 'count(ALERTS{alertname="BrokerMissing",alertstate="firing"})', eval_time: 16m, exp_samples: [{value: 1}]}
+YAML
+}
+
+check_objects() {
+    check 'values of release 0.4 give the same objects' renders_as_before "$chart"
+    check 'also without the newer defaults' renders_without_newer_defaults
+    check 'an existing account is used' prints 'serviceAccountName: "own"' render '{serviceAccount: {name: own}}'
+    check 'all combinations of security, outside access, racks and extras hold' all_combinations_hold
+    check 'an alert fires if no pod has an address' pages_without_pods
+}
