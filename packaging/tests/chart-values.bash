@@ -127,7 +127,7 @@ all_combinations_hold() {
             annotations: {a: b}, loadBalancerAnnotations: [{a: c}, {}, {}], loadBalancerSourceRanges: [10.0.0.0/8]}')
     local extras='serviceAccount: {create: true, annotations: {role: s3}}, podLabels: {team: a}, podAnnotations: {note: b},
         service: {labels: {team: c}, annotations: {note: d}}, containerSecurityContext: {readOnlyRootFilesystem: false},
-        podSecurityContext: {runAsUser: null, runAsGroup: null, fsGroup: null},
+        podSecurityContext: {runAsUser: "", runAsGroup: "", fsGroup: ""},
         extraVolumes: [{name: more, emptyDir: {}}], extraVolumeMounts: [{name: more, mountPath: /more}]'
     for protocol in "${!security[@]}"; do
         for addresses in '' "${!access[@]}"; do

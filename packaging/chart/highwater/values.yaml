@@ -84,7 +84,7 @@ serviceAccount:
 podAnnotations: {}
 podLabels: {}
 
-# Any user works. Where the platform chooses it, as OpenShift does, set runAsUser, runAsGroup and fsGroup to null.
+# Any user works. Where the platform chooses it, as OpenShift does, set runAsUser, runAsGroup and fsGroup to "".
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 1000

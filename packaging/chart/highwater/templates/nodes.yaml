@@ -1,5 +1,7 @@
 {{- /* With --reuse-values, a release of an older chart lacks the newer values. So their defaults are here too. */ -}}
 {{- $podSecurity := .Values.podSecurityContext | default (dict "runAsNonRoot" true "runAsUser" 1000 "runAsGroup" 1000 "fsGroup" 1000 "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault")) -}}
+{{- /* An empty string removes a field. Helm 4.2 ignores a null in the values.yaml of a parent chart. */ -}}
+{{- range $field, $value := $podSecurity }}{{ if eq (toString $value) "" }}{{ $podSecurity = omit $podSecurity $field }}{{ end }}{{ end -}}
 {{- $containerSecurity := .Values.containerSecurityContext | default (dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL"))) -}}
 {{- $hasRacks := (.Values.rackAwareness).enabled -}}
 {{- $isExternal := (.Values.externalAccess).enabled -}}
