@@ -1,5 +1,5 @@
-# Makes the same image as packaging/image/build, which does the work here too. Only the first health checks come later,
-# because Podman 4 does not know --start-interval.
+# Makes the same image as packaging/image/build, which does the work here too. It has no labels for version, revision
+# and source, and the first health checks come later, because Podman 4 does not know --start-interval.
 #   docker build -f packaging/image/Dockerfile -t highwater/highwater .
 FROM debian:12 AS build
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates openjdk-17-jdk-headless
@@ -8,6 +8,7 @@ RUN /highwater/packaging/image/build /image
 
 FROM scratch
 COPY --from=build /image/rootfs /
+LABEL org.opencontainers.image.title=Highwater org.opencontainers.image.licenses=Apache-2.0
 ENV PATH=/opt/kafka/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 USER appuser
 EXPOSE 9092 9404

@@ -62,13 +62,24 @@ logs() { # PID FILE TEXT: waits until the process has written the text, and fail
     done
 }
 
-# Unpacks the layers of the image into $work/rootfs.
-unpack_image() {
-    local layer
+# Unpacks the layers of the image into $work/rootfs: those of the file for `docker load`, or those of the index.
+# shellcheck disable=SC2120 # the argument is optional
+unpack_image() { # [ARCHITECTURE]
+    local layer layers
     mkdir $work/layout $work/rootfs
-    tar -x -C $work/layout -f "$release/highwater-$version.oci.tar"
-    for layer in $(jq -r '.[0].Layers[]' $work/layout/manifest.json); do
-        tar -x -C $work/rootfs --numeric-owner -f "$work/layout/$layer"
+    if [ $# = 0 ]; then
+        tar -x -C $work/layout -f "$release/highwater-$version.oci.tar"
+        layers=$(jq -r '.[0].Layers[]' $work/layout/manifest.json)
+    else
+        skopeo --insecure-policy --override-arch "$1" copy --quiet "oci-archive:$release/highwater-$version.oci-index.tar" dir:$work/layout
+        layers=$(jq -r '.layers[].digest[7:]' $work/layout/manifest.json)
+    fi
+    # Each by itself, as Docker does it: a folder gets the owner and mode that it has in the last layer.
+    for layer in $layers; do
+        mkdir $work/layer
+        tar -x -C $work/layer --numeric-owner -f "$work/layout/$layer"
+        cp -alf $work/layer/. $work/rootfs
+        rm -r $work/layer
     done
 }
 
@@ -85,5 +96,16 @@ make_certificate() { # ALTERNATIVE_NAMES
         -addext "subjectAltName=$1" -addext basicConstraints=CA:FALSE
     chmod a+r $work/tls/*
 } 2> /dev/null
+
+codecs=(none gzip snappy lz4 zstd) # in the order of their numbers
+
+# Writes a record to the topic that is named after the codec, and reads it. kcat compresses only what gets shorter.
+serves_with_codec() { # CODEC LOG_DIRECTORY KCAT_OPTION...
+    local record attributes
+    record=$(printf "$RANDOM%.0s" {1..200})
+    kcat "${@:3}" -P -t "$1" -z "$1" <<< "$record" && prints "$record" kcat "${@:3}" -C -t "$1" -e || return
+    attributes=$(od -An -tu1 -j 22 -N 1 "$2/$1-0/00000000000000000000.log")
+    [ "${codecs[attributes & 7]}" = "$1" ]
+}
 
 finish() { echo "$(basename "$0"): $passed checks passed"; }
