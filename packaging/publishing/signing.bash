@@ -12,6 +12,7 @@ import_key() {
     local keys
     mkdir -m 700 "$keyring"
     printf '%s\n' "${SIGNING_PASSPHRASE:-}" > "$keyring/passphrase"
+    echo s2k-count 65536 > "$keyring/gpg-agent.conf" # a slow hash protects nothing beside the passphrase
     # Its complaints can quote lines of the key.
     printf '%s\n' "$SIGNING_KEY" | private_gpg --import > /dev/null 2>&1 || true
     keys=$(private_gpg --list-secret-keys --with-colons | grep -c '^sec:') || true
