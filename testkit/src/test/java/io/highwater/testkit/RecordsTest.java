@@ -132,7 +132,7 @@ class RecordsTest {
     }
 
     @Test
-    @HighwaterCluster(brokers = 3, topics = "orders", config = "offsets.topic.num.partitions=1")
+    @HighwaterCluster(brokers = 3, topics = "orders")
     void noConsumerGetsADamagedBatch(HighwaterTestCluster three) {
         for (String value : List.of("a", "b", "c")) {
             TestClients.write(three, "orders", value);

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The faults that leave a client in doubt. */
-@HighwaterCluster(brokers = 3, topics = "orders", config = "offsets.topic.num.partitions=1")
+@HighwaterCluster(brokers = 3, topics = "orders")
 class ResponseFaultsTest {
     private static final String ORDERS = "orders";
     private static final TopicPartition PARTITION = new TopicPartition(ORDERS, 0);

@@ -80,6 +80,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
                 "io.highwater.Summary",
                 "io.highwater.broker.replicas.fetcher.LeaderConnector",
                 "io.highwater.controlplane.quorum.UnreachableControllers",
+                "io.highwater.controlplane.quorum.LogBeforeTruncation",
                 "org.apache.kafka.raft")) {
             context.getLogger(name).setLevel(Level.ERROR);
         }
