@@ -35,6 +35,23 @@ final class AddressRules {
         }
     }
 
+    /** @param host on which the brokers listen for clients */
+    static void checkHost(String host, Map<String, String> common) {
+        if (!host.equals(TestListeners.LOOPBACK) && common.containsKey("listeners")) {
+            throw new IllegalArgumentException("the host " + host + " and the setting listeners do not go together");
+        }
+        if (Hosts.isWildcard(host)) {
+            requireNoAdvertisedListeners(common);
+        }
+    }
+
+    static void requireNoAdvertisedListeners(Map<String, String> common) {
+        if (common.containsKey("advertised.listeners")) {
+            throw new IllegalArgumentException(
+                    "give the addresses for clients with advertise, not with the setting advertised.listeners");
+        }
+    }
+
     /** Returns one address for each broker, of which a single host is for all. */
     static List<String> checkAdvertised(int brokers, List<String> addresses) {
         Set<String> withPorts = new HashSet<>();

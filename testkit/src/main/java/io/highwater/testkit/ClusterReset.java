@@ -84,7 +84,7 @@ final class ClusterReset {
         return awaitUnless(admin.deleteRecords(ends).all(), "empty the topic " + name, PolicyViolationException.class);
     }
 
-    /** A group with members stays, but the deletion of its topics has removed its offsets. */
+    /** A group with members stays, without the offsets of deleted topics. */
     private void deleteGroups() {
         List<String> groups = await(admin.listGroups().all(), "list the groups").stream()
                 .map(GroupListing::groupId)

@@ -10,33 +10,24 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
-import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
-import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets clients go on that stay connected while a reset or a restore takes logs back, which no real cluster does. They
- * remember things that then are wrong. Any thread.
- *
- * <ul>
- *   <li>A consumer's position would make it skip new records. So a fetch from there is out of range, and
- *       a commit of it succeeds, but stores no offset.
- *   <li>A member gives up if its group is gone. So it is told that only its membership is.
- *   <li>A client ignores a leader whose epoch is lower than one that it has seen. So metadata leave such an epoch out.
- * </ul>
+ * Lets clients go on that stay connected while a reset or a restore takes logs back, which no real cluster does. A
+ * consumer's old position would make it skip new records. So a fetch from there is out of range, and a commit of it
+ * succeeds, but stores no offset. Consumers are told apart by their client ids. Any thread.
  */
 final class ConnectedClients {
     private static final int NO_EPOCH = -1;
@@ -47,10 +38,8 @@ final class ConnectedClients {
     private final Map<Reader, LostOffsets> lost = new HashMap<>();
     private final Set<String> connections = new HashSet<>();
 
-    /** The highest leader epochs before any restore. */
-    private volatile Map<TopicIdPartition, Integer> epochs = Map.of();
-
-    private volatile boolean isRestored;
+    /** Null before the first restore. */
+    private volatile @Nullable RestoredResponses restored;
 
     /** One partition at one moment. */
     record Log(long endOffset, int leaderEpoch) {}
@@ -99,10 +88,7 @@ final class ConnectedClients {
         stop.run();
         synchronized (this) {
             lost.putAll(undone);
-            Map<TopicIdPartition, Integer> highest = new HashMap<>(epochs);
-            from.forEach((partition, log) -> highest.merge(partition, log.leaderEpoch, Math::max));
-            epochs = highest;
-            isRestored = true;
+            restored = RestoredResponses.after(restored, from);
         }
     }
 
@@ -120,15 +106,20 @@ final class ConnectedClients {
         return undone;
     }
 
-    /** Answers a client's request, usually by its handler. */
-    Future<@Nullable ApiMessage> answer(ApiRequest request, Supplier<Future<@Nullable ApiMessage>> handler) {
+    /**
+     * Answers a client's request, usually by its handler.
+     *
+     * @param isServing whether its broker still is
+     */
+    Future<@Nullable ApiMessage> answer(
+            ApiRequest request, BooleanSupplier isServing, Supplier<Future<@Nullable ApiMessage>> handler) {
         if (request.body() instanceof FetchRequestData fetch) {
             ClusterImage image = metadata.get().orElse(null);
             if (image == null && hasLostOffsets(request.clientId())) {
                 // The first broker serves a moment before its start returns, and the fetch cannot be judged yet.
                 return Future.failedFuture(new UnanswerableException(Errors.NETWORK_EXCEPTION, "the cluster starts"));
             }
-            FetchResponseData refusal = image == null ? null : onFetch(request, fetch, image);
+            FetchResponseData refusal = image == null ? null : onFetch(request, fetch, image, isServing);
             return refusal == null ? handler.get() : Future.succeededFuture(refusal);
         }
         if (request.body() instanceof ListOffsetsRequestData list) {
@@ -138,7 +129,8 @@ final class ConnectedClients {
             metadata.get().ifPresent(image -> clearLostOffsets(request.clientId(), commit, image));
             return handler.get().map(ConnectedClients::withoutUnknownTopics);
         }
-        return isRestored ? handler.get().map(this::afterRestore) : handler.get();
+        RestoredResponses responses = restored;
+        return responses == null ? handler.get() : handler.get().map(responses::change);
     }
 
     /** Otherwise the consumer would return to its old position after a rebalance, or its successor would. */
@@ -178,7 +170,7 @@ final class ConnectedClients {
 
     /** Returns null if the fetch may read. */
     private synchronized @Nullable FetchResponseData onFetch(
-            ApiRequest request, FetchRequestData fetch, ClusterImage image) {
+            ApiRequest request, FetchRequestData fetch, ClusterImage image, BooleanSupplier isServing) {
         String connection = request.client().connectionId();
         boolean isRefused = false;
         // The session does not hear of a refused fetch, so the client's next one fails, and it begins a new session.
@@ -201,7 +193,7 @@ final class ConnectedClients {
             }
         }
         if (connections.add(connection)) {
-            request.client().closed().onComplete(closed -> onClosed(connection));
+            request.client().closed().onComplete(closed -> onClosed(connection, isServing.getAsBoolean()));
         }
         return isRefused ? response : null;
     }
@@ -238,36 +230,12 @@ final class ConnectedClients {
         lost.computeIfPresent(reader, (same, range) -> range.isIn(topic) ? null : range);
     }
 
-    private synchronized void onClosed(String connection) {
+    private synchronized void onClosed(String connection, boolean byClient) {
         connections.remove(connection);
+        if (!byClient) {
+            return; // its readers still have their positions
+        }
         positions.values().removeIf(position -> position.connection.equals(connection));
         lost.values().removeIf(range -> range.connection.equals(connection));
-    }
-
-    private @Nullable ApiMessage afterRestore(@Nullable ApiMessage response) {
-        short noGroup = Errors.GROUP_ID_NOT_FOUND.code();
-        short noMember = Errors.UNKNOWN_MEMBER_ID.code();
-        if (response instanceof ConsumerGroupHeartbeatResponseData heartbeat && heartbeat.errorCode() == noGroup) {
-            return heartbeat.setErrorCode(noMember);
-        } else if (response instanceof ShareGroupHeartbeatResponseData heartbeat && heartbeat.errorCode() == noGroup) {
-            return heartbeat.setErrorCode(noMember);
-        } else if (response instanceof StreamsGroupHeartbeatResponseData heartbeat
-                && heartbeat.errorCode() == noGroup) {
-            return heartbeat.setErrorCode(noMember);
-        }
-        return response instanceof MetadataResponseData shared ? withoutLowerEpochs(shared) : response;
-    }
-
-    private MetadataResponseData withoutLowerEpochs(MetadataResponseData shared) {
-        MetadataResponseData copy = shared.duplicate();
-        for (MetadataResponseData.MetadataResponseTopic topic : copy.topics()) {
-            for (MetadataResponseData.MetadataResponsePartition one : topic.partitions()) {
-                var partition = new TopicIdPartition(topic.topicId(), one.partitionIndex(), topic.name());
-                if (one.leaderEpoch() < epochs.getOrDefault(partition, NO_EPOCH)) {
-                    one.setLeaderEpoch(NO_EPOCH);
-                }
-            }
-        }
-        return copy;
     }
 }

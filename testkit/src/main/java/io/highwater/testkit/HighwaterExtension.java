@@ -5,7 +5,9 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolutionException;
@@ -17,9 +19,11 @@ import org.junit.platform.commons.support.AnnotationSupport;
  * first test. Stores it with the annotated
  * class or method, so that JUnit closes it after that. If a test fails, prints the last events of its cluster.
  */
-final class HighwaterExtension implements ParameterResolver, BeforeEachCallback, AfterTestExecutionCallback {
+final class HighwaterExtension
+        implements ParameterResolver, BeforeAllCallback, BeforeEachCallback, AfterTestExecutionCallback {
     private static final ExtensionContext.Namespace OURS = ExtensionContext.Namespace.create(HighwaterExtension.class);
 
+    private static final String SPRING = "org.springframework.test.context.junit.jupiter.SpringExtension";
     private static final String AUTOWIRED = "org.springframework.beans.factory.annotation.Autowired";
 
     @Override
@@ -33,6 +37,18 @@ final class HighwaterExtension implements ParameterResolver, BeforeEachCallback,
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
         HighwaterTestCluster cluster = cluster(context);
         return parameter.getParameter().getType() == String.class ? cluster.bootstrapServers() : cluster;
+    }
+
+    /** Spring may not have seen the class yet, and then starts the cluster itself. */
+    @Override
+    public void beforeAll(ExtensionContext context) {
+        boolean isOfSpring =
+                AnnotationSupport.findRepeatableAnnotations(context.getElement(), ExtendWith.class).stream()
+                        .flatMap(extensions -> Arrays.stream(extensions.value()))
+                        .anyMatch(extension -> extension.getName().equals(SPRING));
+        if (!isOfSpring && annotation(context).isPresent()) {
+            beforeEach(context);
+        }
     }
 
     /** A test that knows the address needs no parameter. */

@@ -295,6 +295,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
      * @param addresses HOST:PORT for each broker, or one host for all; a host alone keeps the broker's port
      */
     public void advertise(List<String> addresses) {
+        AddressRules.requireNoAdvertisedListeners(common);
         List<String> ofEach = AddressRules.checkAdvertised(brokers.size(), addresses);
         List<TestBroker> running =
                 brokers.stream().filter(TestBroker::isRunning).toList();
@@ -435,6 +436,9 @@ public final class HighwaterTestCluster implements AutoCloseable {
      * @param configs the topic's own settings
      */
     public void createTopic(String name, int partitions, int replicas, Map<String, String> configs) {
+        if (replicas != (short) replicas) {
+            throw new IllegalArgumentException("a partition cannot have " + replicas + " replicas");
+        }
         create(new NewTopic(name, partitions, (short) replicas).configs(configs));
     }
 
@@ -468,7 +472,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
 
     /**
      * The committed records of a topic, by partition and offset. Those of open and aborted transactions are left out.
-     * Any thread.
+     * No fault of requests affects this. Any thread.
      *
      * @throws IllegalArgumentException if there is no such topic
      * @throws IllegalStateException if they need over 128 MiB
@@ -491,7 +495,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
 
     /** As {@link #awaitRecords(String, int)}, with another timeout. */
     public List<TestRecord> awaitRecords(String topic, int count, Duration atMost) {
-        try (TopicReader reader = new TopicReader(own.connection(), topic, () -> partitionCount(topic))) {
+        try (TopicReader reader = new TopicReader(own.connectionOfReader(), topic, () -> partitionCount(topic))) {
             return reader.read(count, atMost, this::describeLastEvents);
         }
     }
@@ -500,8 +504,8 @@ public final class HighwaterTestCluster implements AutoCloseable {
      * Deletes all topics, groups, ACLs, quotas and passwords of users, while the brokers run. A group that has members
      * stays. Faults stay too: see {@link #endFaults}.
      *
-     * <p>Topics of the annotation or the builder stay, without their records. Their offsets go on, so connected clients
-     * notice nothing. One that is compacted, has an open transaction, or has got other settings or partitions is deleted
+     * <p>Topics of the annotation or the builder stay, without their records. Their offsets go on, so a connected consumer
+     * that has read them all notices nothing. One that is compacted, has an open transaction, or has got other settings or partitions is deleted
      * and created again.
      *
      * <p>A connected consumer of a deleted topic begins anew when the topic is back, as its {@code auto.offset.reset}
@@ -741,6 +745,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
                 }
             }
             AddressRules.checkPorts(brokers, ports, settings);
+            AddressRules.checkHost(host, settings);
             return new HighwaterTestCluster(this).started(this);
         }
     }

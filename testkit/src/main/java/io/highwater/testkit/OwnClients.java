@@ -1,6 +1,7 @@
 package io.highwater.testkit;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** The clients with which the kit itself uses its cluster. Any thread. */
 final class OwnClients implements AutoCloseable {
     private static final String ID_PREFIX = "test-kit-of-";
+    private static final String READER_PREFIX = ID_PREFIX + "reader-";
     private static final AtomicInteger NEXT_ID = new AtomicInteger();
 
     private final Supplier<String> servers;
@@ -38,6 +40,17 @@ final class OwnClients implements AutoCloseable {
                 10);
     }
 
+    /** The same for a client that only looks, and that no fault of requests affects. */
+    Map<String, Object> connectionOfReader() {
+        Map<String, Object> settings = new HashMap<>(connection());
+        settings.put("client.id", READER_PREFIX + NEXT_ID.incrementAndGet());
+        return settings;
+    }
+
+    static boolean isReader(String clientId) {
+        return clientId.startsWith(READER_PREFIX);
+    }
+
     /** Created at the first use. */
     synchronized Admin admin() {
         if (admin == null) {
@@ -50,7 +63,7 @@ final class OwnClients implements AutoCloseable {
      * Waits for a response.
      *
      * @param what such as "create the topic orders"
-     * @throws IllegalStateException with the client's exception as its cause
+     * @throws IllegalStateException whose cause is the future's exception
      */
     static <T extends @Nullable Object> T await(Future<T> response, String what) {
         try {

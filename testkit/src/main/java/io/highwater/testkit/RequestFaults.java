@@ -39,8 +39,8 @@ final class RequestFaults implements RequestInterceptor {
     /** The waiting requests that have a fault; the others wait behind them. */
     private final Set<WaitingRequest> faulty = ConcurrentHashMap.newKeySet();
 
-    /** Of responses. */
-    private final Set<CompletableFuture<@Nullable Void>> delays = ConcurrentHashMap.newKeySet();
+    /** Each ends the delay of a response. */
+    private final Set<Runnable> delays = ConcurrentHashMap.newKeySet();
 
     /** Done unless clients are cut off. */
     private volatile CompletableFuture<@Nullable Void> clientsHealed = CompletableFuture.completedFuture(null);
@@ -102,12 +102,13 @@ final class RequestFaults implements RequestInterceptor {
 
     /** The response, so long after it is ready, or when all faults end. */
     Future<@Nullable ApiMessage> delayed(Future<@Nullable ApiMessage> response, Duration by) {
+        CompletableFuture<@Nullable Void> over = new CompletableFuture<>();
+        Runnable end = () -> over.complete(null);
+        delays.add(end);
         return withheld(response, () -> {
-            CompletableFuture<@Nullable Void> over = new CompletableFuture<>();
-            delays.add(over);
             after(by, () -> {
-                delays.remove(over);
-                over.complete(null);
+                delays.remove(end);
+                end.run();
             });
             return over;
         });
@@ -144,7 +145,7 @@ final class RequestFaults implements RequestInterceptor {
         faults.clear();
         healClients();
         faulty.forEach(WaitingRequest::pass);
-        delays.forEach(over -> over.complete(null));
+        delays.forEach(Runnable::run);
     }
 
     /** Called when the broker has ended: waiting requests are lost. The faults stay for its next start. */
@@ -185,6 +186,9 @@ final class RequestFaults implements RequestInterceptor {
 
     /** What to do with a request that is first in its queue; null if it has no fault. */
     private @Nullable Runnable faultFor(WaitingRequest one) {
+        if (one.isDecided() || OwnClients.isReader(one.clientId())) {
+            return null;
+        }
         CompletableFuture<@Nullable Void> healed = clientsHealed;
         if (!healed.isDone() && canBeCut(one)) {
             return () -> {

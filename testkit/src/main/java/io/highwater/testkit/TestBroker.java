@@ -59,6 +59,8 @@ public final class TestBroker {
     private final RequestFaults faults;
     private volatile @Nullable Broker running;
 
+    private volatile boolean isEnding;
+
     /** How often its data was replaced by those of a snapshot. */
     private int restores;
 
@@ -180,6 +182,7 @@ public final class TestBroker {
         kill(); // waits for the end of one that has broken down
         ScheduledFuture<?> timeout =
                 network.clock().schedule(stopRequest::bySignal, atMost.toMillis(), TimeUnit.MILLISECONDS);
+        isEnding = false;
         network.relays().onUp(id);
         listeners.release();
         try {
@@ -193,8 +196,8 @@ public final class TestBroker {
                     "a test",
                     stopRequest,
                     new TestHooks(
-                            (request, loop, handler) ->
-                                    faults.intercept(request, loop, () -> network.answer(request, handler)),
+                            (request, loop, handler) -> faults.intercept(
+                                    request, loop, () -> network.answer(request, () -> !isEnding, handler)),
                             destination -> network.relayTo(id, destination),
                             Authorizer.ALLOWS_EVERYTHING,
                             listener -> events.recording(id, listener),
@@ -227,6 +230,7 @@ public final class TestBroker {
             resumeDisk();
             resume();
             events.record(id, "stops");
+            isEnding = true;
             broker.stop();
             running = null;
             ended();
@@ -242,6 +246,7 @@ public final class TestBroker {
         Broker broker = running;
         if (broker != null) {
             events.record(id, "killed");
+            isEnding = true;
             network.links().resume(id);
             network.relays().onDown(id);
             running = null;

@@ -9,6 +9,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -71,8 +72,9 @@ final class TestNetwork implements AutoCloseable {
     }
 
     /** Answers a request that has passed all faults. */
-    Future<@Nullable ApiMessage> answer(ApiRequest request, Supplier<Future<@Nullable ApiMessage>> handler) {
-        return source(request).isPresent() ? handler.get() : clients.answer(request, handler);
+    Future<@Nullable ApiMessage> answer(
+            ApiRequest request, BooleanSupplier isServing, Supplier<Future<@Nullable ApiMessage>> handler) {
+        return source(request).isPresent() ? handler.get() : clients.answer(request, isServing, handler);
     }
 
     @Override

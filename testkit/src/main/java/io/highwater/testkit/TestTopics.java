@@ -37,19 +37,25 @@ final class TestTopics {
                 },
                 Await.TIMEOUT,
                 () -> "clients create the topic " + missing.get(0).name() + " again and again");
-        for (NewTopic topic : topics) {
-            deleted.remove(topic.name());
-            cluster.await(topic.name(), 0, PartitionCondition.hasLeader());
-            for (int partition = 1; partition < cluster.partitionCount(topic.name()); partition++) {
-                cluster.await(topic.name(), partition, PartitionCondition.hasLeader());
-            }
-        }
+        topics.forEach(topic -> awaitLeaders(topic.name()));
     }
 
     /** Creates a missing topic with the brokers' defaults, as a client may do at the same moment. */
     void createWithDefaults(String name) {
+        var topic = new NewTopic(name, Optional.empty(), Optional.empty());
+        OwnClients.awaitUnless(
+                clients.admin().createTopics(List.of(topic)).all(),
+                "create the topic " + name,
+                TopicExistsException.class);
+        awaitLeaders(name);
+    }
+
+    private void awaitLeaders(String name) {
         deleted.remove(name);
-        create(List.of(new NewTopic(name, Optional.empty(), Optional.empty())));
+        cluster.await(name, 0, PartitionCondition.hasLeader());
+        for (int partition = 1; partition < cluster.partitionCount(name); partition++) {
+            cluster.await(name, partition, PartitionCondition.hasLeader());
+        }
     }
 
     /** Returns when the controller has deleted them. */

@@ -5,11 +5,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -20,30 +19,33 @@ import org.apache.kafka.common.serialization.StringSerializer;
 final class TopicFile {
     private TopicFile() {}
 
-    /** Returns the number of records when all are acknowledged. Ends at the first that fails. */
+    /** Returns the number of records when all are acknowledged. Ends at the first that cannot be sent. */
     static int produce(Map<String, Object> connection, String topic, Path file) {
-        Map<String, Object> settings = new HashMap<>(connection);
-        settings.put("max.block.ms", Await.TIMEOUT.toMillis());
-        String what = "write " + file + " to the topic " + topic;
         List<Future<RecordMetadata>> sent = new ArrayList<>();
-        KafkaProducer<String, String> producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
-        try (BufferedReader lines = Files.newBufferedReader(file)) {
+        try (BufferedReader lines = Files.newBufferedReader(file);
+                KafkaProducer<String, String> producer =
+                        new KafkaProducer<>(connection, new StringSerializer(), new StringSerializer())) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 int tab = line.indexOf('\t');
                 String key = tab < 0 ? null : line.substring(0, tab);
                 Future<RecordMetadata> one = producer.send(new ProducerRecord<>(topic, key, line.substring(tab + 1)));
                 sent.add(one);
                 if (one.isDone()) {
-                    OwnClients.await(one, what);
+                    one.get();
                 }
             }
-            sent.forEach(one -> OwnClients.await(one, what));
+            producer.flush();
+            for (Future<RecordMetadata> one : sent) {
+                one.get();
+            }
             return sent.size();
         } catch (IOException e) {
             throw new UncheckedIOException("could not read " + file, e);
-        } finally {
-            producer.close(Duration.ZERO);
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("could not write " + file + " to the topic " + topic, e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while writing to the topic " + topic, e);
         }
     }
 }

@@ -46,27 +46,33 @@ final class TopicReader implements AutoCloseable {
     }
 
     /**
-     * Waits for {@code count} records, and then reads on to the end, so that a record too many shows.
+     * Waits for {@code count} records, and then reads on to the end: a record too many must show, and a short wait must
+     * not hide records that are there.
      *
      * @param history for the message of a failure
      */
     List<TestRecord> read(int count, Duration atMost, Supplier<String> history) {
+        long deadlineNanos = System.nanoTime() + atMost.toNanos();
         Await.until(
                 () -> {
                     poll();
-                    return records.size() >= count;
+                    return records.size() >= count || System.nanoTime() - deadlineNanos > 0;
                 },
-                atMost,
-                () -> (consumer.assignment().isEmpty()
-                                ? "there is no topic " + topic
-                                : topic + " has " + records.size() + " of " + count + " records" + shown())
-                        + "\n" + history.get());
+                atMost.plus(Await.TIMEOUT),
+                history);
         try {
             Map<TopicPartition, Long> ends = consumer.endOffsets(consumer.assignment(), Await.TIMEOUT);
             Await.until(
                     () -> hasRead(ends), Await.TIMEOUT, () -> topic + " cannot be read to its end; " + history.get());
         } catch (TimeoutException e) {
             throw new AssertionError("a partition of " + topic + " has no leader that answers; " + history.get(), e);
+        }
+        if (records.size() < count) {
+            throw new AssertionError("not within " + atMost.toMillis() + " ms: "
+                    + (consumer.assignment().isEmpty()
+                            ? "there is no topic " + topic
+                            : topic + " has " + records.size() + " of " + count + " records" + shown())
+                    + "\n" + history.get());
         }
         records.sort(Comparator.comparingInt(TestRecord::partition).thenComparingLong(TestRecord::offset));
         return List.copyOf(records);

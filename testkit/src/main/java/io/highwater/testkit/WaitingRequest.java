@@ -78,6 +78,10 @@ final class WaitingRequest {
         onDecided = next;
     }
 
+    boolean isDecided() {
+        return decided.get();
+    }
+
     /** Passes it to its handler. */
     void pass() {
         pass(UnaryOperator.identity());

@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fixed ports, listeners that a test names, and advertised addresses. */
+@Tag("long")
 class AddressesTest {
     /** As tests for Spring's embedded broker have them. */
     @ParameterizedTest
@@ -70,6 +72,9 @@ class AddressesTest {
                     "no client can connect", builder(1).advertise(List.of("0.0.0.0")),
                     "HOST or HOST:PORT", builder(1).advertise(List.of("PLAINTEXT://kafka:19092")));
 
+            assertThatThrownBy(
+                            builder(1).listenOn("0.0.0.0").config("advertised.listeners", "PLAINTEXT://kafka:1")::start)
+                    .hasMessageContaining("not with the setting advertised.listeners");
             wrong.forEach(
                     (reason, builder) -> assertThatThrownBy(builder::start).hasMessageContaining(reason));
         }

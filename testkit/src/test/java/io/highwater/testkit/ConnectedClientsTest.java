@@ -33,6 +33,9 @@ class ConnectedClientsTest {
             cluster.createTopic(ORDERS, 1, brokers);
 
             inRounds(cluster, true, round -> {
+                if (round == 2) {
+                    cluster.broker(1).restart();
+                }
                 cluster.reset();
                 cluster.createTopic(ORDERS, 1, brokers);
             });

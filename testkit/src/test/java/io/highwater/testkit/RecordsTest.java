@@ -126,7 +126,7 @@ class RecordsTest {
                 .hasMessageContaining("there is no topic odrers");
         assertThatThrownBy(() -> cluster.awaitRecords("orders", 2, Duration.ZERO))
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContaining(" of 2 records");
+                .hasMessageContaining("has 1 of 2 records");
         assertThatThrownBy(() -> cluster.createTopic("orders", 1)).hasMessageContaining("already exists");
         assertThatThrownBy(() -> cluster.createTopic("copies", 1, 2)).hasMessageContaining("replication factor");
     }

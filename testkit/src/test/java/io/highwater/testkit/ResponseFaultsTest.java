@@ -79,11 +79,15 @@ class ResponseFaultsTest {
         Fault lost = cluster.requests("OFFSET_COMMIT").loseResponse();
 
         try (var consumer = consumer(Map.of("group.id", "shop", "enable.auto.commit", false))) {
-            while (lost.hits() == 0) {
-                assertThatThrownBy(() -> consumer.commitSync(
-                                Map.of(PARTITION, new OffsetAndMetadata(7)), Duration.ofMillis(300)))
-                        .isInstanceOf(TimeoutException.class);
-            }
+            Await.until(
+                    () -> {
+                        assertThatThrownBy(() -> consumer.commitSync(
+                                        Map.of(PARTITION, new OffsetAndMetadata(7)), Duration.ofMillis(300)))
+                                .isInstanceOf(TimeoutException.class);
+                        return lost.hits() > 0;
+                    },
+                    Await.TIMEOUT,
+                    () -> "no commit has arrived");
             lost.close();
 
             Await.until(
@@ -123,6 +127,30 @@ class ResponseFaultsTest {
             assertThat(behind.get(10, TimeUnit.SECONDS).offset())
                     .isEqualTo(delayed.get().offset() + 1);
         }
+    }
+
+    @Test
+    void theEndOfFaultsAlsoEndsTheDelayOfAResponseThatIsNotReady() throws Exception {
+        int leader = cluster.leaderOf(ORDERS, 0).id();
+        cluster.cut(leader % 3 + 1, leader);
+        Fault delay = cluster.requests("PRODUCE").delayResponse(FOREVER);
+        try (KafkaProducer<String, String> producer = TestClients.producer(cluster, Map.of())) {
+            Future<RecordMetadata> sent = producer.send(BOOK);
+            Await.until(() -> delay.hits() > 0, Await.TIMEOUT, cluster::describeLastEvents);
+
+            cluster.endFaults();
+
+            assertThat(sent.get(10, TimeUnit.SECONDS).hasOffset()).isTrue();
+        }
+    }
+
+    @Test
+    void theKitsOwnReadsTakeNoFaultFromTheApplication() {
+        TestClients.write(cluster, ORDERS, "a");
+        Fault lost = cluster.requests("FETCH").fromClients().first(1).loseResponse();
+
+        assertThat(cluster.awaitRecords(ORDERS, 1, Duration.ZERO)).hasSize(1);
+        assertThat(lost.hits()).isZero();
     }
 
     @Test

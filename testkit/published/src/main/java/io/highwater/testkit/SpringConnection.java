@@ -5,7 +5,11 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -34,10 +38,21 @@ record SpringConnection(HighwaterCluster wanted) implements ContextCustomizer {
             "org.springframework.boot.kafka.autoconfigure.KafkaConnectionDetails",
             "org.springframework.boot.autoconfigure.kafka.KafkaConnectionDetails");
 
+    /** Clusters whose application has not started yet, by test class. */
+    private static final Map<Class<?>, StartingCluster> EARLY = new ConcurrentHashMap<>();
+
+    /** The cluster that the application of this class will get. */
+    static StartingCluster startEarly(Class<?> testClass, HighwaterCluster wanted) {
+        return EARLY.computeIfAbsent(
+                testClass, same -> new StartingCluster(AnnotatedCluster.builder(wanted, UnaryOperator.identity())));
+    }
+
     @Override
-    public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration unused) {
-        StartingCluster cluster = new StartingCluster(
-                AnnotatedCluster.builder(wanted, context.getEnvironment()::resolveRequiredPlaceholders));
+    public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration test) {
+        StartingCluster cluster = Objects.requireNonNullElseGet(
+                EARLY.remove(test.getTestClass()),
+                () -> new StartingCluster(
+                        AnnotatedCluster.builder(wanted, context.getEnvironment()::resolveRequiredPlaceholders)));
         DefaultListableBeanFactory beans = (DefaultListableBeanFactory) context.getBeanFactory();
         // What is registered first is destroyed last, so all clients are closed before the cluster.
         beans.registerDisposableBean("highwaterCluster", cluster::close);

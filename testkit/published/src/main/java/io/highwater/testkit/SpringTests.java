@@ -1,5 +1,6 @@
 package io.highwater.testkit;
 
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -7,6 +8,7 @@ import org.junit.platform.commons.support.AnnotationSupport;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
+import org.springframework.test.context.TestContextManager;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 
 /**
@@ -21,14 +23,20 @@ final class SpringTests implements ContextCustomizerFactory {
             HighwaterCluster wanted = AnnotationSupport.findAnnotation(type, HighwaterCluster.class)
                     .orElse(null);
             if (wanted != null) {
-                ApplicationClusters.add(testClass, SpringTests::clusterOf);
+                ApplicationClusters.add(testClass, test -> clusterOf(test, wanted));
                 return new SpringConnection(wanted);
             }
         }
         return null;
     }
 
-    private static HighwaterTestCluster clusterOf(ExtensionContext test) {
+    /** A test may prepare the cluster before its application starts, unless the topics need that application's properties. */
+    private static HighwaterTestCluster clusterOf(ExtensionContext test, HighwaterCluster wanted) {
+        Class<?> testClass = test.getRequiredTestClass();
+        if (Arrays.stream(wanted.topics()).noneMatch(topic -> topic.contains("${"))
+                && !new TestContextManager(testClass).getTestContext().hasApplicationContext()) {
+            return SpringConnection.startEarly(testClass, wanted).get();
+        }
         return SpringExtension.getApplicationContext(test).getBean(SpringConnection.BEAN, HighwaterTestCluster.class);
     }
 }

@@ -277,7 +277,7 @@ class KitServerTest {
         }
 
         assertThat(Files.readString(Path.of("../docs/start/other-languages.md")))
-                .contains(String.join("\n", rows));
+                .contains("--- |\n" + String.join("\n", rows) + "\n\n");
     }
 
     private void assertRefused(String request, String body, String cause) {
