@@ -15,8 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -71,6 +73,9 @@ public final class HighwaterTestCluster implements AutoCloseable {
     /** The first brokers are controllers; added ones are not. */
     private final int controllers;
 
+    /** Counts restores too. */
+    private final AtomicInteger resets = new AtomicInteger();
+
     /** Number of snapshots so far. */
     private int snapshots;
 
@@ -97,6 +102,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
                 advertise(builder.advertised);
             }
             startAll();
+            broker(1).warnOfIgnoredSettings();
             topics.create(declared.stream()
                     .filter(topic -> partitionCount(topic.name()) == 0)
                     .toList());
@@ -109,6 +115,10 @@ public final class HighwaterTestCluster implements AutoCloseable {
 
     private TestBroker newBroker(Map<String, String> settings, int port) {
         int id = brokers.size() + 1;
+        if (!settings.getOrDefault("node.id", Integer.toString(id)).trim().equals(Integer.toString(id))) {
+            throw new IllegalArgumentException(
+                    "the brokers have the ids 1, 2 and so on; leave the setting node.id out");
+        }
         TestListeners listeners = new TestListeners(settings, host, port);
         return new TestBroker(id, directory.resolve("broker-" + id), settings, listeners, network, events, registry);
     }
@@ -495,7 +505,14 @@ public final class HighwaterTestCluster implements AutoCloseable {
 
     /** As {@link #awaitRecords(String, int)}, with another timeout. */
     public List<TestRecord> awaitRecords(String topic, int count, Duration atMost) {
-        try (TopicReader reader = new TopicReader(own.connectionOfReader(), topic, () -> partitionCount(topic))) {
+        int before = resets.get();
+        IntSupplier partitions = () -> {
+            if (resets.get() != before) {
+                throw new IllegalStateException("the cluster was reset or restored while " + topic + " was read");
+            }
+            return partitionCount(topic);
+        };
+        try (TopicReader reader = new TopicReader(own.connectionOfReader(), topic, partitions)) {
             return reader.read(count, atMost, this::describeLastEvents);
         }
     }
@@ -519,6 +536,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
             throw new IllegalStateException(
                     "cannot reset the cluster while broker " + paused.id() + " is paused; call endFaults() first");
         });
+        resets.incrementAndGet();
         new ClusterReset(this, own.admin(), topics, connected).run(declared);
     }
 
@@ -552,6 +570,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
             throw new IllegalArgumentException("this is a snapshot of another cluster");
         }
         snapshot.refuseIfChanged();
+        resets.incrementAndGet();
         connected.restore(ClusterInspection.logs(brokers), snapshot.logs(), () -> BrokersInParallel.end(brokers, true));
         while (!snapshot.isOf(broker(brokers.size()))) {
             TestBroker addedLater = brokers.remove(brokers.size() - 1);

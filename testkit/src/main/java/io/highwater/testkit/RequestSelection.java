@@ -114,6 +114,9 @@ public final class RequestSelection {
      */
     public Fault fail(String error) {
         Errors answer = KafkaNames.error(error);
+        if (answer == Errors.NONE) {
+            throw new IllegalArgumentException("a request cannot fail with NONE, which is no error");
+        }
         return start(new RequestFault(this, "failed with " + error) {
             @Override
             void apply(WaitingRequest request, RequestFaults ofBroker) {

@@ -36,7 +36,7 @@ final class ReservedPort implements AutoCloseable {
         for (int attempt = 1; ; attempt++) {
             try {
                 int port = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST + 1);
-                return new ReservedPort(bind(new InetSocketAddress(TestListeners.LOOPBACK, port), false));
+                return new ReservedPort(bind(resolve(TestListeners.LOOPBACK, port), false));
             } catch (UncheckedIOException e) {
                 if (attempt == ATTEMPTS) {
                     throw e;
@@ -51,14 +51,18 @@ final class ReservedPort implements AutoCloseable {
             throw new IllegalArgumentException("a port is 0 to " + MAX_PORT + ", not " + port);
         }
         try {
-            return new ReservedPort(bind(new InetSocketAddress(host.isEmpty() ? "0.0.0.0" : host, port), true));
+            return new ReservedPort(bind(resolve(host.isEmpty() ? "0.0.0.0" : host, port), true));
         } catch (UncheckedIOException e) {
             throw new IllegalStateException(
                     "cannot listen on " + host + ":" + port + ": " + Reason.of(e.getCause() == null ? e : e.getCause())
-                            + ". Another program or cluster may have the port; Spring keeps the cluster of an earlier"
-                            + " test unless that has @DirtiesContext",
+                            + ". Another program or cluster may have the port; in Spring tests, that of an earlier"
+                            + " class without @DirtiesContext",
                     e);
         }
+    }
+
+    private static InetSocketAddress resolve(String host, int port) {
+        return new InetSocketAddress(host, port);
     }
 
     int number() {

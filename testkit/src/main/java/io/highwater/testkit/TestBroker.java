@@ -21,6 +21,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One broker of a {@link HighwaterTestCluster}. It can be stopped, killed, paused, and started again on the same ports,
@@ -45,6 +47,8 @@ public final class TestBroker {
      * get the same one, it assigns others than before.
      */
     private static final long PRODUCER_IDS_BETWEEN_RESTORES = 1_000_000_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(TestBroker.class);
 
     private final int id;
     private final Path directory;
@@ -442,6 +446,13 @@ public final class TestBroker {
     /** Releases its ports, when the broker is not needed any more. */
     void close() {
         listeners.close();
+    }
+
+    /** The summary of a start has these too, but the kit hides it. */
+    void warnOfIgnoredSettings() {
+        config().warnings().stream()
+                .filter(text -> text.contains(" is ignored"))
+                .forEach(LOG::warn);
     }
 
     private BrokerConfig config() {

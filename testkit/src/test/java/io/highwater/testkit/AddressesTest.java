@@ -75,6 +75,8 @@ class AddressesTest {
             assertThatThrownBy(
                             builder(1).listenOn("0.0.0.0").config("advertised.listeners", "PLAINTEXT://kafka:1")::start)
                     .hasMessageContaining("not with the setting advertised.listeners");
+            assertThatThrownBy(builder(1).config("node.id", "7")::start)
+                    .hasMessageContaining("leave the setting node.id out");
             wrong.forEach(
                     (reason, builder) -> assertThatThrownBy(builder::start).hasMessageContaining(reason));
         }

@@ -118,6 +118,22 @@ class RecordsTest {
     }
 
     @Test
+    void aWaitDoesNotCountRecordsFromBeforeAReset() {
+        TestClients.write(cluster, "orders", "old");
+        var waiting = CompletableFuture.supplyAsync(() -> cluster.awaitRecords("orders", 2));
+
+        Await.until(
+                () -> {
+                    cluster.reset();
+                    return waiting.isDone();
+                },
+                Await.TIMEOUT,
+                () -> "it still waits");
+
+        assertThatThrownBy(waiting::join).hasMessageContaining("was reset or restored");
+    }
+
+    @Test
     void whatIsMissingIsNamed() {
         TestClients.write(cluster, "orders", "book");
 

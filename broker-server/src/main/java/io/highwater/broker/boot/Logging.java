@@ -81,6 +81,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
                 "io.highwater.broker.replicas.fetcher.LeaderConnector",
                 "io.highwater.controlplane.quorum.UnreachableControllers",
                 "io.highwater.controlplane.quorum.LogBeforeTruncation",
+                "io.highwater.broker.observe.lint.LintWatch",
                 "org.apache.kafka.raft")) {
             context.getLogger(name).setLevel(Level.ERROR);
         }

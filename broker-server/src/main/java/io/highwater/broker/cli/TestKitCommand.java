@@ -37,7 +37,7 @@ final class TestKitCommand implements Command {
         AutoCloseable running;
         try {
             running = plugin.start(wanted, out);
-        } catch (IllegalArgumentException | IllegalStateException | InvalidSettingException e) {
+        } catch (IllegalArgumentException | IllegalStateException | InvalidSettingException | AssertionError e) {
             throw new StartRefusedException(Reason.of(e), e);
         }
         try (running) {

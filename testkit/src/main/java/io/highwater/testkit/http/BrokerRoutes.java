@@ -26,8 +26,12 @@ record BrokerRoutes(HighwaterTestCluster cluster) {
         RouteList routes = new RouteList();
         add(routes, "kill", "Ends it like SIGKILL", TestBroker::kill);
         add(routes, "stop", "Stops it with a controlled shutdown", TestBroker::stop);
-        add(routes, "start", "Starts it again", TestBroker::start);
-        add(routes, "restart", "Stops and starts it", TestBroker::restart);
+        add(routes, "start", "Starts it again", broker -> withMajority(broker).start());
+        add(
+                routes,
+                "restart",
+                "Stops and starts it",
+                broker -> withMajority(broker).restart());
         add(routes, "wipe", "Deletes the data of a stopped broker", TestBroker::wipe);
         add(routes, "pause", "Pauses it like SIGSTOP, for at most two minutes", TestBroker::pause);
         add(routes, "resume", "Ends the pause", TestBroker::resume);
@@ -60,6 +64,18 @@ record BrokerRoutes(HighwaterTestCluster cluster) {
 
     private void add(RouteList routes, String word, String summary, Consumer<TestBroker> action) {
         routes.change(BROKER + word, summary, Nothing.class, (path, none) -> action.accept(broker(path)));
+    }
+
+    /** Changes run one after the other, so no other start could come to its help. */
+    private TestBroker withMajority(TestBroker starting) {
+        long running = cluster.brokers().stream()
+                .filter(broker -> broker.equals(starting) || (broker.isRunning() && !broker.isPaused()))
+                .count();
+        if (running * 2 <= cluster.brokers().size()) {
+            throw new IllegalStateException("broker " + starting.id() + " cannot serve unless more than half of the"
+                    + " brokers run; POST /start starts them together");
+        }
+        return starting;
     }
 
     private TestBroker broker(PathValues path) {

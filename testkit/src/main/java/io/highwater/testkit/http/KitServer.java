@@ -12,6 +12,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -151,7 +152,7 @@ final class KitServer implements AutoCloseable {
             fail(request, 400, Reason.of(e));
         } catch (NoSuchElementException e) {
             fail(request, 404, Reason.of(e));
-        } catch (IllegalStateException | StartRefusedException e) {
+        } catch (IllegalStateException | StartRefusedException | UncheckedIOException e) {
             fail(request, 409, Reason.of(e));
         } catch (AssertionError e) {
             fail(request, 504, Reason.of(e));

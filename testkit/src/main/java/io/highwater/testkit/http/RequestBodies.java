@@ -93,6 +93,8 @@ final class RequestBodies {
                     + ", but has " + value);
         }
         if (type instanceof ParameterizedType generic) {
+            value.properties()
+                    .forEach(member -> check(name + "': '" + member.getKey(), member.getValue(), elementType(generic)));
             value.forEach(element -> check(name, element, elementType(generic)));
         }
     }

@@ -162,7 +162,8 @@ class KitServerTest {
                 .contains(
                         "can no longer send", "can send again", "disk hangs", "disk is slow", "disk works", "damaged");
         call("DELETE /faults");
-        call("POST /brokers/3/kill"); // for the reset to start
+        cluster.brokers().forEach(broker -> call("POST /brokers/" + broker.id() + "/kill")); // for the reset to start
+        assertThat(send("POST /brokers/1/start", "", "").text).contains("POST /start starts them together");
     }
 
     private JsonObject thirdBroker() {
@@ -239,6 +240,8 @@ class KitServerTest {
         assertRefused("POST /faults", "{\"api\": \"Produce\", \"action\": \"hold\"}", "did you mean PRODUCE");
         assertRefused("POST /faults", "{\"api\": \"PRODUCE\", \"action\": \"lose\"}", "lose-response");
         assertRefused("POST /faults", "{\"api\": \"PRODUCE\", \"action\": \"delay\"}", "need ms");
+        assertRefused("POST /faults", "{\"api\": \"PRODUCE\", \"action\": \"fail\", \"error\": \"NONE\"}", "no error");
+        assertRefused("POST /topics", "{\"name\": \"many\", \"replicas\": 65537}", "65537 replicas");
         assertThat(send("POST /topics", "", " ".repeat(KitServer.MAX_BODY_BYTES + 1)).status)
                 .isEqualTo(413);
         assertThat(send("POST /brokers/1/wipe", "", "").status).isEqualTo(409);
