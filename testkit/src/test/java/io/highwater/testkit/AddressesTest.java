@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +58,8 @@ class AddressesTest {
 
     @Test
     void whatCannotWorkIsRefused() throws IOException {
-        try (ServerSocket other = new ServerSocket(freePort(), 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket other =
+                new ServerSocket(freePort(), 1, ReservedPort.address(0).getAddress())) {
             Map<String, HighwaterTestCluster.Builder> wrong = Map.of(
                     "Another program or cluster may have the port", builder(1).ports(other.getLocalPort()),
                     "a port is 0 to 65535", builder(1).ports(70_000),
