@@ -9,6 +9,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.RecordComponent;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -322,7 +323,7 @@ class KitServerTest {
     }
 
     private static Socket open(int to, String request, String header, String body) throws IOException {
-        Socket socket = new Socket("127.0.0.1", to);
+        Socket socket = new Socket(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), to);
         socket.setSoTimeout(90_000);
         String headers =
                 (header.startsWith("Host") ? "" : "Host: 127.0.0.1\r\n") + (header.isEmpty() ? "" : header + "\r\n");
