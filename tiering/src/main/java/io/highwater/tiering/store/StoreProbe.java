@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tries each kind of call that a broker makes to its store: lists a folder, writes a small object, reads a range of it,
- * deletes it, and reads it again. A plug-in is only loaded.
+ * deletes it, and reads a missing one. A plug-in is only loaded.
  */
 public final class StoreProbe {
     private static final byte[] CONTENT =
@@ -114,7 +114,7 @@ public final class StoreProbe {
                 }
             }
         }
-        readMissing(store, key);
+        readMissing(store, newKey()); // a cache may still have the deleted one
     }
 
     /** With the suffix of a segment, the object gets the storage class of segments. */
@@ -130,7 +130,7 @@ public final class StoreProbe {
         } catch (IOException e) {
             throw new IOException("a missing object is not reported as missing: " + e.getMessage(), e);
         }
-        throw new IOException(store.locationOf(key) + " can still be read after its deletion");
+        throw new IOException(store.locationOf(key) + " can be read, although it was never written");
     }
 
     private static String describe(Throwable failure) {

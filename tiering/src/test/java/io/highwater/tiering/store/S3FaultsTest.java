@@ -210,7 +210,23 @@ class S3FaultsTest {
         assertThat(bucket.objects).isEmpty();
     }
 
-    private Optional<String> probe(BucketWithRights bucket) {
+    @Test
+    void theProbeAcceptsAStoreThatStillServesADeletedObject() {
+        BucketWithRights bucket = new BucketWithRights(Set.of());
+        HttpHandler cache = exchange -> {
+            if (exchange.getRequestMethod().equals("DELETE")) {
+                try (exchange) {
+                    exchange.sendResponseHeaders(204, -1);
+                }
+            } else {
+                bucket.handle(exchange);
+            }
+        };
+
+        assertThat(probe(cache)).isEmpty();
+    }
+
+    private Optional<String> probe(HttpHandler bucket) {
         server.createContext("/", bucket);
         Map<String, String> broker = Map.of(
                 "highwater.tiered.store", address(),
