@@ -47,7 +47,7 @@ jobs:
     needs: [checks, build]
     runs-on: ubuntu-24.04
     environment: release
-    timeout-minutes: 60
+    timeout-minutes: 120
     permissions:
       contents: write
     steps:
@@ -75,4 +75,10 @@ jobs:
           gh release view "$GITHUB_REF_NAME" > /dev/null ||
             gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes 'See docs/reference/changes.md.'
           gh release upload "$GITHUB_REF_NAME" --clobber target/release/highwater* target/release/SHA256SUMS*
-          gh release edit "$GITHUB_REF_NAME" --draft=false
+          # Neither a release candidate nor a patch of an older release becomes the latest.
+          tags=$(gh release list --exclude-drafts --exclude-pre-releases --limit 1000 --json tagName --jq '.[].tagName')
+          newest=$(printf '%s\n' "$tags" "$GITHUB_REF_NAME" | sed -En '/^v[0-9]+(\.[0-9]+){2}$/p' | sort -V | tail -n 1)
+          latest=false prerelease=false
+          if [ "$GITHUB_REF_NAME" = "$newest" ]; then latest=true; fi
+          case $GITHUB_REF_NAME in *-*) prerelease=true ;; esac
+          gh release edit "$GITHUB_REF_NAME" --draft=false --latest=$latest --prerelease=$prerelease

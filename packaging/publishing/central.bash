@@ -2,6 +2,7 @@
 # The part of packaging/publish for Maven Central: https://central.sonatype.org/publish/publish-portal-api
 
 max_validation_seconds=1800
+max_publishing_seconds=3600
 deployment_file=$release/central-deployment # lets the next attempt go on with the same upload
 state=
 
@@ -57,9 +58,9 @@ make_bundle() {
     (cd "$work/bundle" && zip -q -r -D -n .jar ../bundle.zip .)
 }
 
-# Sets `state` when the portal has finished its checks. It is empty if the portal does not know the deployment.
-await_validation() {
-    local deadline=$((SECONDS + max_validation_seconds)) pause=0
+# Sets `state` when it is none of the given ones. It is empty if the portal does not know the deployment.
+wait_while() { # MAX_SECONDS STATE...
+    local begin=$SECONDS pause=0
     while sleep $pause; do
         if ! portal POST "status?id=$deployment"; then
             [ "$status" = 404 ] || die "the portal does not tell the state of the deployment $deployment: $(refusal)"
@@ -67,11 +68,13 @@ await_validation() {
             return
         fi
         state=$(jq -r .deploymentState <<< "$answer")
-        [[ $state == PENDING || $state == VALIDATING ]] || return 0
-        [ $SECONDS -lt $deadline ] || die "the deployment $deployment is still $state after $max_validation_seconds s"
-        pause=$((pause < 10 ? pause + 1 : pause))
+        [[ " ${*:2} " == *" $state "* ]] || return 0
+        [ $((SECONDS - begin)) -lt "$1" ] || die "the deployment $deployment is still $state after $1 s"
+        say "Maven Central: [$((SECONDS - begin)) s] the deployment $deployment is $state"
+        pause=$((pause < 30 ? pause + 1 : pause))
     done
 }
+await_validation() { wait_while $max_validation_seconds PENDING VALIDATING; }
 
 # Lets the portal check the bundle, which makes nothing public.
 stage_bundle() {
@@ -89,13 +92,19 @@ stage_bundle() {
     fi
     case $state in
         VALIDATED) say 'Maven Central: the bundle is valid' ;;
-        PUBLISHING | PUBLISHED) say "Maven Central: $version is published already" ;;
+        PUBLISHING) say 'Maven Central: the portal is publishing the bundle already' ;;
+        PUBLISHED) say "Maven Central: $version is published already" ;;
         *) die "the portal refuses the bundle: $(jq '.errors // .' <<< "$answer" 2> /dev/null || refusal)" ;;
     esac
 }
 
+# Waits for the end, because until then an attempt without `deployment_file` would upload the bundle again.
 publish_bundle() {
-    if [ "$state" != VALIDATED ]; then return; fi
-    portal POST "deployment/$deployment" || die "the portal does not publish the deployment $deployment: $(refusal)"
-    say 'Maven Central: the portal is publishing the bundle, which takes some minutes'
+    if [ "$state" = PUBLISHED ]; then return; fi
+    if [ "$state" = VALIDATED ]; then
+        portal POST "deployment/$deployment" || die "the portal does not publish the deployment $deployment: $(refusal)"
+    fi
+    wait_while $max_publishing_seconds VALIDATED PUBLISHING
+    [ "$state" = PUBLISHED ] || die "the portal has not published the deployment $deployment: $(refusal)"
+    say "Maven Central: $version is published"
 }

@@ -22,6 +22,14 @@ check_architectures() {
         problem "the image is only for $architectures: build the release without --native"
 }
 
+# Otherwise the chart would pull an image that somebody else may own. It is signed, so it is not changed here.
+check_image_of_chart() {
+    local image
+    image=$(tar -xzOf "$release/$chart" highwater/values.yaml | sed -n 's/^  repository: //p')
+    [[ $image == "$REGISTRY/highwater" || docker.io/$image == "$REGISTRY/highwater" ]] ||
+        problem "the chart pulls $image: set image.repository in its values.yaml to $REGISTRY/highwater, and build the release again"
+}
+
 check_registry() {
     echo '{}' > "$work/registry-login.json"
     printf %s "$REGISTRY_PASSWORD" | registry login --username "$REGISTRY_USERNAME" --password-stdin "${REGISTRY%%/*}" > /dev/null ||
@@ -61,14 +69,16 @@ without_signature() { jq -cS 'del(.layers[]? | select(.annotations["org.opencont
 # Sets `unpublished` to the repositories that lack this version.
 check_tags() {
     local name there
+    # The standard's two answers, and Harbor's. "Denied" is none of them: a login may have the right to push but not to read.
+    local absent='reading manifest [^ ]+ in [^ ]+: ((manifest|name) unknown|unknown: (artifact|repository) [^ ]+ not found)'
     for name in "${repositories[@]}"; do
         if there=$(registry inspect --raw "docker://$REGISTRY/$name:$version" 2> "$work/error"); then
             [ "$(without_signature <<< "$there")" = "$(skopeo inspect --raw "oci:$work/$name" | without_signature)" ] ||
                 problem "$REGISTRY/$name:$version exists with other content: publish the files of that build, or a new version"
-        elif grep -Eq '(manifest|name) unknown|not found|access to the resource is denied' "$work/error"; then
-            unpublished+=("$name") # the last is what Docker Hub says of a repository that does not exist yet
+        elif grep -Eq "$absent" "$work/error"; then
+            unpublished+=("$name")
         else
-            problem "cannot look for $REGISTRY/$name:$version: $(< "$work/error")"
+            problem "cannot look for $REGISTRY/$name:$version; check that the repository exists and that the login may read it: $(< "$work/error")"
         fi
     done
 }

@@ -90,7 +90,7 @@ const routes = {
         if (!deployment) return [404];
         const { name, folder, states, errors } = deployment;
         const deploymentState = states.length > 1 ? states.shift() : states[0];
-        if (states[0] === 'PUBLISHED') cpSync(folder, 'portal/published', { recursive: true });
+        if (deploymentState === 'PUBLISHED') cpSync(folder, 'portal/published', { recursive: true });
         return [200, { deploymentId, deploymentName: name, deploymentState, errors: deploymentState === 'FAILED' ? { common: errors } : {} }];
     },
     'POST deployment'({ pathname }) {
