@@ -1,13 +1,24 @@
 # shellcheck shell=bash disable=SC2154,SC2016
-# The part of packaging/tests/chart that runs no pod: what the chart makes of its values, and which it refuses.
+# What the chart makes of its values, and which it refuses. Only check_objects needs an API server.
 
 render() { helm template kafka "$chart" --values /dev/stdin "${@:2}" <<< "$1"; } # VALUES OPTION...
 secrets='tls: {secretName: a}, logins: {secretName: b}'
+
+# Prints each object of the YAML on standard input as a line of JSON. Helm is the only reader of YAML here.
+as_json() {
+    mkdir -p reader/templates
+    echo '{apiVersion: v2, name: reader, version: 1.0.0}' > reader/Chart.yaml
+    printf '%s\n' '{{ range regexSplit "(?m)^---$" .Values.text -1 }}{{ with fromYaml . }}' --- '{{ toJson . }}' '{{ end }}{{ end }}' \
+        > reader/templates/objects.yaml
+    helm template reader --set-file text=/dev/stdin | grep '^{'
+}
+pod_of() { render "{$1}" | as_json | jq -c "select(.kind == \"StatefulSet\").spec.template | $2"; } # VALUES FILTER
 
 refuses() { check "refused: $2" fails_with "$1" render "{$2}"; } # REASON VALUES
 outside() { echo "$secrets, externalAccess: {enabled: true, $1}"; } # VALUES
 
 check_settings() {
+    local values
     check 'replicas follow the nodes' prints default.replication.factor=3 render '{controllers: 1}'
     check 'two controllers are refused' fails_with 'odd number' render '{controllers: 2}'
     check 'the nodes stay super users' prints 'super.users=User:a;User:node' render "{$secrets, settings: {super.users: 'User:a'}}"
@@ -24,6 +35,18 @@ check_settings() {
     check 'a large number has no exponent' prints log.retention.bytes=500000000000 render '{settings: {log.retention.bytes: 500000000000}}'
     check 'a number is not rounded' fails_with 'in quotes' render '{settings: {log.retention.ms: 9223372036854775807}}'
     check 'a name is not split at its dots' fails_with 'backslash' render '{settings: {log: {retention: {ms: 1}}}}'
+    check 'an existing account is used' prints 'serviceAccountName: "own"' render '{serviceAccount: {name: own}}'
+    check 'a constraint without a selector counts the pods of the release' \
+        prints '[{"app.kubernetes.io/instance":"kafka","app.kubernetes.io/name":"highwater"},{"a":"b"}]' pod_of \
+        'topologySpreadConstraints: [{maxSkew: 1}, {labelSelector: {matchLabels: {a: b}}}]' '[.spec.topologySpreadConstraints[].labelSelector.matchLabels]'
+    check "an empty string removes a container's user" \
+        prints false pod_of 'containerSecurityContext: {runAsUser: ""}' '.spec.containers[0].securityContext | has("runAsUser")'
+    check 'a null gives the default user' prints 1000 pod_of 'podSecurityContext: null' .spec.securityContext.runAsUser
+    for values in 'externalAccess.addresses={a,b,c}' externalAccess.service.type=NodePort; do
+        check "$values alone gets a note" prints 'have no effect' helm install kafka "$chart" --dry-run=client --set "$values"
+    done
+    check 'values of release 0.4 give the same objects' renders_as_before "$chart"
+    check 'also without the newer defaults' renders_without_newer_defaults
 }
 
 check_refusals() {
@@ -35,6 +58,8 @@ check_refusals() {
     refuses 'would open the cluster' "$ports, $mutual"
     refuses 'would open the cluster' "$ports, tls: {secretName: a}, $mutual, env: [{name: KAFKA_LISTENER_NAME_CLIENTS_SSL_CLIENT_AUTH, value: none}]"
     refuses 'would open the cluster' 'externalAccess: {enabled: true, addresses: [a, b, c], service: {type: LoadBalancer}}'
+    refuses 'would open the cluster' 'externalAccess: {enabled: true, addresses: [a, "localhost:2", "localhost:3"]}'
+    check 'port forwards need no logins' render '{externalAccess: {enabled: true, addresses: [localhost, "127.0.0.1:2", "[::1]:3"]}}'
     check 'certificates of clients are asked for outside too' \
         prints listener.name.external.ssl.client.auth=required render "{$ports, tls: {secretName: a}, $mutual}"
     check 'also if a variable asks for them' prints '"name":"KAFKA_LISTENER_NAME_EXTERNAL_SSL_CLIENT_AUTH","value":"required"' \
@@ -69,7 +94,7 @@ check_refusals() {
 
 # Without what each release changes, and without what Kubernetes may change in place and 0.4 lacks.
 comparable() {
-    kubectl create --dry-run=client -o json -f - | jq -Sc 'del(.spec.minReadySeconds)
+    as_json | jq -Sc '.metadata.namespace //= "default" | del(.spec.minReadySeconds)
         | del(.spec.template.metadata.annotations["highwater.io/start.sh", "highwater.io/stop.sh"])' | sort
 }
 
@@ -157,9 +182,6 @@ YAML
 }
 
 check_objects() {
-    check 'values of release 0.4 give the same objects' renders_as_before "$chart"
-    check 'also without the newer defaults' renders_without_newer_defaults
-    check 'an existing account is used' prints 'serviceAccountName: "own"' render '{serviceAccount: {name: own}}'
     check 'all combinations of security, outside access, racks and extras hold' all_combinations_hold
     check 'an alert fires if no pod has an address' pages_without_pods
 }

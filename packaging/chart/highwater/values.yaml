@@ -50,7 +50,7 @@ externalAccess:
   # The HOST or HOST:PORT that each pod advertises. By default, this is localhost:19094, localhost:19095 and so on for
   # ClusterIP, the address of the pod's machine for NodePort, and loadBalancerIPs for LoadBalancer.
   addresses: []
-  # Allows NodePort and LoadBalancer without TLS, or without logins or certificates of clients.
+  # Allows NodePort, LoadBalancer and addresses other than loopback without TLS, or without logins or certificates of clients.
   allowInsecure: false
   service:
     # ClusterIP, for kubectl port-forward or a gateway; NodePort; or LoadBalancer.
@@ -85,6 +85,7 @@ podAnnotations: {}
 podLabels: {}
 
 # Any user works. Where the platform chooses it, as OpenShift does, set runAsUser, runAsGroup and fsGroup to "".
+# If one of these two maps is null as a whole, its defaults hold.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 1000
@@ -119,5 +120,5 @@ affinity: {}
 # Each pod takes its label topology.kubernetes.io/zone as broker.rack. Kubernetes sets that label from 1.35 on.
 rackAwareness:
   enabled: false
-# By default none, and with rackAwareness an even spread over the zones.
+# By default none, and with rackAwareness an even spread over the zones. An entry without a labelSelector gets the chart's.
 topologySpreadConstraints: []

@@ -47,7 +47,9 @@ client=/tmp/client.properties
 protocol=PLAINTEXT
 if [ -d /etc/highwater/tls ]; then
     protocol=SSL
-    printf '%s\n' ssl.truststore.type=PEM ssl.truststore.location=/etc/highwater/tls/ca.crt >> $client
+    # For ssl.client.auth. Kafka's clients want the key and the certificate in one file.
+    (umask 077; printf '%s\n' "$(< /etc/highwater/tls/tls.key)" "$(< /etc/highwater/tls/tls.crt)" > /tmp/client.pem)
+    printf '%s\n' ssl.truststore.{type=PEM,location=/etc/highwater/tls/ca.crt} ssl.keystore.{type=PEM,location=/tmp/client.pem} >> $client
 fi
 
 logins=/etc/highwater/logins
@@ -56,8 +58,11 @@ if [ -d $logins ]; then
     password=$(quoted $logins/node)
     own="org.apache.kafka.common.security.plain.PlainLoginModule required username=\"node\" password=$password"
     users=
-    for user in "$logins"/*; do users+=" user_${user##*/}=$(quoted "$user")"; done
-    export KAFKA_LISTENER_NAME_CLIENTS_PLAIN_SASL_JAAS_CONFIG="$own$users;"
+    for user in "$logins"/*; do
+        [ "$user" = $logins/node ] || users+=" user_${user##*/}=$(quoted "$user")"
+    done
+    export KAFKA_LISTENER_NAME_CLIENTS_PLAIN_SASL_JAAS_CONFIG="$own user_node=$password$users;"
+    # The super user cannot log in from outside.
     if [ -n "${CHART_EXTERNAL_ADDRESSES:-}" ]; then export KAFKA_LISTENER_NAME_EXTERNAL_PLAIN_SASL_JAAS_CONFIG="$own$users;"; fi
     export KAFKA_LISTENER_NAME_CONTROLLER_PLAIN_SASL_JAAS_CONFIG="$own user_node=$password;"
     protocol=SASL_$protocol

@@ -92,8 +92,13 @@
 {{- end }}
 {{- $clientAuth := get $given (ternary "listener.name.clients.ssl.client.auth" "ssl.client.auth" (hasKey $given "listener.name.clients.ssl.client.auth")) }}
 {{- $isSecured := and .Values.tls.secretName (or .Values.logins.secretName (eq (toString $clientAuth) "required")) }}
-{{- if and (ne $type "ClusterIP") (not $isSecured) (not .Values.externalAccess.allowInsecure) }}
-{{- fail (printf "a %s would open the cluster to all who reach it: set tls.secretName and logins.secretName, or externalAccess.allowInsecure" $type) }}
+{{- $entrance := "" }}
+{{- range .Values.externalAccess.addresses }}
+{{- if not (regexMatch `^(localhost|127(\.\d+){3}|\[::1\])(:\d+)?$` .) }}{{ $entrance = print "a gateway at " . }}{{ end }}
+{{- end }}
+{{- if ne $type "ClusterIP" }}{{ $entrance = print "a " $type }}{{ end }}
+{{- if and $entrance (not $isSecured) (not .Values.externalAccess.allowInsecure) }}
+{{- fail (printf "%s would open the cluster to all who reach it: set tls.secretName and logins.secretName, or externalAccess.allowInsecure" $entrance) }}
 {{- end }}
 {{- range $name, $value := $service }}
 {{- if and $value (or (and (hasPrefix "loadBalancer" $name) (ne $type "LoadBalancer")) (and (has $name (list "nodePorts" "externalTrafficPolicy")) (eq $type "ClusterIP"))) }}

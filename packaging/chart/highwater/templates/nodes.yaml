@@ -3,6 +3,7 @@
 {{- /* An empty string removes a field. Helm 4.2 ignores a null in the values.yaml of a parent chart. */ -}}
 {{- range $field, $value := $podSecurity }}{{ if eq (toString $value) "" }}{{ $podSecurity = omit $podSecurity $field }}{{ end }}{{ end -}}
 {{- $containerSecurity := .Values.containerSecurityContext | default (dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL"))) -}}
+{{- range $field, $value := $containerSecurity }}{{ if eq (toString $value) "" }}{{ $containerSecurity = omit $containerSecurity $field }}{{ end }}{{ end -}}
 {{- $hasRacks := (.Values.rackAwareness).enabled -}}
 {{- $isExternal := (.Values.externalAccess).enabled -}}
 apiVersion: apps/v1
@@ -63,7 +64,11 @@ spec:
                     {{- include "highwater.labels" . | nindent 20 }}
         {{- end }}
       {{- if .Values.topologySpreadConstraints }}
-      topologySpreadConstraints: {{ toJson .Values.topologySpreadConstraints }}
+      topologySpreadConstraints:
+        {{- range .Values.topologySpreadConstraints }}
+        {{- /* Without a selector, an entry would count no pods. */}}
+        - {{ set (deepCopy .) "labelSelector" (.labelSelector | default (dict "matchLabels" (include "highwater.labels" $ | fromYaml))) | toJson }}
+        {{- end }}
       {{- else if $hasRacks }}
       # Not only preferred, because a volume usually keeps its pod in the first zone for good.
       topologySpreadConstraints:
