@@ -29,7 +29,7 @@ class Kit:
 @pytest.fixture(scope="session")
 def running_kit():
     launcher = os.environ.get("HIGHWATER", "highwater")
-    options = ["--brokers", "3", "--topic", "payments", "--port", "0", "--http-port", "0"]
+    options = ["--brokers", "3", "--topic", "payments", "--base-port", "0", "--http-port", "0"]
     with subprocess.Popen([launcher, "testkit", *options], stdout=subprocess.PIPE) as process:
         try:
             ready = process.stdout.readline()

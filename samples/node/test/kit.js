@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 
 export async function startKit(...options) {
-  const words = ["testkit", "--port", "0", "--http-port", "0", ...options];
+  const words = ["testkit", "--base-port", "0", "--http-port", "0", ...options];
   const child = spawn(process.env.HIGHWATER ?? "highwater", words, { stdio: ["ignore", "pipe", "inherit"] });
   const ended = once(child, "exit");
   const [line] = await Promise.race([once(createInterface(child.stdout), "line"), ended]);

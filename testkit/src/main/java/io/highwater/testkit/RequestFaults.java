@@ -101,10 +101,13 @@ final class RequestFaults implements RequestInterceptor {
     }
 
     /** The response, so long after it is ready, or when all faults end. */
-    Future<@Nullable ApiMessage> delayed(Future<@Nullable ApiMessage> response, Duration by) {
+    Future<@Nullable ApiMessage> delayed(Future<@Nullable ApiMessage> response, Duration by, RequestFault fault) {
         CompletableFuture<@Nullable Void> over = new CompletableFuture<>();
         Runnable end = () -> over.complete(null);
         delays.add(end);
+        if (fault.hasEnded()) {
+            end.run(); // since it has selected the request
+        }
         return withheld(response, () -> {
             after(by, () -> {
                 delays.remove(end);

@@ -100,7 +100,7 @@ public final class RequestSelection {
         return start(new RequestFault(this, "delayed by " + by.toMillis() + " ms") {
             @Override
             void apply(WaitingRequest request, RequestFaults ofBroker) {
-                ofBroker.after(by, request::pass);
+                ofBroker.after(hasEnded() ? Duration.ZERO : by, request::pass);
             }
         });
     }
@@ -163,7 +163,7 @@ public final class RequestSelection {
         return start(new RequestFault(this, "carried out, and its response delayed by " + by.toMillis() + " ms") {
             @Override
             void apply(WaitingRequest request, RequestFaults ofBroker) {
-                request.pass(response -> ofBroker.delayed(response, by));
+                request.pass(response -> ofBroker.delayed(response, by, this));
             }
         });
     }

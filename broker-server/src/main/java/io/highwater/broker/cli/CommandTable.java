@@ -140,7 +140,7 @@ enum CommandTable {
                     "where the brokers and HTTP listen; by default " + TestKitCommand.DEFAULT_HOST
                             + ". HTTP has no login"),
             new Row(
-                    Option.PORT,
+                    Option.BASE_PORT,
                     "of broker 1, and the others have the next ones; by default " + TestKitCommand.DEFAULT_PORT
                             + ", with 0 any free ones"),
             new Row(Option.HTTP_PORT, "by default " + TestKitCommand.DEFAULT_HTTP_PORT + ", with 0 any free one"),

@@ -32,7 +32,7 @@ enum Option {
     BROKERS("COUNT", "--brokers"),
     TOPIC("NAME[:PARTITIONS]", "--topic"),
     HOST("ADDRESS", "--host"),
-    PORT("PORT", "--port"),
+    BASE_PORT("PORT", "--base-port"),
     HTTP_PORT("PORT", "--http-port"),
     ADVERTISE("LIST", "--advertise");
 

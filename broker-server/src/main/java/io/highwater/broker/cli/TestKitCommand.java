@@ -60,7 +60,7 @@ final class TestKitCommand implements Command {
         return new TestKitPlugin.Wanted(
                 brokers,
                 Objects.requireNonNullElse(arguments.value(Option.HOST), DEFAULT_HOST),
-                number(arguments, Option.PORT, DEFAULT_PORT, 0, MAX_PORT + 1 - brokers),
+                number(arguments, Option.BASE_PORT, DEFAULT_PORT, 0, MAX_PORT + 1 - brokers),
                 number(arguments, Option.HTTP_PORT, DEFAULT_HTTP_PORT, 0, MAX_PORT),
                 advertised == null ? List.of() : List.of(advertised.split(",", -1)),
                 topics,
