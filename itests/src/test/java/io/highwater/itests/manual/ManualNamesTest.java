@@ -24,7 +24,7 @@ class ManualNamesTest {
     private static final String DOTTED = "[a-z][a-z0-9]*(?:\\.[a-z0-9]+)+";
 
     private static final Pattern PACKAGE =
-            Pattern.compile("(broker|controlplane|coordination|replication|storage|tiering|wire)\\..*");
+            Pattern.compile("(broker|controlplane|coordination|replication|storage|testkit|tiering|wire)\\..*");
 
     /** Files, loggers, hosts, and the properties of Linux, of Java, of frameworks and of Kubernetes. */
     private static final Pattern NO_SETTING = Pattern.compile(
