@@ -47,9 +47,12 @@ client=/tmp/client.properties
 protocol=PLAINTEXT
 if [ -d /etc/highwater/tls ]; then
     protocol=SSL
-    # For ssl.client.auth. Kafka's clients want the key and the certificate in one file.
-    (umask 077; printf '%s\n' "$(< /etc/highwater/tls/tls.key)" "$(< /etc/highwater/tls/tls.crt)" > /tmp/client.pem)
-    printf '%s\n' ssl.truststore.{type=PEM,location=/etc/highwater/tls/ca.crt} ssl.keystore.{type=PEM,location=/tmp/client.pem} >> $client
+    printf '%s\n' ssl.truststore.{type=PEM,location=/etc/highwater/tls/ca.crt} >> $client
+    # For ssl.client.auth. Kafka's clients want key and certificate in one file, and fail on any key but plain PKCS#8.
+    if grep -q 'BEGIN PRIVATE KEY' /etc/highwater/tls/tls.key; then
+        (umask 077; printf '%s\n' "$(< /etc/highwater/tls/tls.key)" "$(< /etc/highwater/tls/tls.crt)" > /tmp/client.pem)
+        printf '%s\n' ssl.keystore.{type=PEM,location=/tmp/client.pem} >> $client
+    fi
 fi
 
 logins=/etc/highwater/logins
