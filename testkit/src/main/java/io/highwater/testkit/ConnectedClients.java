@@ -109,7 +109,7 @@ final class ConnectedClients {
     /**
      * Answers a client's request, usually by its handler.
      *
-     * @param isServing whether its broker still is
+     * @param isServing false once the test stops or kills the broker
      */
     Future<@Nullable ApiMessage> answer(
             ApiRequest request, BooleanSupplier isServing, Supplier<Future<@Nullable ApiMessage>> handler) {

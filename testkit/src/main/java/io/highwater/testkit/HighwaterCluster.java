@@ -10,9 +10,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Starts a cluster for a test. On a class, all its tests share one cluster; on a method, only that test uses it. In a
- * Spring test, each application has its own cluster, also as a bean. Test
- * methods, lifecycle methods and constructors may take a {@link HighwaterTestCluster}; a {@code String} parameter with
- * {@link BootstrapServers} gets its address list.
+ * Spring test, each application has its own cluster, also as a bean. Test methods, lifecycle methods and constructors
+ * may take a {@link HighwaterTestCluster}; a {@code String} parameter with {@link BootstrapServers} gets its address list.
  *
  * <p>Each broker is also a controller. Brokers can be killed, paused and disconnected: see {@link HighwaterTestCluster}
  * and {@link TestBroker}.

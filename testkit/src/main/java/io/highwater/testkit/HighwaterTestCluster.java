@@ -126,7 +126,8 @@ public final class HighwaterTestCluster implements AutoCloseable {
     /**
      * A builder for a cluster of one broker. The settings are Kafka's defaults, with these exceptions: internal topics
      * have as many replicas as there are brokers, at most three, and groups form without a delay. With one broker,
-     * or with a {@linkplain Builder#topic topic}, internal topics have one partition for each broker. With several, dead ones are noticed earlier:
+     * or with a {@linkplain Builder#topic topic}, internal topics have one partition for each broker. With several
+     * brokers, dead ones are noticed earlier:
      * {@code broker.heartbeat.interval.ms} is 500, {@code controller.quorum.election.timeout.ms} 200 and for the first
      * one 50. {@code controller.quorum.fetch.timeout.ms} is 4000, so that the controller stays the same on a busy machine.
      */
@@ -384,17 +385,20 @@ public final class HighwaterTestCluster implements AutoCloseable {
     /**
      * As {@link #addBroker()}. The broker is no controller. It gets existing replicas only by {@link #balance}.
      *
-     * @param settingsOfIt its own settings, such as {@code broker.rack}
+     * @param overrides its own settings, such as {@code broker.rack}
      */
-    public TestBroker addBroker(Map<String, String> settingsOfIt) {
+    public TestBroker addBroker(Map<String, String> overrides) {
         requireQuorum("add a broker");
         String clusterId = Objects.requireNonNull(controller().inside()).clusterId();
         Map<String, String> settings = new HashMap<>(common);
         settings.remove("listeners"); // its ports are taken
         settings.put("process.roles", "broker");
-        settingsOfIt.forEach((name, value) -> settings.put(name, RelocatedClasses.in(value)));
+        overrides.forEach((name, value) -> settings.put(name, RelocatedClasses.in(value)));
         TestBroker broker = newBroker(settings, 0);
         try {
+            if (broker(1).listeners().isAdvertised()) {
+                broker.listeners().advertise(broker.address()); // so it has the listener that the others use
+            }
             broker.configure(TestSettings.ofAdded(broker, brokers.subList(0, controllers), clusterId));
             broker.start();
         } catch (RuntimeException e) {
@@ -521,9 +525,9 @@ public final class HighwaterTestCluster implements AutoCloseable {
      * Deletes all topics, groups, ACLs, quotas and passwords of users, while the brokers run. A group that has members
      * stays. Faults stay too: see {@link #endFaults}.
      *
-     * <p>Topics of the annotation or the builder stay, without their records. Their offsets go on, so a connected consumer
-     * that has read them all notices nothing. One that is compacted, has an open transaction, or has got other settings or partitions is deleted
-     * and created again.
+     * <p>Topics of the annotation or the builder stay, without their records. Their offsets go on, so a connected
+     * consumer that has read them all notices nothing. One that is compacted, has an open transaction or records that
+     * are not yet replicated, or has got other settings or partitions is deleted and created again.
      *
      * <p>A connected consumer of a deleted topic begins anew when the topic is back, as its {@code auto.offset.reset}
      * says. It may bring the topic back itself, by automatic creation; {@code createTopic} replaces such an empty one.

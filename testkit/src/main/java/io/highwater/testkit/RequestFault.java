@@ -15,7 +15,7 @@ abstract class RequestFault implements Fault {
         this.what = what;
     }
 
-    /** Applies the fault to a request of a broker. Any thread. */
+    /** Applies the fault to a request that has reached a broker. Any thread. */
     abstract void apply(WaitingRequest request, RequestFaults ofBroker);
 
     /** Whether the fault affects the request. */

@@ -190,8 +190,12 @@ final class TestListeners implements AutoCloseable {
         all.forEach(listener -> listener.port.close());
     }
 
+    boolean isAdvertised() {
+        return advertised != null;
+    }
+
     private boolean hasInner() {
-        return advertised != null || !securityProtocol().equals(CLIENTS);
+        return isAdvertised() || !securityProtocol().equals(CLIENTS);
     }
 
     private static List<String> entries(String list) {

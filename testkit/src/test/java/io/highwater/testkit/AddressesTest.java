@@ -96,6 +96,12 @@ class AddressesTest {
         assertThat(cluster.bootstrapServers()).isEqualTo(String.join(",", mapped));
         cluster.await("orders", 0, PartitionCondition.fullyReplicated().and(PartitionCondition.highWatermark(1)));
         cluster.reset();
+        int added = cluster.addBroker().id();
+        cluster.createTopic("more", List.of(List.of(1, added), List.of(added, 1)), Map.of());
+        cluster.produce("more", Files.writeString(directory.resolve("lines"), "a\ta\nb\tb\nc\tc\nd\td"));
+        for (int partition = 0; partition < 2; partition++) {
+            cluster.await("more", partition, PartitionCondition.fullyReplicated());
+        }
 
         cluster.advertise(List.of("localhost"));
 

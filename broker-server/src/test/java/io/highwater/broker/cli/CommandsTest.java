@@ -66,6 +66,22 @@ class CommandsTest {
         assertThat(directory).isEmptyDirectory();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "--brokers, 0, from 1 to 5",
+        "--brokers, 6, from 1 to 5",
+        "--base-port, -1, from 0 to 65535",
+        "--http-port, 65536, from 0 to 65535",
+        "--topic, orders:0, NAME or NAME:PARTITIONS",
+        "--topic, :2, NAME or NAME:PARTITIONS"
+    })
+    void aWrongValueForTheTestKitIsWrongUsage(String option, String value, String allowed) {
+        Run run = run("testkit", option + "=" + value);
+
+        assertThat(run.err).contains(option, allowed, value).hasLineCount(1);
+        assertThat(run.exitCode).isEqualTo(2);
+    }
+
     @Test
     void anUnknownOptionIsWrongUsage() {
         Run run = run("start", "--port", "1");

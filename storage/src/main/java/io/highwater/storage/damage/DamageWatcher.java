@@ -17,7 +17,7 @@ public interface DamageWatcher {
     /** A check has found the history of leader epochs wrong; the log's owner should call {@code correctEpochs}. */
     default void onWrongEpochs() {}
 
-    /** Whether even new records are checked, whoever reads them. If so, {@link #onReadChecked} follows. */
+    /** Whether even new records are checked, on any thread. If so, {@link #onReadChecked} follows. */
     default boolean checksEveryRead() {
         return false;
     }
