@@ -1,6 +1,8 @@
 package io.highwater.controlplane;
 
 import io.highwater.controlplane.quota.ClientQuotas;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -116,6 +118,11 @@ public interface ClusterImage {
 
     /** Finalized feature levels by name; {@code metadata.version} is among them once the image is not empty. */
     Map<String, Short> finalizedFeatures();
+
+    /** Writes all of it as Kafka's metadata records, for {@code RestoredNode}. Only images of a metadata log can. */
+    default void writeRecords(OutputStream out) throws IOException {
+        throw new UnsupportedOperationException("this image was not made of records");
+    }
 
     /** The finalized level of a feature, 0 if it is off. */
     default short finalizedFeature(String name) {

@@ -14,7 +14,11 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
 
@@ -142,6 +146,18 @@ public interface ControlPlane extends AutoCloseable {
      * @return the response; fails if no controller answers within {@code request.timeout.ms}
      */
     CompletionStage<ApiMessage> ask(ApiMessage request);
+
+    /** Asks the active controller for the high watermark of the metadata log; -1 if it does not know it. */
+    default CompletionStage<Long> askHighWatermark() {
+        return ask(DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION))
+                .thenApply(response -> ((DescribeQuorumResponseData) response)
+                        .topics().stream()
+                                .flatMap(topic -> topic.partitions().stream())
+                                .filter(partition -> partition.errorCode() == Errors.NONE.code())
+                                .mapToLong(DescribeQuorumResponseData.PartitionData::highWatermark)
+                                .max()
+                                .orElse(-1));
+    }
 
     /** Decides what clients may do. Also for the handlers of the broker. */
     Authorizer authorizer();

@@ -47,7 +47,7 @@ final class DirectoryContent {
         return holdsMetadataLog(directory) || Files.exists(directory.resolve(FORMER_FIRST_SNAPSHOT));
     }
 
-    private static boolean isData(Path entry) {
+    static boolean isData(Path entry) {
         String name = entry.getFileName().toString();
         if (name.equals(METADATA_LOG)) {
             return list(entry).stream()

@@ -22,7 +22,7 @@ public final class NodeFormat {
      * @throws ControlPlaneException with what is wrong and how to mend it, on one line
      */
     public static void check(NodeSettings settings, @Nullable String clusterId) {
-        FormattedDirectories directories = FormattedDirectories.load(settings);
+        FormattedDirectories directories = load(settings);
         directories.requireStartable(clusterId);
         if (directories.complete()) {
             var unused = directories.identity(false);
@@ -32,7 +32,7 @@ public final class NodeFormat {
     /** Like {@link #check}, for a start after {@link #formatForStart}. Asks no other controller. */
     public static void checkWithFormat(
             NodeSettings settings, @Nullable String clusterId, @Nullable InitialVoters voters) {
-        FormattedDirectories directories = FormattedDirectories.load(settings);
+        FormattedDirectories directories = load(settings);
         if (directories.complete()) {
             check(settings, clusterId);
         } else {
@@ -57,7 +57,7 @@ public final class NodeFormat {
 
     /** Whether all readable directories are formatted. */
     public static boolean isFormatted(NodeSettings settings) {
-        return FormattedDirectories.load(settings).complete();
+        return load(settings).complete();
     }
 
     /**
@@ -83,7 +83,7 @@ public final class NodeFormat {
             @Nullable InitialVoters voters,
             FirstMetadata first,
             OtherControllers others) {
-        return FormattedDirectories.load(settings).format(clusterId, voters, first, others);
+        return load(settings).format(clusterId, voters, first, others);
     }
 
     /** As {@link #formatForStart}, without named voters and without asking other controllers. */
@@ -97,7 +97,7 @@ public final class NodeFormat {
             @Nullable String clusterId,
             @Nullable InitialVoters voters,
             OtherControllers others) {
-        FormattedDirectories directories = FormattedDirectories.load(settings);
+        FormattedDirectories directories = load(settings);
         directories.requireClusterIdUnlessAlone(clusterId, voters);
         return directories.format(clusterId, voters, FirstMetadata.DEFAULT, others);
     }
@@ -111,10 +111,15 @@ public final class NodeFormat {
      * @throws ControlPlaneException as {@link #check}; then nothing was written
      */
     public static NodeIdentity readOrFormat(NodeSettings settings, @Nullable String clusterId) {
-        FormattedDirectories directories = FormattedDirectories.load(settings);
+        FormattedDirectories directories = load(settings);
         directories.requireStartable(clusterId);
         return directories.complete()
                 ? directories.identity(false)
                 : directories.format(clusterId, null, FirstMetadata.DEFAULT, OtherControllers.NOT_ASKED);
+    }
+
+    private static FormattedDirectories load(NodeSettings settings) {
+        RestoredNode.requireFinished(settings);
+        return FormattedDirectories.load(settings);
     }
 }

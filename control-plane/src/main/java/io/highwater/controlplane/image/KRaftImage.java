@@ -2,10 +2,13 @@ package io.highwater.controlplane.image;
 
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.ImageRecords;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.UnlistedControllers;
 import io.highwater.controlplane.quota.ClientQuotas;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -169,6 +172,11 @@ final class KRaftImage implements ClusterImage {
     @Override
     public ClientQuotas clientQuotas() {
         return quotas;
+    }
+
+    @Override
+    public void writeRecords(OutputStream out) throws IOException {
+        ImageRecords.write(image, out);
     }
 
     @Override

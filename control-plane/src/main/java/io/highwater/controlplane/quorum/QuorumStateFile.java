@@ -24,11 +24,12 @@ import org.apache.kafka.server.common.KRaftVersion;
  * The file {@code quorum-state}, with this node's vote. Kafka's class reads it. It is not used to write, because the
  * first use of its JSON library takes a tenth of the start of a new node.
  */
-final class QuorumStateFile implements QuorumStateStore {
+public final class QuorumStateFile implements QuorumStateStore {
     private final Path file;
     private final IntPredicate hasAddress;
 
-    QuorumStateFile(Path metadataLog) {
+    /** Touches no file yet. */
+    public QuorumStateFile(Path metadataLog) {
         this(metadataLog, leaderId -> true);
     }
 

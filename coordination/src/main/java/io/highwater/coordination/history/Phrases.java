@@ -3,6 +3,7 @@ package io.highwater.coordination.history;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 
 /** How sentences about groups write durations, lists and the text of clients. */
 public final class Phrases {
@@ -10,6 +11,7 @@ public final class Phrases {
     static final int MAX_CHARS = 200;
 
     private static final int MAX_LISTED = 3;
+    private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB", "PiB");
 
     private Phrases() {}
 
@@ -68,5 +70,18 @@ public final class Phrases {
         return last < 1
                 ? String.join("", first)
                 : String.join(", ", first.subList(0, last)) + " and " + first.get(last);
+    }
+
+    /** Such as {@code 1.5 MiB}. */
+    public static String size(long bytes) {
+        if (bytes < 1024) {
+            return bytes + " B";
+        }
+        double value = bytes / 1024.0;
+        int unit = 0;
+        for (; value >= 1024 && unit < UNITS.size() - 1; unit++) {
+            value /= 1024;
+        }
+        return String.format(Locale.ROOT, "%.1f %s", value, UNITS.get(unit));
     }
 }

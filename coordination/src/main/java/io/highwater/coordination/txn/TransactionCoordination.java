@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
@@ -32,8 +33,10 @@ import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
 import org.apache.kafka.common.requests.TransactionResult;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
 import org.apache.kafka.coordinator.transaction.TransactionCoordinatorRecordSerde;
 import org.apache.kafka.server.common.TransactionVersion;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The transactional ids whose partition of {@code __transaction_state} this broker leads, and every request about them.
@@ -74,6 +77,9 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
 
     /** The latest one of each partition; empty if another broker leads it now. */
     private final Map<Integer, MarkerSender> senders = new ConcurrentHashMap<>();
+
+    /** The latest one, which may have ended. */
+    private volatile @Nullable CommitHold hold;
 
     /**
      * Starts nothing yet.
@@ -273,14 +279,68 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
         } else if (!canKeep(clientVersion)) {
             answer = CompletableFuture.completedFuture(ProducerAnswer.of(Errors.UNSUPPORTED_VERSION));
         } else {
-            answer = this.<ProducerAnswer>write(
-                            "EndTransaction", id, shard -> shard.end(id, producer, result, clientVersion))
+            answer = end(id, producer, result, clientVersion)
                     .exceptionally(failure -> ProducerAnswer.of(errorOf(failure)));
         }
         return answer.thenApply(ended -> new EndTxnResponseData()
                 .setErrorCode(known(ended.error(), version >= OTHERS_KNOW_FENCED))
                 .setProducerId(ended.producer().id())
                 .setProducerEpoch(ended.producer().epoch()));
+    }
+
+    /** The shard's thread asks the hold, so that no commit comes between its beginning and {@link #finishCommits}. */
+    private CompletableFuture<ProducerAnswer> end(
+            String id, Producer producer, TransactionResult result, short clientVersion) {
+        AtomicReference<@Nullable CompletableFuture<Void>> awaited = new AtomicReference<>();
+        return this.<ProducerAnswer>write("EndTransaction", id, shard -> {
+                    CommitHold present = hold;
+                    awaited.set(present == null || result == TransactionResult.ABORT ? null : present.beforeCommit());
+                    return awaited.get() == null
+                            ? shard.end(id, producer, result, clientVersion)
+                            : new CoordinatorResult<>(List.of(), ProducerAnswer.of(Errors.CONCURRENT_TRANSACTIONS));
+                })
+                .thenCompose(answer -> {
+                    CompletableFuture<Void> holdEnds = awaited.get();
+                    return holdEnds == null
+                            ? CompletableFuture.completedFuture(answer)
+                            : holdEnds.thenCompose(ended -> end(id, producer, result, clientVersion));
+                });
+    }
+
+    /** From now on, decisions to commit wait until the hold is released, at most for {@code maxMs}. */
+    public CommitHold holdCommits(long maxMs) {
+        CommitHold next = new CommitHold(maxMs);
+        hold = next;
+        return next;
+    }
+
+    /**
+     * Completes when all commits that a partition of the state topic has decided have their markers. Fails unless it is
+     * loaded here in that leader epoch, or if they are not finished by the end of the hold.
+     */
+    public CompletableFuture<Void> finishCommits(CommitHold during, int partition, int leaderEpoch) {
+        return finishCommits(during, partition, leaderEpoch, null);
+    }
+
+    private CompletableFuture<Void> finishCommits(
+            CommitHold during, int partition, int leaderEpoch, @Nullable List<String> among) {
+        return this.<List<String>>write("FinishCommits", partition, shard -> {
+                    if (leaderEpoch(partition) != leaderEpoch) {
+                        throw Errors.NOT_COORDINATOR.exception();
+                    }
+                    return new CoordinatorResult<>(List.of(), shard.committing(among));
+                })
+                .thenCompose(ids -> {
+                    if (ids.isEmpty()) {
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    if (during.hasEnded()) {
+                        throw Errors.CONCURRENT_TRANSACTIONS.exception(
+                                "the commit of " + ids.get(0) + " has not reached all its partitions");
+                    }
+                    return whenEnded(ids.get(0))
+                            .thenCompose(ended -> finishCommits(during, partition, leaderEpoch, ids));
+                });
     }
 
     /**

@@ -391,6 +391,17 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         return transactions.get(id);
     }
 
+    /** The ids, of these or with null of all, whose commit is decided and still lacks markers. */
+    List<String> committing(@Nullable List<String> among) {
+        return (among == null ? transactions.keySet() : among)
+                .stream()
+                        .filter(id -> {
+                            TransactionState state = transactions.get(id);
+                            return state != null && state.status() == TransactionStatus.PREPARE_COMMIT;
+                        })
+                        .toList();
+    }
+
     /** @param confirms whether to write a record too: the tombstone of the empty id, which no client can have */
     CoordinatorResult<List<DescribeTransactionsResponseData.TransactionState>, CoordinatorRecord> openOf(
             Set<Long> ofProducers, boolean confirms) {

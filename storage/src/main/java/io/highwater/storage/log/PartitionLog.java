@@ -490,6 +490,11 @@ public final class PartitionLog implements AutoCloseable {
         return LogCompaction.begin(state, segmentsToDelete);
     }
 
+    /** Owner. Keeps the records below {@code endOffset} readable as they are now. To be closed. */
+    public LogSnapshot snapshot(long endOffset) {
+        return new LogSnapshot(state, endOffset);
+    }
+
     /** A lease on the first segment that begins above {@code baseOffset}; null if that is the active one, or none. */
     public @Nullable SegmentLease leaseSealedAbove(long baseOffset) {
         return reads.leaseSealedAbove(baseOffset);

@@ -30,6 +30,9 @@ final class DirectoryStore implements ObjectStore {
     /** A deletion by any broker can remove an empty folder between its creation and the rename. */
     private static final int MAX_RENAME_ATTEMPTS = 100;
 
+    /** The JDK copies each write into direct memory, which its thread keeps. */
+    private static final int MAX_WRITE_BYTES = 256 << 10;
+
     private final DirectoryRoot root;
     private final ClusterHistory history;
 
@@ -59,11 +62,10 @@ final class DirectoryStore implements ObjectStore {
     }
 
     @Override
-    public void put(String key, byte[] bytes) throws IOException {
+    public void put(String key, byte[] bytes, int length) throws IOException {
         write(key, target -> {
-            ByteBuffer buffer = ByteBuffer.wrap(bytes);
-            while (buffer.hasRemaining()) {
-                target.write(buffer);
+            for (int at = 0; at < length; ) {
+                at += target.write(ByteBuffer.wrap(bytes, at, Math.min(length - at, MAX_WRITE_BYTES)));
             }
         });
     }
@@ -133,6 +135,14 @@ final class DirectoryStore implements ObjectStore {
         } catch (IOException e) {
             throw failure("list", folder, e);
         }
+    }
+
+    @Override
+    public List<String> unfinishedUploads() throws IOException {
+        return list(DirectoryRoot.UPLOADS).stream()
+                .filter(key -> key.lastIndexOf('.') > DirectoryRoot.UPLOADS.length() + 1)
+                .map(key -> key.substring(DirectoryRoot.UPLOADS.length() + 1, key.lastIndexOf('.')))
+                .toList();
     }
 
     @Override

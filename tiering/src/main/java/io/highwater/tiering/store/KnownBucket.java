@@ -46,9 +46,9 @@ final class KnownBucket implements ObjectStore {
     }
 
     @Override
-    public void put(String key, byte[] bytes) throws IOException {
+    public void put(String key, byte[] bytes, int length) throws IOException {
         check();
-        bucket.put(key, bytes);
+        bucket.put(key, bytes, length);
     }
 
     @Override

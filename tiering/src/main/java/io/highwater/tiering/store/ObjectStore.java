@@ -11,12 +11,17 @@ import java.util.List;
  * Objects by key; the parts of a key are separated by slashes. For any number of threads. The message of every
  * exception names the object and the cause.
  */
-interface ObjectStore extends Closeable {
+public interface ObjectStore extends Closeable {
     /** Creates or replaces an object. It appears whole or not at all, and is durable when this returns. */
     void put(String key, Path file) throws IOException;
 
     /** As {@link #put(String, Path)}. */
-    void put(String key, byte[] bytes) throws IOException;
+    default void put(String key, byte[] bytes) throws IOException {
+        put(key, bytes, bytes.length);
+    }
+
+    /** The same for the first {@code length} bytes. */
+    void put(String key, byte[] bytes, int length) throws IOException;
 
     /**
      * Reads {@code length} bytes, at least one. It is an error if the object ends before.
@@ -39,6 +44,11 @@ interface ObjectStore extends Closeable {
 
     /** Removes only what is left of an object's unfinished uploads. */
     default void deleteUploadsOf(String key) throws IOException {}
+
+    /** The last parts of the keys whose uploads have not finished, and have left something. */
+    default List<String> unfinishedUploads() throws IOException {
+        return List.of();
+    }
 
     /** Whether the cluster has written to it before. */
     default boolean isInUse() throws IOException {

@@ -3,6 +3,7 @@ package io.highwater.tiering.store;
 import io.highwater.tiering.store.StoreAddress.Bucket;
 import io.highwater.tiering.store.StoreAddress.Directory;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Makes the object store that the {@code rsm.config.*} settings describe, without touching it. The settings come
  * without their prefix.
  */
-final class ObjectStores {
+public final class ObjectStores {
     static final String ADDRESS = "address";
 
     /** A file on the broker's own disk: see {@link DirectoryRoot}. */
@@ -35,6 +36,28 @@ final class ObjectStores {
         if (!unknown.isEmpty()) {
             LOG.warn("The built-in tiered store ignores these rsm.config settings: {}", unknown);
         }
+    }
+
+    /**
+     * A store for another use than tiering, which is not touched yet.
+     *
+     * @param options those of a bucket, by their names behind {@code rsm.config.}
+     * @throws ConfigException if the address or an option is wrong
+     */
+    public static ObjectStore open(String address, Map<String, String> options) {
+        Map<String, String> settings = new HashMap<>(options);
+        settings.keySet().retainAll(S3Options.NAMES);
+        settings.put(ADDRESS, address);
+        return open(settings);
+    }
+
+    /** Whether two addresses name one place. Throws a {@link ConfigException} if one is wrong. */
+    public static boolean isSamePlace(String address, String other) {
+        StoreAddress one = StoreAddress.parse(address);
+        StoreAddress two = StoreAddress.parse(other);
+        return one instanceof Bucket first && two instanceof Bucket second
+                ? first.name().equals(second.name()) && first.prefix().equals(second.prefix())
+                : one.equals(two);
     }
 
     static ObjectStore open(Map<String, ?> settings) {

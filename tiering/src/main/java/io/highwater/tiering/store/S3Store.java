@@ -128,8 +128,8 @@ final class S3Store implements ObjectStore {
     }
 
     @Override
-    public void put(String key, byte[] bytes) throws IOException {
-        put(key, () -> new ByteArrayInputStream(bytes), bytes.length);
+    public void put(String key, byte[] bytes, int length) throws IOException {
+        put(key, () -> new ByteArrayInputStream(bytes, 0, length), length);
     }
 
     @Override

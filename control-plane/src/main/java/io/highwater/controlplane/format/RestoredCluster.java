@@ -1,0 +1,22 @@
+package io.highwater.controlplane.format;
+
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * How the metadata of a restored cluster differ from those of its backup. All its controllers must get the same.
+ *
+ * @param offset of the last metadata record that the backup has seen
+ * @param topics those that come back
+ */
+public record RestoredCluster(String clusterId, long offset, List<Integer> brokers, List<Topic> topics) {
+    /** The brokers count as registered with this epoch, and as stopped cleanly since. */
+    public static final long BROKER_EPOCH = 0;
+
+    /** A topic with its partitions, by index. */
+    public record Topic(String name, Uuid id, Map<String, String> settings, List<Partition> partitions) {}
+
+    /** The first of the replicas will lead. */
+    public record Partition(List<Integer> replicas, int leaderEpoch) {}
+}
