@@ -226,8 +226,7 @@ public final class RequestRouter {
                 ApiKeys api, Class<Q> bodyType, Predicate<Q> which, AccessRule<Q> rule, ApiHandler<Q> handler) {
             @SuppressWarnings("unchecked") // an API's requests have one type
             Route<Q> usual = (Route<Q>) Objects.requireNonNull(routes.get(api), api + " has no handler");
-            routes.put(
-                    api, new Route<>(bodyType, usual.rule, usual.handler, which, new Route<>(bodyType, rule, handler)));
+            routes.put(api, new Route<>(bodyType, rule, handler, which.negate(), usual));
             return this;
         }
 

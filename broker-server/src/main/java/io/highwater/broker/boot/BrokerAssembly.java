@@ -27,6 +27,8 @@ import io.highwater.broker.api.records.RecordsApis;
 import io.highwater.broker.api.telemetry.TelemetryApis;
 import io.highwater.broker.api.telemetry.store.TelemetryService;
 import io.highwater.broker.api.txn.TransactionApis;
+import io.highwater.broker.backup.BackupServices;
+import io.highwater.broker.backup.Backups;
 import io.highwater.broker.cluster.balance.BalanceApi;
 import io.highwater.broker.cluster.balance.Balancer;
 import io.highwater.broker.cluster.balance.state.CurrentMoves;
@@ -131,6 +133,7 @@ final class BrokerAssembly {
     private final CurrentMoves moves = new CurrentMoves();
     private final Balancer balancer;
     private final BalanceApi balanceApi;
+    private final Backups backups;
     private final RequestRouter router;
 
     /** Creates all parts, and adds to {@code steps} how to stop each of them. */
@@ -311,6 +314,10 @@ final class BrokerAssembly {
         balanceApi = balancer.api();
         steps.done("commands for the balancer", balanceApi::close);
         node.metrics().add(moves);
+        backups = new Backups(
+                new BackupServices(node.identity().clusterId(), config, controlPlane, partitions, transactions));
+        steps.done("backups", backups::close);
+        backups.addTo(node.metrics());
         router = router(batchWorkers);
         feed = new ImageDispatcher(
                 new DynamicConfigListener(config),
@@ -504,6 +511,7 @@ final class BrokerAssembly {
         SecurityApi.addTo(routes, controlPlane, node.network().longWork());
         ConfigsApis.addTo(routes, node.configs(ListenerRole.BROKER));
         balanceApi.addTo(routes);
+        backups.addTo(routes);
         GroupApi.addTo(
                 routes,
                 groups,

@@ -3,6 +3,7 @@ package io.highwater.broker.cli;
 import io.highwater.broker.api.CompatibilityStatement;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.broker.cli.backup.BackupConsole;
 import io.highwater.broker.thread.FatalErrors;
 import io.highwater.broker.thread.Threads;
 import io.highwater.coordination.history.Phrases;
@@ -59,8 +60,8 @@ public final class Commands {
 
     private static String logLevel(CommandTable command) {
         return switch (command) {
-            case DOCTOR, WHY, REBUILD_INDEX, TESTKIT -> "WARN";
-            case DRAIN, BALANCE, CAN_STOP -> "ERROR";
+            case DOCTOR, WHY, RESTORE, REBUILD_INDEX, TESTKIT -> "WARN";
+            case DRAIN, BALANCE, CAN_STOP, BACKUP -> "ERROR";
             default -> "INFO";
         };
     }
@@ -108,6 +109,8 @@ public final class Commands {
             case VERIFY -> new VerifyCommand(out, err);
             case WHY -> new WhyCommand(out);
             case DRAIN, BALANCE, CAN_STOP -> new BalanceCommandLine(out, err);
+            case BACKUP -> new BackupCommand(new BackupConsole(out, err, arguments.has(Option.JSON)));
+            case RESTORE -> new RestoreCommand(new BackupConsole(out, err, arguments.has(Option.JSON)));
             case REBUILD_INDEX -> new RebuildIndexCommand(out);
             case TESTKIT -> new TestKitCommand(out);
             case VERSION -> new VersionCommand(out);

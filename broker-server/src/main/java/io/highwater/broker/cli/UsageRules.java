@@ -13,6 +13,7 @@ import static io.highwater.broker.cli.Option.STATUS;
 import static io.highwater.broker.cli.Option.UNREGISTER;
 import static io.highwater.broker.cli.Option.URL;
 
+import io.highwater.broker.backup.store.BackupId;
 import io.highwater.broker.cli.Arguments.Given;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -30,20 +31,23 @@ final class UsageRules {
         List<String> operands = arguments.operands();
         int maxOperands = switch (command) {
             case VERIFY -> Integer.MAX_VALUE;
-            case WHY -> 2;
-            case DRAIN, CAN_STOP -> 1;
+            case WHY, BACKUP -> 2;
+            case DRAIN, CAN_STOP, RESTORE -> 1;
             default -> 0;
         };
         if (operands.size() > maxOperands) {
             throw new WrongUsageException(command + " does not take " + operands.get(maxOperands));
         }
-        if (arguments.voters() != null && command != CommandTable.FORMAT && !arguments.has(FORMAT)) {
+        boolean formats = command == CommandTable.FORMAT || command == CommandTable.RESTORE || arguments.has(FORMAT);
+        if (arguments.voters() != null && !formats) {
             throw new WrongUsageException(command + " takes initial controllers only with --format");
         }
         switch (command) {
             case DOCTOR, VERIFY -> checkNodeOrCluster(arguments);
             case WHY -> checkWhy(arguments);
             case DRAIN, BALANCE, CAN_STOP -> checkMoves(arguments);
+            case BACKUP -> checkBackup(arguments);
+            case RESTORE -> checkRestore(arguments);
             case REBUILD_INDEX -> {
                 if (!(arguments.has(CONFIG) || arguments.has(SET)) || !arguments.asksCluster()) {
                     throw new WrongUsageException(
@@ -61,6 +65,16 @@ final class UsageRules {
             switch (given.option()) {
                 case CONFIG, COMMAND_CONFIG -> checkPath(value);
                 case WAIT -> checkNumber(value, "--wait takes seconds");
+                case KEEP -> {
+                    if (!value.matches("[1-9]\\d{0,8}")) {
+                        throw new WrongUsageException("--keep takes a number from 1 on, not " + value);
+                    }
+                }
+                case BROKER_IDS -> {
+                    for (String id : value.split(",", -1)) {
+                        checkNumber(id.strip(), "--broker-ids takes node ids with commas");
+                    }
+                }
                 case SET -> {
                     if (value.indexOf('=') < 1) {
                         throw new WrongUsageException("--set takes NAME=VALUE, not " + value);
@@ -109,6 +123,51 @@ final class UsageRules {
         exclude(arguments, STATUS, CANCEL, DRY_RUN, NO_WAIT, UNREGISTER, ALLOW_FEWER_RACKS);
         exclude(arguments, CANCEL, DRY_RUN, NO_WAIT, UNREGISTER, ALLOW_FEWER_RACKS);
         exclude(arguments, DRY_RUN, NO_WAIT);
+    }
+
+    private static void checkBackup(Arguments arguments) throws WrongUsageException {
+        List<String> operands = arguments.operands();
+        String action = operands.isEmpty() ? "" : operands.get(0);
+        List<Option> allowed = switch (action) {
+            case "" -> List.of(BOOTSTRAP_SERVER, COMMAND_CONFIG, Option.WAIT, Option.JSON);
+            case "list", "verify" -> List.of(CONFIG, SET, Option.JSON);
+            case "expire" -> List.of(CONFIG, SET, Option.KEEP, DRY_RUN, Option.JSON);
+            default ->
+                throw new WrongUsageException(
+                        "backup takes nothing, list, verify or expire; the brokers' settings name its store");
+        };
+        for (Given given : arguments.options()) {
+            if (!allowed.contains(given.option())) {
+                throw new WrongUsageException(("backup " + action).strip() + " does not take " + given.option()
+                        + (action.isEmpty()
+                                ? "; the brokers' settings name its store"
+                                : "; it reads the store that -c FILE names"));
+            }
+        }
+        if (operands.size() > 1 && !action.equals("verify")) {
+            throw new WrongUsageException("backup " + action + " does not take " + operands.get(1));
+        }
+        checkBackupIds(operands.stream().skip(1).toList());
+        if (action.equals("expire") && !arguments.has(Option.KEEP)) {
+            throw new WrongUsageException("backup expire needs --keep COUNT");
+        }
+    }
+
+    private static void checkRestore(Arguments arguments) throws WrongUsageException {
+        checkBackupIds(arguments.operands());
+        exclude(arguments, Option.FINISH, Option.BROKER_IDS, Option.TOPICS, Option.CLUSTER_ID, DRY_RUN);
+        if (arguments.has(Option.FINISH) ? arguments.voters() != null : arguments.asksCluster()) {
+            throw new WrongUsageException("restore fills the directories of a stopped node; only --finish takes a"
+                    + " running cluster, and it takes no controllers");
+        }
+    }
+
+    private static void checkBackupIds(List<String> words) throws WrongUsageException {
+        for (String word : words) {
+            if (BackupId.parse(word) == null) {
+                throw new WrongUsageException(word + " is no id of a backup; highwater backup list shows them");
+            }
+        }
     }
 
     private static void exclude(Arguments arguments, Option option, Option... others) throws WrongUsageException {

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class BrokerConfig {
     /** The name of the endpoint with the address of the HTTP port in a broker's registration. Not for Kafka clients. */
     public static final String HTTP_LISTENER = Listeners.HTTP;
+
+    /** Stands before the options of a bucket for backups. */
+    public static final String BACKUP_STORE_OPTIONS = "highwater.backup.config.";
 
     /** See {@link #shareStateCodec}. */
     public static final String SHARE_STATE_CODEC = "share.coordinator.state.topic.compression.codec";
@@ -309,6 +313,15 @@ public final class BrokerConfig {
     /** Whether a silent link to another broker counts as broken. Step mode holds fetches back on purpose. */
     public boolean watchesLinks() {
         return getBoolean("highwater.link.watch.enable") && !getBoolean("highwater.step.enabled");
+    }
+
+    /** The address of the built-in tiered store; null if there is none. */
+    public @Nullable String tieredStore() {
+        return Stream.of("highwater.tiered.store", "rsm.config.address")
+                .map(name -> fromFile.getOrDefault(name, "").strip())
+                .filter(address -> !address.isEmpty())
+                .findFirst()
+                .orElse(null);
     }
 
     /** {@code highwater.http.*}. */

@@ -23,6 +23,7 @@ final class TierNames {
             "storage.s3.path.style.access.enabled",
             "storage.s3.storage.class",
             "storage.s3.sse.kms.key.id");
+    private static final String OF_BACKUPS = BrokerConfig.BACKUP_STORE_OPTIONS;
     private static final List<String> OF_STORES =
             Stream.concat(Stream.of("address", "usage.file"), OF_S3.stream()).toList();
 
@@ -66,8 +67,11 @@ final class TierNames {
                 && !Objects.equals(config.value(name), setting.defaultValue());
     }
 
-    /** Whether {@link #complaint} is the one to ask. */
+    /** Whether {@link #complaint} is the one to ask. A bucket for backups has the same options. */
     boolean covers(String name) {
+        if (name.startsWith(OF_BACKUPS)) {
+            return true;
+        }
         return config.getBoolean("remote.log.storage.system.enable")
                 && SettingTable.BROKER.find(name) == null
                 && Stream.of(storePrefix, metadataPrefix, "rsm.config.", "rlmm.config.")
@@ -76,6 +80,9 @@ final class TierNames {
 
     /** One sentence about a name without effect. The two prefixes may be the same. */
     Optional<String> complaint(String name) {
+        if (name.startsWith(OF_BACKUPS)) {
+            return aboutBackups(name.substring(OF_BACKUPS.length())).map(reason -> name + " is ignored; " + reason);
+        }
         Optional<String> ofMetadata = behind(metadataPrefix, name);
         Optional<String> ofStore = behind(storePrefix, name);
         if (ofMetadata.filter(OF_METADATA_TOPIC::contains).isPresent() || (ofStore.isPresent() && hasPlugin())) {
@@ -93,6 +100,15 @@ final class TierNames {
                 .map(this::aboutMetadata)
                 .or(() -> ofStore.map(rest -> unknown("the built-in tiered store", storePrefix, OF_STORES, rest)))
                 .map(reason -> name + " is ignored; " + reason);
+    }
+
+    private Optional<String> aboutBackups(String rest) {
+        if (!OF_S3.contains(rest)) {
+            return Optional.of(unknown("the backup store", OF_BACKUPS, OF_S3, rest));
+        }
+        return text("highwater.backup.store").startsWith("s3:")
+                ? Optional.empty()
+                : Optional.of("highwater.backup.store names no bucket");
     }
 
     private String aboutMetadata(String rest) {

@@ -5,6 +5,7 @@ import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.metrics.TopicTraffic;
 import io.highwater.replication.DiskHealth;
 import io.highwater.replication.Leadership;
+import io.highwater.storage.log.LogSnapshot;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.producer.ActiveProducer;
 import io.highwater.storage.producer.OpenTransaction;
@@ -259,6 +260,21 @@ public final class Partition {
         return lock.askUnless(
                 () -> disk.state() == DiskHealth.State.HANGS,
                 role -> StateReader.read(log, role, followerSide.fetcherLag(), nowMs, wallMs));
+    }
+
+    /**
+     * The committed records of a leader, which stay readable whatever becomes of this replica. To be closed.
+     *
+     * @return null unless it leads in that epoch, and knows what its predecessors have committed
+     */
+    public @Nullable LogSnapshot committed(int leaderEpoch) {
+        return lock.<@Nullable LogSnapshot>ask(role -> {
+            RoleView now = state.role();
+            boolean knows = now.leading()
+                    && now.leaderEpoch() == leaderEpoch
+                    && state.highWatermark() >= now.epochStartOffset();
+            return knows && !isGone() && !role.isLogLent() ? log.snapshot(state.highWatermark()) : null;
+        });
     }
 
     /** Whether the producer is among the {@link #activeProducers}. */

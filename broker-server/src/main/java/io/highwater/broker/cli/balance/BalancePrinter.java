@@ -18,7 +18,6 @@ import java.util.function.Supplier;
 
 /** Prints plans and progress, as sentences or as one line of JSON each. */
 final class BalancePrinter {
-    private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB", "PiB");
 
     private final PrintStream out;
     private final boolean json;
@@ -44,7 +43,9 @@ final class BalancePrinter {
             print(plan);
             for (PlanPreview.Listed move : plan.moves()) {
                 say(move.topic() + "-" + move.partition() + "  " + move.from() + " -> " + move.to() + "  "
-                        + (Set.copyOf(move.from()).equals(Set.copyOf(move.to())) ? "leader only" : size(move.bytes())));
+                        + (Set.copyOf(move.from()).equals(Set.copyOf(move.to()))
+                                ? "leader only"
+                                : Phrases.size(move.bytes())));
             }
             if (plan.partitions() > plan.moves().size()) {
                 say("... and " + (plan.partitions() - plan.moves().size()) + " more");
@@ -58,7 +59,7 @@ final class BalancePrinter {
         }
         if (plan.copies() > 0) {
             String time = plan.seconds() < 2 ? "a few seconds" : "at least " + Phrases.duration(plan.seconds() * 1000);
-            say(count(plan.copies(), "replica") + " to copy, " + size(plan.bytes()) + ", in " + time + ".");
+            say(count(plan.copies(), "replica") + " to copy, " + Phrases.size(plan.bytes()) + ", in " + time + ".");
         }
         if (plan.reorders() > 0) {
             say("Only another preferred leader for " + count(plan.reorders(), "partition") + ".");
@@ -72,8 +73,8 @@ final class BalancePrinter {
                 Locale.ROOT,
                 "  broker %d: %10s -> %10s, %d -> %s",
                 broker.broker(),
-                size(broker.bytesBefore()),
-                size(broker.bytesAfter()),
+                Phrases.size(broker.bytesBefore()),
+                Phrases.size(broker.bytesAfter()),
                 broker.replicasBefore(),
                 count(broker.replicasAfter(), "replica")));
     }
@@ -102,7 +103,8 @@ final class BalancePrinter {
                 + (report.automatic() ? "on: it balances once no broker has started or stopped for a while." : "off."));
         report.moves()
                 .running()
-                .forEach(move -> say(move.name() + " -> " + move.to() + "  " + size(move.bytesLeft()) + " left"));
+                .forEach(move ->
+                        say(move.name() + " -> " + move.to() + "  " + Phrases.size(move.bytesLeft()) + " left"));
         if (report.moves().movesLeft() == 0) {
             say("Nothing moves.");
         }
@@ -128,7 +130,7 @@ final class BalancePrinter {
             lines.add("No controller is active, so no move can start or end.");
         }
         if (moves.movesLeft() > 0) {
-            lines.add(count(moves.movesLeft(), "move") + " left, " + size(moves.bytesLeft()) + "; "
+            lines.add(count(moves.movesLeft(), "move") + " left, " + Phrases.size(moves.bytesLeft()) + "; "
                     + moves.running().size() + " running.");
         }
         moves.problems().forEach(problem -> lines.add(problem.sentence()));
@@ -137,17 +139,5 @@ final class BalancePrinter {
 
     private static String count(int number, String noun) {
         return number + " " + noun + (number == 1 ? "" : "s");
-    }
-
-    private static String size(long bytes) {
-        if (bytes < 1024) {
-            return bytes + " B";
-        }
-        double value = bytes / 1024.0;
-        int unit = 0;
-        for (; value >= 1024 && unit < UNITS.size() - 1; unit++) {
-            value /= 1024;
-        }
-        return String.format(Locale.ROOT, "%.1f %s", value, UNITS.get(unit));
     }
 }

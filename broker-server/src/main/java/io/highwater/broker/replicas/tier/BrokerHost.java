@@ -22,9 +22,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.DescribeQuorumResponseData;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -74,17 +71,9 @@ record BrokerHost(int localId, Supplier<Partitions> partitions, ControlPlane con
 
     @Override
     public void awaitClusterMetadata() throws IOException {
-        DescribeQuorumResponseData response = (DescribeQuorumResponseData) Calls.await(
-                controlPlane.ask(DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION)));
-        long committed = response.topics().stream()
-                .flatMap(topic -> topic.partitions().stream())
-                .filter(partition -> partition.errorCode() == Errors.NONE.code())
-                .mapToLong(DescribeQuorumResponseData.PartitionData::highWatermark)
-                .max()
-                .orElse(-1);
+        long committed = Calls.await(controlPlane.askHighWatermark());
         if (committed < 0) {
-            throw new IOException("the controller does not confirm that the topic is deleted; DescribeQuorum gives "
-                    + Errors.forCode(response.errorCode()));
+            throw new IOException("the controller does not confirm that the topic is deleted");
         }
         for (long waitedMs = 0; controlPlane.image().offset() + 1 < committed; waitedMs += LOOK_EVERY_MS) {
             if (waitedMs >= CATCH_UP_MS) {

@@ -1,0 +1,187 @@
+package io.highwater.broker.backup;
+
+import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.RequestRouter;
+import io.highwater.broker.backup.store.BackupId;
+import io.highwater.broker.backup.store.BackupStore;
+import io.highwater.broker.cluster.balance.state.MoveJson;
+import io.highwater.broker.metrics.Metrics;
+import io.highwater.broker.thread.Threads;
+import io.highwater.broker.time.Clock;
+import io.highwater.controlplane.access.AccessRule;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers each {@link BackupStep}, for one {@link BackupSession} at a time, and knows the age of the newest backup.
+ * Without a store it has no thread. Any thread.
+ */
+public final class Backups {
+    static final Logger LOG = LoggerFactory.getLogger(Backups.class);
+
+    /** A step that takes longer is answered as not done, and asked again. */
+    private static final long ANSWER_AFTER_MS = 1_000;
+
+    private static final long LOOK_AT_STORE_MINUTES = 5;
+    private static final long NEVER = Long.MIN_VALUE;
+
+    private final BackupServices services;
+    private final @Nullable BackupStore store;
+
+    /** One thread for each, because either may wait: the first for a disk, the second for the store. */
+    private final ScheduledThreadPoolExecutor watch = Threads.timer("highwater-backup-watch");
+
+    private final ScheduledThreadPoolExecutor ages = Threads.timer("highwater-backup-age");
+
+    /** It is never interrupted, because it reads logs. A session that hangs on a disk holds up the next. */
+    private final ThreadPoolExecutor worker = new ThreadPoolExecutor(
+            0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.named("highwater-backup"));
+
+    /** The latest, which may have ended. Guarded by this. */
+    private @Nullable BackupSession session;
+
+    private volatile long newestMs = NEVER;
+
+    /** Throws a {@link ConfigException} if a setting of the store is wrong. */
+    public Backups(BackupServices services) {
+        this.services = services;
+        this.store = BackupStore.open(services.config().current(), ObjectWriter.UPLOADS + 1);
+    }
+
+    /** Takes the steps out of DescribeConfigs, whose handler the router must have already. */
+    public void addTo(RequestRouter.Builder routes) {
+        routes.divert(
+                ApiKeys.DESCRIBE_CONFIGS,
+                DescribeConfigsRequestData.class,
+                body -> BackupStep.isIn(nameIn(body)),
+                AccessRule.cluster(AclOperation.ALTER),
+                (request, body) -> answer(request, nameIn(body)));
+    }
+
+    /** Adds the age of the newest backup, if there is a store. */
+    public void addTo(Metrics metrics) {
+        if (store != null) {
+            var unused = ages.scheduleWithFixedDelay(this::findNewest, 0, LOOK_AT_STORE_MINUTES, TimeUnit.MINUTES);
+            metrics.add(out -> out.gauge(
+                            "highwater_backup_age_seconds",
+                            "Time since the newest complete backup of this cluster was taken; +Inf if there is none.")
+                    .sample(ageSeconds()));
+        }
+    }
+
+    /** Returns all leases, unless a disk hangs. Blocks. */
+    public void close() throws IOException, InterruptedException {
+        synchronized (this) {
+            if (session != null) {
+                session.end("the broker is stopping");
+            }
+            worker.shutdown();
+        }
+        watch.shutdownNow();
+        ages.shutdownNow();
+        if (store != null) {
+            store.close();
+        }
+        var unused = worker.awaitTermination(5, TimeUnit.SECONDS);
+    }
+
+    private static String nameIn(DescribeConfigsRequestData body) {
+        List<String> names =
+                body.resources().size() == 1 ? body.resources().get(0).configurationKeys() : null;
+        return names == null || names.size() != 1 ? "" : names.get(0);
+    }
+
+    private Future<@Nullable ApiMessage> answer(ApiRequest request, String name) {
+        CompletableFuture<BackupStep.Answer> answer;
+        try {
+            answer = take(BackupStep.parse(name), request);
+        } catch (IOException | IllegalArgumentException e) {
+            answer = CompletableFuture.failedFuture(e);
+        }
+        Promise<@Nullable ApiMessage> response = Promise.promise();
+        var unused = answer.whenComplete((value, failure) -> response.complete(response(value, failure)));
+        return response.future();
+    }
+
+    private synchronized CompletableFuture<BackupStep.Answer> take(BackupStep step, ApiRequest request)
+            throws IOException {
+        if (store == null) {
+            throw new IOException("its settings file has no " + BackupStore.SETTING);
+        }
+        if (worker.isShutdown()) {
+            throw new TryAgainException("it is stopping");
+        }
+        BackupSession present = session;
+        if (present == null || !present.isOf(step)) {
+            if (step.kind() != BackupStep.Kind.OPEN) {
+                throw new TryAgainException("it has restarted, or has given up this backup");
+            }
+            if (present != null && !present.isOver()) {
+                throw new TryAgainException("another backup is running");
+            }
+            LOG.info("{} begins a backup", request.caller());
+            present = new BackupSession(step, services, store, worker, watch);
+            session = present;
+        }
+        if (step.kind() == BackupStep.Kind.END) {
+            if (present.end("its command has ended it")) {
+                ages.execute(this::findNewest);
+            }
+            return present.whenOver()
+                    .thenApply(over -> BackupStep.Answer.DONE)
+                    .completeOnTimeout(BackupStep.Answer.DONE, ANSWER_AFTER_MS, TimeUnit.MILLISECONDS);
+        }
+        return present.take(step).copy().completeOnTimeout(present.progress(), ANSWER_AFTER_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private static ApiMessage response(BackupStep.@Nullable Answer answer, @Nullable Throwable failure) {
+        DescribeConfigsResult result = new DescribeConfigsResult()
+                .setResourceType(ConfigResource.Type.BROKER.id())
+                .setResourceName("");
+        if (answer != null) {
+            result.configs()
+                    .add(new DescribeConfigsResourceResult().setName("answer").setValue(MoveJson.write(answer)));
+        } else if (failure != null) {
+            Throwable cause = Errors.maybeUnwrapException(failure);
+            Errors error = cause instanceof TryAgainException ? Errors.BROKER_NOT_AVAILABLE : Errors.POLICY_VIOLATION;
+            result.setErrorCode(error.code()).setErrorMessage(BackupSession.reasonOf(cause));
+        }
+        return new DescribeConfigsResponseData().setResults(List.of(result));
+    }
+
+    private double ageSeconds() {
+        long newest = newestMs;
+        return newest == NEVER ? Double.POSITIVE_INFINITY : Math.max(0, Clock.SYSTEM.wallMs() - newest) / 1000.0;
+    }
+
+    /** If the store cannot be read, the age goes on growing. A directory is not there before its first backup. */
+    private void findNewest() {
+        try {
+            BackupStore present = Objects.requireNonNull(store);
+            BackupId newest = present.newest(services.tag());
+            newestMs = newest == null ? NEVER : present.manifest(newest).timeMs();
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("Cannot find the newest backup", e);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.highwater.broker.backup;
+
+import io.highwater.broker.time.Clock;
+import io.highwater.storage.segment.BatchHeader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
+
+/** Reads checked batches of noted logs, from the disk or from tiered storage. For the worker. */
+final class NotedBatches {
+    private static final int READ_BYTES = 512 << 10;
+    private static final long MAX_REMOTE_WAIT_MS = 60_000;
+
+    private final ByteBuffer buffer = ByteBuffer.allocateDirect(READ_BYTES);
+    private final LogUpload.Pace pace;
+
+    NotedBatches(LogUpload.Pace pace) {
+        this.pace = pace;
+    }
+
+    /** The next batches whose last offsets are in [from, to); empty if there are none. Valid until the next call. */
+    ByteBuffer read(NotedLog log, long from, long to) throws IOException {
+        if (from >= to) {
+            return ByteBuffer.allocate(0);
+        }
+        pace.before(0);
+        long localStart = log.records().localStartOffset();
+        try {
+            ByteBuffer remote = from < localStart ? readRemote(log, from, to) : null;
+            return remote == null ? log.records().read(Math.max(from, localStart), to, buffer) : remote;
+        } catch (TryAgainException e) {
+            throw e;
+        } catch (IOException | KafkaException e) {
+            throw new TryAgainException(
+                    "cannot read " + log.replica().topicPartition() + ": " + BackupSession.reasonOf(e));
+        }
+    }
+
+    /** Null if all remote records from that offset on have been deleted. */
+    private @Nullable ByteBuffer readRemote(NotedLog log, long from, long to) throws IOException {
+        long deadlineMs = Clock.SYSTEM.monotonicMs() + MAX_REMOTE_WAIT_MS;
+        long localStart = log.records().localStartOffset();
+        for (long offset = log.skipDeleted(from); offset < localStart; offset = log.skipDeleted(offset)) {
+            if (log.replica().isGone() || Clock.SYSTEM.monotonicMs() > deadlineMs) {
+                throw new IOException("the tiered store has not delivered offset " + offset);
+            }
+            try {
+                Optional<MemoryRecords> read = log.replica()
+                        .remote()
+                        .copy(offset, READ_BYTES, localStart)
+                        .copy() // the original must complete, to return its memory
+                        .completeOnTimeout(Optional.empty(), 1, TimeUnit.SECONDS)
+                        .join();
+                if (read.isPresent() && read.get().sizeInBytes() > 0) {
+                    return below(to, read.get().buffer());
+                }
+            } catch (CompletionException e) {
+                if (log.skipDeleted(offset) == offset) {
+                    throw new IOException(Errors.maybeUnwrapException(e).getMessage(), e);
+                }
+            }
+            pace.before(0);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+        }
+        return null;
+    }
+
+    private static ByteBuffer below(long offset, ByteBuffer batches) {
+        int size = 0;
+        while (size < batches.limit() && BatchHeader.lastOffset(batches, size) < offset) {
+            size += BatchHeader.sizeInBytes(batches, size);
+        }
+        return batches.slice(0, size);
+    }
+}

@@ -1,0 +1,94 @@
+package io.highwater.broker.backup;
+
+import io.highwater.broker.backup.store.BackupStore;
+import io.highwater.broker.backup.store.Extent;
+import io.highwater.broker.backup.store.LogIndex;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+
+/** Packs batches into objects, and uploads a few of these at once. For the worker. */
+final class ObjectWriter implements AutoCloseable {
+    /** Each has a buffer of {@link BackupStore#OBJECT_BYTES}, and one more is being filled. */
+    static final int UPLOADS = 2;
+
+    private static final byte[] NONE = new byte[0];
+
+    private final BackupStore store;
+    private final String prefix;
+    private final Deque<Upload> uploads = new ArrayDeque<>();
+    private byte[] buffer = NONE;
+    private int size;
+    private int number;
+
+    private record Upload(BackupStore.Call<Boolean> call, byte[] buffer) {}
+
+    /** @param prefix of the objects' names */
+    ObjectWriter(BackupStore store, String prefix) {
+        this.store = store;
+        this.prefix = prefix;
+    }
+
+    /** Whether so many bytes fit into the present object. Anything fits into an empty one. */
+    boolean hasRoom(int bytes) {
+        return size == 0 || bytes <= BackupStore.OBJECT_BYTES - size;
+    }
+
+    /** Where the next bytes go. */
+    int position() {
+        return size;
+    }
+
+    void append(ByteBuffer bytes) {
+        int needed = size + bytes.remaining();
+        if (needed > buffer.length) {
+            buffer = Arrays.copyOf(buffer, Math.max(needed, Math.min(BackupStore.OBJECT_BYTES, 4 * needed)));
+        }
+        bytes.get(bytes.position(), buffer, size, bytes.remaining());
+        size = needed;
+    }
+
+    /** What has been appended since a position of the present object. */
+    Extent since(int position) {
+        int length = size - position;
+        return new Extent(name(), position, length, Extent.checksum(ByteBuffer.wrap(buffer, position, length)));
+    }
+
+    /** Begins to upload the present object. */
+    void nextObject() throws IOException {
+        if (size > 0) {
+            byte[] free = uploads.size() < UPLOADS ? NONE : awaitOldest();
+            uploads.add(new Upload(store.beginPut(name(), buffer, size), buffer));
+            buffer = free;
+            size = 0;
+            number++;
+        }
+    }
+
+    /** Stores the index, behind all that has been appended. A later one replaces it. */
+    Extent putIndex(LogIndex index) throws IOException {
+        nextObject();
+        while (!uploads.isEmpty()) {
+            buffer = awaitOldest();
+        }
+        return store.putJson(prefix + LogIndex.SUFFIX, index);
+    }
+
+    @Override
+    public void close() {
+        uploads.forEach(upload -> upload.call.cancel());
+    }
+
+    private byte[] awaitOldest() throws IOException {
+        Upload oldest = uploads.remove();
+        var unused = oldest.call.await();
+        return oldest.buffer;
+    }
+
+    /** A bucket gives its storage class to names with this ending. */
+    private String name() {
+        return prefix + "." + number + ".log";
+    }
+}

@@ -1,0 +1,275 @@
+package io.highwater.broker.backup.restore;
+
+import io.highwater.broker.backup.store.BackupId;
+import io.highwater.broker.backup.store.BackupStore;
+import io.highwater.broker.backup.store.Extent;
+import io.highwater.broker.backup.store.LogIndex;
+import io.highwater.broker.backup.store.Manifest;
+import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.thread.Threads;
+import io.highwater.controlplane.NodeSettings;
+import io.highwater.controlplane.TopicDefinition;
+import io.highwater.controlplane.format.InitialVoters;
+import io.highwater.controlplane.format.RestoredCluster;
+import io.highwater.controlplane.format.RestoredNode;
+import io.highwater.coordination.history.Phrases;
+import io.highwater.storage.dir.DirectoryRefusedException;
+import io.highwater.storage.dir.DurableFiles;
+import io.highwater.storage.dir.FileTree;
+import io.highwater.storage.dir.LogDirectory;
+import io.highwater.storage.log.LogSettings;
+import io.highwater.storage.segment.OpenSegments;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Restores one node. Its directories are marked as unfinished until all is on the disk, and then look as after a clean
+ * stop. For one thread, which starts more.
+ */
+public final class NodeRestore {
+    /** Logs that are written at once. Each may need a buffer of {@link BackupStore#OBJECT_BYTES}. */
+    public static final int THREADS = 8;
+
+    private final BackupStore store;
+    private final Manifest manifest;
+    private final RestoredCluster cluster;
+    private final BrokerConfig config;
+    private final NodeSettings node;
+    private final List<Replica> replicas = new ArrayList<>();
+    private final OpenSegments openSegments = new OpenSegments(4 * THREADS);
+    private final AtomicLong writtenBytes = new AtomicLong();
+    private volatile boolean hasFailed;
+
+    private record Replica(
+            TopicPartition name, Uuid topicId, LogSettings settings, int leaderEpoch, LogIndex.Log stored) {}
+
+    /** Reads the indexes, and changes nothing. */
+    public NodeRestore(
+            BackupStore store, Manifest manifest, RestoredCluster cluster, BrokerConfig config, NodeSettings node)
+            throws IOException {
+        this.store = store;
+        this.manifest = manifest;
+        this.cluster = cluster;
+        this.config = config;
+        this.node = node;
+        if (node.isBroker()) {
+            findReplicas();
+        }
+    }
+
+    /** How many this node gets. */
+    public int replicaCount() {
+        return replicas.size();
+    }
+
+    /** The size of their batches. */
+    public long sizeBytes() {
+        return replicas.stream()
+                .mapToLong(replica -> replica.stored.sizeBytes())
+                .sum();
+    }
+
+    /** Checks that the directories are empty, or hold an unfinished restore, and that all objects are there. */
+    public void check(@Nullable InitialVoters voters) throws IOException {
+        checkDirectories();
+        RestoredNode.checkVoters(node, voters);
+        Set<String> present = store.objects(BackupId.tagOf(manifest.clusterId()));
+        for (Replica replica : replicas) {
+            for (LogIndex.Piece piece : replica.stored.pieces()) {
+                if (!present.contains(piece.bytes().object())) {
+                    throw new IOException(store.locationOf(piece.bytes().object())
+                            + " does not exist; it has records of " + replica.name);
+                }
+            }
+        }
+    }
+
+    /**
+     * Does it.
+     *
+     * @param progress gets the bytes that are written, about once a second
+     */
+    public void run(@Nullable InitialVoters voters, LongConsumer progress)
+            throws IOException, DirectoryRefusedException, InterruptedException {
+        List<LogDirectory> locked = LogDirectory.openAll(List.copyOf(node.allDirectories()), node.nodeId(), null);
+        try {
+            checkDirectories();
+            for (LogDirectory directory : locked) {
+                DurableFiles.syncName(Files.createDirectories(directory.path().resolve(RestoredNode.UNFINISHED)));
+                for (Path left : RestoredNode.writtenTo(directory.path())) {
+                    FileTree.delete(left);
+                }
+            }
+            try (InputStream records = store.readCompressed(manifest.records())) {
+                RestoredNode.format(node, voters, cluster, records);
+            }
+            if (node.isBroker()) {
+                writeLogs(
+                        locked.stream()
+                                .filter(directory -> node.logDirectories().contains(directory.path()))
+                                .toList(),
+                        progress);
+            }
+            for (LogDirectory directory : locked) {
+                Files.delete(directory.path().resolve(RestoredNode.UNFINISHED));
+                DurableFiles.syncDirectory(directory.path());
+            }
+        } finally {
+            for (LogDirectory directory : locked) {
+                directory.close();
+            }
+        }
+    }
+
+    private void checkDirectories() throws IOException {
+        for (Path directory : node.allDirectories()) {
+            if (RestoredNode.isUsed(directory) && !Files.isDirectory(directory.resolve(RestoredNode.UNFINISHED))) {
+                throw new IOException(directory + " is formatted or holds data. A restore needs empty directories, and"
+                        + " deletes nothing: move its content elsewhere, or name other log.dirs");
+            }
+        }
+    }
+
+    /** A partition that no index has was created during the cut. */
+    private void findReplicas() throws IOException {
+        Map<String, RestoredCluster.Topic> topics = new HashMap<>();
+        cluster.topics().forEach(topic -> topics.put(topic.id().toString(), topic));
+        Map<Map<String, String>, LogSettings> parsed = new HashMap<>();
+        for (Extent index : manifest.indexes()) {
+            for (LogIndex.Log log : store.readJson(index, LogIndex.class).logs()) {
+                RestoredCluster.Topic topic = topics.get(log.topicId());
+                RestoredCluster.Partition partition =
+                        topic == null ? null : topic.partitions().get(log.partition());
+                if (topic != null && partition != null && partition.replicas().contains(node.nodeId())) {
+                    LogSettings settings = parsed.computeIfAbsent(
+                            topic.settings(), own -> LogSettings.of(TopicDefinition.SETTINGS, config.topicConfig(own)));
+                    TopicPartition name = new TopicPartition(topic.name(), log.partition());
+                    replicas.add(new Replica(name, topic.id(), settings, partition.leaderEpoch(), log));
+                }
+            }
+        }
+        replicas.sort(Comparator.comparingLong(replica -> -replica.stored.sizeBytes()));
+    }
+
+    private void writeLogs(List<LogDirectory> directories, LongConsumer progress)
+            throws IOException, InterruptedException {
+        Map<LogDirectory, List<Replica>> placed = place(directories);
+        Map<TopicPartition, Long> ends = new ConcurrentHashMap<>();
+        ThreadLocal<ByteBuffer> buffers = ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(largestPiece()));
+        ExecutorService pool = Executors.newFixedThreadPool(THREADS, Threads.numbered("highwater-restore"));
+        try {
+            CompletionService<Boolean> logs = new ExecutorCompletionService<>(pool);
+            placed.forEach((directory, its) -> its.forEach(replica -> {
+                var unused = logs.submit(() -> {
+                    if (!hasFailed) {
+                        ends.put(replica.name, write(directory, replica, buffers.get()));
+                    }
+                    return true;
+                });
+            }));
+            for (int left = replicas.size(); left > 0; ) {
+                java.util.concurrent.Future<Boolean> done = logs.poll(1, TimeUnit.SECONDS);
+                left -= done != null && done.get() ? 1 : 0;
+                progress.accept(writtenBytes.get());
+            }
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
+        } finally {
+            hasFailed = ends.size() < replicas.size();
+            pool.shutdown();
+            var unused = pool.awaitTermination(1, TimeUnit.MINUTES);
+        }
+        for (Map.Entry<LogDirectory, List<Replica>> each : placed.entrySet()) {
+            checkpoint(each.getKey(), each.getValue(), ends);
+        }
+    }
+
+    /** The largest first, each into the directory that then has the most room, or for empty ones the fewest logs. */
+    private Map<LogDirectory, List<Replica>> place(List<LogDirectory> directories) throws IOException {
+        Map<LogDirectory, List<Replica>> placed = new LinkedHashMap<>();
+        Map<LogDirectory, Long> room = new HashMap<>();
+        for (LogDirectory directory : directories) {
+            placed.put(directory, new ArrayList<>());
+            room.put(directory, directory.usableBytes());
+        }
+        for (Replica replica : replicas) {
+            long bytes = replica.stored.sizeBytes();
+            LogDirectory chosen = Collections.max(
+                    directories,
+                    Comparator.comparingLong(directory -> bytes > 0
+                            ? room.getOrDefault(directory, 0L)
+                            : -placed.getOrDefault(directory, List.of()).size()));
+            if (room.merge(chosen, -bytes, Long::sum) < 0) {
+                throw new IOException("the log directories have no room for " + Phrases.size(sizeBytes())
+                        + "; restore on more brokers, or fewer topics");
+            }
+            Objects.requireNonNull(placed.get(chosen)).add(replica);
+        }
+        return placed;
+    }
+
+    private int largestPiece() {
+        return replicas.stream()
+                .flatMap(replica -> replica.stored.pieces().stream())
+                .mapToInt(piece -> Math.min(piece.bytes().size(), BackupStore.OBJECT_BYTES))
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns the end offset. */
+    private long write(LogDirectory directory, Replica replica, ByteBuffer buffer) throws IOException {
+        directory.requireOwnName(replica.name);
+        Path path = directory.createPartitionDirectory(replica.name, replica.topicId);
+        RestoredLog log = new RestoredLog(path, replica.name, replica.settings, replica.stored, openSegments);
+        try {
+            for (LogIndex.Piece piece : replica.stored.pieces()) {
+                if (hasFailed) {
+                    throw new IOException("another log has failed");
+                }
+                log.append(store.read(piece.bytes(), buffer));
+                writtenBytes.addAndGet(piece.bytes().size());
+            }
+            return log.finish(replica.leaderEpoch - 1, manifest.timeMs());
+        } catch (IOException e) {
+            throw new IOException("cannot restore " + replica.name + ": " + e.getMessage(), e);
+        } finally {
+            log.abandon();
+        }
+    }
+
+    private static void checkpoint(LogDirectory directory, List<Replica> its, Map<TopicPartition, Long> allEnds)
+            throws IOException {
+        Map<TopicPartition, Long> starts = new HashMap<>();
+        its.forEach(replica -> starts.put(replica.name, replica.stored.startOffset()));
+        Map<TopicPartition, Long> ends = new HashMap<>(allEnds);
+        ends.keySet().retainAll(starts.keySet());
+        directory.logStartOffsets().write(starts);
+        directory.highWatermarks().write(ends);
+        directory.recoveryPoints().write(ends);
+        directory.markCleanShutdown(RestoredCluster.BROKER_EPOCH);
+    }
+}

@@ -1,0 +1,131 @@
+package io.highwater.broker.backup.restore;
+
+import io.highwater.broker.backup.store.BackupCatalog;
+import io.highwater.broker.backup.store.BackupCatalog.Topic;
+import io.highwater.broker.backup.store.Manifest;
+import io.highwater.controlplane.format.RestoredCluster;
+import io.highwater.coordination.history.Phrases;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.TopicConfig;
+import org.jspecify.annotations.Nullable;
+
+/** Decides what a restored cluster looks like. It depends on no node, so each of them comes to the same result. */
+public final class RestorePlan {
+    /** The original may have had more elections after the backup, and its clients ignore older epochs. */
+    private static final int SKIPPED_LEADER_EPOCHS = 1_000;
+
+    private static final Set<String> NAMING_BROKERS =
+            Set.of("leader.replication.throttled.replicas", "follower.replication.throttled.replicas");
+
+    private final List<Integer> brokers;
+    private int nextBroker;
+
+    private RestorePlan(List<Integer> brokers) {
+        this.brokers = brokers;
+    }
+
+    /**
+     * What the user asks for.
+     *
+     * @param brokers empty for those of the backup
+     * @param topics empty for all
+     * @param clusterId null for one that follows from the rest. Nodes that were restored differently then refuse each other
+     */
+    public record Request(
+            SortedSet<Integer> brokers,
+            SortedSet<String> topics,
+            @Nullable String clusterId) {}
+
+    /** Throws an {@link IllegalArgumentException} with the reason if the backup does not allow it. */
+    public static RestoredCluster of(Manifest manifest, BackupCatalog catalog, Request request) {
+        Set<String> unknown = new TreeSet<>(request.topics());
+        catalog.topics().stream().filter(Topic::hasLogs).map(Topic::name).forEach(unknown::remove);
+        if (!unknown.isEmpty()) {
+            throw new IllegalArgumentException("the backup " + manifest.id() + " has no topic " + Phrases.list(unknown)
+                    + "; an earlier one may have it");
+        }
+        if (manifest.clusterId().equals(request.clusterId())) {
+            throw new IllegalArgumentException("the cluster id " + request.clusterId() + " is that of the original. A"
+                    + " restored cluster needs a new one, so that no old node can join it: remove or change"
+                    + " highwater.cluster.id");
+        }
+        RestorePlan plan =
+                new RestorePlan(request.brokers().isEmpty() ? manifest.brokers() : List.copyOf(request.brokers()));
+        List<RestoredCluster.Topic> topics = catalog.topics().stream()
+                .filter(topic -> topic.hasLogs()
+                        && (request.topics().isEmpty()
+                                || topic.holdsGroups()
+                                || request.topics().contains(topic.name())))
+                .map(plan::restored)
+                .toList();
+        String clusterId = request.clusterId();
+        return new RestoredCluster(
+                clusterId == null ? idOf(manifest.id() + plan.brokers + request.topics()) : clusterId,
+                catalog.metadataOffset(),
+                plan.brokers,
+                topics);
+    }
+
+    /**
+     * The settings that a topic has until the restore is finished, in place of its own; an empty value means none. Its
+     * old records would expire at once otherwise.
+     */
+    public static Map<String, String> heldSettings(Topic topic) {
+        Map<String, String> held = new TreeMap<>();
+        if (topic.hasLogs()
+                && !topic.holdsGroups()
+                && !TopicConfig.CLEANUP_POLICY_COMPACT.equals(
+                        topic.settings().get(TopicConfig.CLEANUP_POLICY_CONFIG))) {
+            held.put(TopicConfig.RETENTION_MS_CONFIG, "-1");
+            held.put(TopicConfig.RETENTION_BYTES_CONFIG, "-1");
+        }
+        if (topic.settings().containsKey(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)) {
+            held.put(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG, "");
+        }
+        return held;
+    }
+
+    private RestoredCluster.Topic restored(Topic topic) {
+        Map<String, String> settings = new HashMap<>(topic.settings());
+        settings.keySet().removeAll(NAMING_BROKERS);
+        heldSettings(topic)
+                .forEach((name, value) -> settings.compute(name, (same, own) -> value.isEmpty() ? null : value));
+        List<RestoredCluster.Partition> partitions = new ArrayList<>();
+        for (BackupCatalog.Partition old : topic.partitions()) {
+            partitions.add(
+                    new RestoredCluster.Partition(place(old.replicas()), old.leaderEpoch() + SKIPPED_LEADER_EPOCHS));
+        }
+        return new RestoredCluster.Topic(topic.name(), Uuid.fromString(topic.id()), settings, partitions);
+    }
+
+    /** Replicas stay on brokers with their old ids. The brokers take the others in turns. */
+    private List<Integer> place(List<Integer> old) {
+        List<Integer> replicas = new ArrayList<>(old);
+        replicas.retainAll(brokers);
+        int wanted = Math.min(Math.max(1, old.size()), brokers.size());
+        int first = replicas.size() < wanted ? nextBroker++ : 0;
+        for (int i = first; replicas.size() < wanted; i++) {
+            Integer broker = brokers.get(i % brokers.size());
+            if (!replicas.contains(broker)) {
+                replicas.add(broker);
+            }
+        }
+        return replicas;
+    }
+
+    /** It begins with a letter, so no tool takes it for an option. */
+    private static String idOf(String text) {
+        UUID hash = UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
+        return new Uuid(hash.getMostSignificantBits() >>> 1, hash.getLeastSignificantBits()).toString();
+    }
+}

@@ -1,0 +1,69 @@
+package io.highwater.broker.backup.store;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+/** Reads every byte that a restore would, and names each object that is missing or altered. */
+public final class BackupCheck {
+    /** After so many, the store itself is probably at fault. */
+    private static final int MAX_FAULTS = 1_000;
+
+    private final BackupStore store;
+    private final Map<String, String> faultsByObject = new LinkedHashMap<>();
+    private long bytes;
+
+    private BackupCheck(BackupStore store) {
+        this.store = store;
+    }
+
+    /** @param faults one sentence for each object */
+    public record Result(String id, long bytes, List<String> faults) {}
+
+    private interface Read {
+        void run() throws IOException;
+    }
+
+    /**
+     * Fails only if the manifest cannot be read.
+     *
+     * @param progress gets the bytes that are read, and all
+     */
+    public static Result run(BackupStore store, BackupId id, BiConsumer<Long, Long> progress) throws IOException {
+        BackupCheck check = new BackupCheck(store);
+        Manifest manifest = store.manifest(id);
+        ByteBuffer buffer = ByteBuffer.allocateDirect(BackupStore.OBJECT_BYTES);
+        for (Extent extent : List.of(manifest.records(), manifest.catalog())) {
+            check.attempt(extent, () -> store.read(extent, buffer));
+        }
+        for (Extent index : manifest.indexes()) {
+            List<LogIndex.Log> logs = new ArrayList<>();
+            check.attempt(
+                    index,
+                    () -> logs.addAll(store.readJson(index, LogIndex.class).logs()));
+            for (LogIndex.Log log : logs) {
+                for (LogIndex.Piece piece : log.pieces()) {
+                    check.attempt(piece.bytes(), () -> {
+                        check.bytes += store.read(piece.bytes(), buffer).remaining();
+                    });
+                    progress.accept(check.bytes, manifest.bytes());
+                }
+            }
+        }
+        return new Result(manifest.id(), check.bytes, List.copyOf(check.faultsByObject.values()));
+    }
+
+    private void attempt(Extent extent, Read read) {
+        try {
+            if (faultsByObject.size() < MAX_FAULTS && !faultsByObject.containsKey(extent.object())) {
+                read.run();
+            }
+        } catch (IOException e) {
+            faultsByObject.put(extent.object(), String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,340 @@
+package io.highwater.broker.backup.store;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.thread.Threads;
+import io.highwater.tiering.store.ObjectStore;
+import io.highwater.tiering.store.ObjectStores;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import org.apache.kafka.common.config.ConfigException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The objects of backups, by their names. All that it returns has been checked, and no call waits for ever. The message
+ * of each exception names the object. Any thread.
+ */
+public final class BackupStore implements AutoCloseable {
+    /** Names it. */
+    public static final String SETTING = "highwater.backup.store";
+
+    /** The usual size of an object with batches. One that has a single batch may be larger. */
+    public static final int OBJECT_BYTES = 8 << 20;
+
+    private static final String MANIFESTS = "backups";
+    private static final int MAX_INDEX_BYTES = 256 << 20;
+
+    /** For a directory, which gives no error if its server is gone. A bucket has a limit of its own. */
+    private static final long MAX_CALL_SECONDS = 60;
+
+    private static final JsonMapper JSON = JsonMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .build();
+
+    private final ObjectStore objects;
+    private final ThreadPoolExecutor calls;
+
+    /** Writes the content of an object. */
+    @FunctionalInterface
+    public interface Content {
+        /** Need not close the stream. */
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    private BackupStore(ObjectStore objects, int threads) {
+        this.objects = objects;
+        calls = new ThreadPoolExecutor(
+                threads,
+                threads,
+                10,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(), // a caller waits for its calls, and takes them back if they are late
+                Threads.numbered("highwater-backup-store"));
+        calls.allowCoreThreadTimeOut(true);
+    }
+
+    /**
+     * The store that a node's file names. It is not touched yet.
+     *
+     * @param threads how many calls can run at once
+     * @return null if the file names none
+     * @throws ConfigException if a setting is wrong
+     */
+    public static @Nullable BackupStore open(BrokerConfig config, int threads) {
+        String address = config.fromFile().getOrDefault(SETTING, "");
+        if (address.isBlank()) {
+            return null;
+        }
+        Map<String, String> options = new HashMap<>();
+        config.fromFile().forEach((name, value) -> {
+            if (name.startsWith(BrokerConfig.BACKUP_STORE_OPTIONS)) {
+                options.put(name.substring(BrokerConfig.BACKUP_STORE_OPTIONS.length()), value);
+            }
+        });
+        try {
+            return new BackupStore(ObjectStores.open(address, options), threads);
+        } catch (ConfigException e) {
+            throw new ConfigException(String.valueOf(e.getMessage())
+                    .replace("the tiered store", SETTING)
+                    .replace("rsm.config.", BrokerConfig.BACKUP_STORE_OPTIONS));
+        }
+    }
+
+    /** Creates the store if it is new, and shows that it takes objects. */
+    public void create() throws IOException {
+        byte[] text = "Backups of Highwater, with all records and credentials. See: highwater backup --help\n"
+                .getBytes(StandardCharsets.UTF_8);
+        var unused = put("README", text, text.length).await();
+    }
+
+    /** The complete backups of all clusters, oldest first. */
+    public NavigableSet<BackupId> backups() throws IOException {
+        return list(MANIFESTS).stream()
+                .map(BackupId::parse)
+                .filter(Objects::nonNull)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** The newest complete backup of a cluster; null if it has none. */
+    public @Nullable BackupId newest(String tag) throws IOException {
+        return backups().descendingSet().stream()
+                .filter(id -> id.tag().equals(tag))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** The names of a cluster's objects, without the manifests. */
+    public Set<String> objects(String tag) throws IOException {
+        Set<String> names = new HashSet<>(list(folderOf(tag)));
+        names.removeIf(name -> BackupId.ofObject(name) == null);
+        return names;
+    }
+
+    /** The names of objects whose uploads have left something, of all clusters. */
+    List<String> unfinishedUploads() throws IOException {
+        return new Call<>(MANIFESTS, objects::unfinishedUploads).await();
+    }
+
+    /** Fails also if it has a later format. */
+    public Manifest manifest(BackupId id) throws IOException {
+        String key = MANIFESTS + "/" + id;
+        JsonNode tree = parse(key, whole(key), JsonNode.class);
+        int version = tree.path("version").asInt();
+        if (version > Manifest.VERSION) {
+            throw new IOException(objects.locationOf(key) + " has format version " + version
+                    + ", and this release reads up to " + Manifest.VERSION);
+        }
+        if (version < 1 || !id.toString().equals(tree.path("id").asText())) {
+            throw altered(key, "it is not the manifest of this backup");
+        }
+        return JSON.treeToValue(tree, Manifest.class);
+    }
+
+    /** Makes a backup complete. */
+    public void putManifest(Manifest manifest) throws IOException {
+        byte[] bytes = compressed(json(manifest));
+        var unused = put(MANIFESTS + "/" + manifest.id(), bytes, bytes.length).await();
+    }
+
+    /** Stores a value as compressed JSON. */
+    public Extent putJson(String name, Object value) throws IOException {
+        return putCompressed(name, json(value));
+    }
+
+    /** Stores compressed content. */
+    public Extent putCompressed(String name, Content content) throws IOException {
+        byte[] bytes = compressed(content);
+        var unused = beginPut(name, bytes, bytes.length).await();
+        return new Extent(name, 0, bytes.length, Extent.checksum(ByteBuffer.wrap(bytes)));
+    }
+
+    /** Begins to store the first bytes of an array, which must not change until the call has ended. */
+    public Call<Boolean> beginPut(String name, byte[] bytes, int length) {
+        return put(keyOf(name), bytes, length);
+    }
+
+    /** Reads what {@link #putJson} has stored. */
+    public <T> T readJson(Extent extent, Class<T> type) throws IOException {
+        return parse(
+                keyOf(extent.object()), read(extent, ByteBuffer.allocate(0)).array(), type);
+    }
+
+    /** Reads an index that no manifest need name. Its compression has a checksum. */
+    public LogIndex readIndex(String name) throws IOException {
+        return parse(keyOf(name), whole(keyOf(name)), LogIndex.class);
+    }
+
+    /** Reads what {@link #putCompressed} has stored. */
+    public InputStream readCompressed(Extent extent) throws IOException {
+        byte[] bytes = read(extent, ByteBuffer.allocate(0)).array();
+        return new BufferedInputStream(new GZIPInputStream(new ByteArrayInputStream(bytes)));
+    }
+
+    /** The bytes, in the buffer if they fit. */
+    public ByteBuffer read(Extent extent, ByteBuffer buffer) throws IOException {
+        String key = keyOf(extent.object());
+        ByteBuffer into = extent.size() <= buffer.capacity()
+                ? buffer.clear().slice(0, extent.size())
+                : ByteBuffer.allocate(extent.size());
+        var unused = act(key, () -> objects.read(key, extent.position(), into)).await();
+        if (Extent.checksum(into.rewind()) != extent.crc32c()) {
+            throw altered(
+                    key, "its " + extent.size() + " bytes from " + extent.position() + " on have another checksum");
+        }
+        return into;
+    }
+
+    void deleteManifest(BackupId id) throws IOException {
+        String key = MANIFESTS + "/" + id;
+        var unused = act(key, () -> objects.delete(key)).await();
+    }
+
+    /** Also deletes what is left of unfinished uploads. */
+    Call<Boolean> beginDelete(String name) {
+        return act(keyOf(name), () -> objects.delete(keyOf(name)));
+    }
+
+    /** The address of an object, for messages. */
+    public String locationOf(String name) {
+        return objects.locationOf(keyOf(name));
+    }
+
+    @Override
+    public void close() throws IOException {
+        calls.shutdownNow().forEach(waiting -> ((Future<?>) waiting).cancel(false));
+        objects.close();
+    }
+
+    /** A call to the store, on another thread. Only that thread is ever interrupted. */
+    public final class Call<T> {
+        private final String key;
+        private final FutureTask<T> result;
+
+        private Call(String key, Callable<T> work) {
+            this.key = key;
+            this.result = new FutureTask<>(work);
+            calls.execute(result);
+        }
+
+        /** Waits for its end. */
+        public T await() throws IOException {
+            try {
+                return objects.endsHungCalls() ? result.get() : result.get(MAX_CALL_SECONDS, TimeUnit.SECONDS);
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof IOException failure
+                        ? failure
+                        : new IOException("cannot use " + objects.locationOf(key) + ": " + e.getCause(), e);
+            } catch (TimeoutException e) {
+                cancel();
+                throw new IOException("the store hangs: no answer about " + objects.locationOf(key) + " in "
+                        + MAX_CALL_SECONDS + " s");
+            } catch (InterruptedException e) {
+                cancel();
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("interrupted at " + objects.locationOf(key));
+            }
+        }
+
+        /** Gives it up. It may still take effect. */
+        public void cancel() {
+            result.cancel(true);
+            calls.remove(result);
+        }
+    }
+
+    private interface Action {
+        void run() throws IOException;
+    }
+
+    private Call<Boolean> act(String key, Action action) {
+        return new Call<>(key, () -> {
+            action.run();
+            return true;
+        });
+    }
+
+    private Call<Boolean> put(String key, byte[] bytes, int length) {
+        return act(key, () -> objects.put(key, bytes, length));
+    }
+
+    private byte[] whole(String key) throws IOException {
+        return new Call<>(key, () -> objects.getAll(key, MAX_INDEX_BYTES)).await();
+    }
+
+    private List<String> list(String folder) throws IOException {
+        return new Call<>(folder, () -> objects.list(folder))
+                .await().stream().map(key -> key.substring(folder.length() + 1)).toList();
+    }
+
+    private <T> T parse(String key, byte[] bytes, Class<T> type) throws IOException {
+        try (InputStream text = new GZIPInputStream(new ByteArrayInputStream(bytes));
+                JsonParser parser = JSON.createParser(text)) {
+            T value = JSON.readValue(parser, type);
+            if (value == null || parser.nextToken() != null) { // the checksum comes at the end
+                throw new IOException("it is not one value");
+            }
+            return value;
+        } catch (IOException e) {
+            throw altered(
+                    key, String.valueOf(e.getMessage()).lines().findFirst().orElse("it is empty"));
+        }
+    }
+
+    private IOException altered(String key, String sign) {
+        return new AlteredObjectException(objects.locationOf(key), sign);
+    }
+
+    private static Content json(Object value) {
+        return out -> JSON.writeValue(out, value);
+    }
+
+    private static byte[] compressed(Content content) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (OutputStream out = new BufferedOutputStream(new GZIPOutputStream(bytes))) {
+            content.writeTo(out);
+        }
+        return bytes.toByteArray();
+    }
+
+    private static String keyOf(String name) {
+        BackupId id = BackupId.ofObject(name);
+        if (id == null || name.contains("/") || name.contains("\\")) {
+            throw new IllegalArgumentException(name + " is no name of an object");
+        }
+        return folderOf(id.tag()) + "/" + name;
+    }
+
+    private static String folderOf(String tag) {
+        return "data-" + tag;
+    }
+}

@@ -1,0 +1,5 @@
+/** The format of backups, and what needs only their store: to list, verify and expire them. Waits for the store. */
+@NullMarked
+package io.highwater.broker.backup.store;
+
+import org.jspecify.annotations.NullMarked;

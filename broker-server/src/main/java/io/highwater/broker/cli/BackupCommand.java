@@ -1,0 +1,135 @@
+package io.highwater.broker.cli;
+
+import io.highwater.broker.backup.restore.NodeRestore;
+import io.highwater.broker.backup.store.BackupCheck;
+import io.highwater.broker.backup.store.BackupExpiry;
+import io.highwater.broker.backup.store.BackupId;
+import io.highwater.broker.backup.store.BackupStore;
+import io.highwater.broker.backup.store.Manifest;
+import io.highwater.broker.boot.Reason;
+import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.broker.cli.backup.BackupConsole;
+import io.highwater.broker.cli.backup.BackupRun;
+import io.highwater.broker.config.BrokerConfig;
+import io.highwater.coordination.history.Phrases;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.config.ConfigException;
+import org.jspecify.annotations.Nullable;
+
+/** {@code highwater backup}: makes one as a client of the cluster; lists, verifies and expires them in their store. */
+record BackupCommand(BackupConsole console) implements Command {
+    static final int DEFAULT_WAIT_SECONDS = 60;
+
+    @Override
+    public int run(Arguments arguments) throws WrongUsageException, InterruptedException {
+        List<String> operands = arguments.operands();
+        try {
+            if (operands.isEmpty()) {
+                return make(arguments);
+            }
+            try (BackupStore store = storeOf(arguments.config())) {
+                return switch (operands.get(0)) {
+                    case "list" -> list(store);
+                    case "verify" -> verify(store, choose(store, operands.size() > 1 ? operands.get(1) : null));
+                    default -> expire(store, arguments);
+                };
+            }
+        } catch (IOException | StartRefusedException | ConfigException e) {
+            return console.failure(Reason.of(e));
+        }
+    }
+
+    static BackupStore storeOf(BrokerConfig config) throws IOException {
+        BackupStore store = BackupStore.open(config, NodeRestore.THREADS);
+        if (store == null) {
+            throw new IOException("no store is named: give -c FILE with " + BackupStore.SETTING);
+        }
+        return store;
+    }
+
+    /** The backup that the user names, or else the newest, if it is clear of which cluster. */
+    static BackupId choose(BackupStore store, @Nullable String named) throws IOException {
+        NavigableSet<BackupId> all = store.backups();
+        if (named != null) {
+            BackupId id = Objects.requireNonNull(BackupId.parse(named));
+            if (!all.contains(id)) {
+                throw new IOException("the store has no backup " + id + "; highwater backup list shows what it has");
+            }
+            return id;
+        }
+        if (all.isEmpty()) {
+            throw new IOException("the store has no complete backup");
+        }
+        if (all.stream().map(BackupId::tag).distinct().count() > 1) {
+            throw new IOException(
+                    "the store has backups of several clusters: name one that highwater backup list shows");
+        }
+        return all.last();
+    }
+
+    private int make(Arguments arguments) throws WrongUsageException, IOException, InterruptedException {
+        String wait = arguments.value(Option.WAIT);
+        Manifest made = new BackupRun(arguments.cluster(BalanceCommandLine.DEFAULT_SERVER), console)
+                .run(TimeUnit.SECONDS.toMillis(wait == null ? DEFAULT_WAIT_SECONDS : Long.parseLong(wait)));
+        console.result(
+                BackupConsole.fieldsOf(made),
+                List.of("The backup " + made.id() + " is complete: " + BackupConsole.describe(made) + "."));
+        return 0;
+    }
+
+    private int list(BackupStore store) throws IOException {
+        List<Map<String, Object>> backups = new ArrayList<>();
+        List<String> lines = new ArrayList<>();
+        int exitCode = 0;
+        for (BackupId id : store.backups()) {
+            console.progress("reading " + id);
+            try {
+                Manifest manifest = store.manifest(id);
+                backups.add(BackupConsole.fieldsOf(manifest));
+                lines.add(id + "  " + BackupConsole.describe(manifest));
+            } catch (IOException e) {
+                backups.add(Map.of("id", id.toString(), "error", Reason.of(e)));
+                lines.add(id + "  cannot be used: " + Reason.of(e));
+                exitCode = 1;
+            }
+        }
+        console.result(Map.of("backups", backups), lines.isEmpty() ? List.of("There is no complete backup.") : lines);
+        return exitCode;
+    }
+
+    private int verify(BackupStore store, BackupId id) throws IOException {
+        BackupCheck.Result result = BackupCheck.run(
+                store, id, (read, all) -> console.progress(Phrases.size(read) + " of " + Phrases.size(all) + " read"));
+        List<String> lines = new ArrayList<>(result.faults());
+        lines.add(
+                result.faults().isEmpty()
+                        ? "The backup " + id + " is whole: " + Phrases.size(result.bytes()) + " read."
+                        : "The backup " + id + " is not whole. Delete the altered objects, and the next backup uploads"
+                                + " their records again.");
+        console.result(result, lines);
+        return result.faults().isEmpty() ? 0 : 1;
+    }
+
+    private int expire(BackupStore store, Arguments arguments) throws IOException {
+        int keep = Integer.parseInt(Objects.requireNonNull(arguments.value(Option.KEEP)));
+        boolean isDryRun = arguments.has(Option.DRY_RUN);
+        List<String> expired = new ArrayList<>();
+        int objects = 0;
+        for (String tag : store.backups().stream().map(BackupId::tag).distinct().toList()) {
+            BackupExpiry.Result result = BackupExpiry.run(store, tag, keep, isDryRun, console::progress);
+            expired.addAll(result.expired());
+            objects += result.deletedObjects();
+        }
+        List<String> lines = new ArrayList<>(expired);
+        lines.add(
+                (isDryRun ? "Would be deleted" : "Deleted") + ": backups: " + expired.size() + ", objects: " + objects);
+        console.result(new BackupExpiry.Result(expired, objects), lines);
+        return 0;
+    }
+}

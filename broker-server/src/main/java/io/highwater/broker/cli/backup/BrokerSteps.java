@@ -1,0 +1,168 @@
+package io.highwater.broker.cli.backup;
+
+import io.highwater.broker.backup.BackupStep;
+import io.highwater.broker.backup.BackupStep.Answer;
+import io.highwater.broker.backup.BackupStep.Kind;
+import io.highwater.broker.backup.store.Extent;
+import io.highwater.broker.boot.Reason;
+import io.highwater.broker.cli.client.BrokerConnections;
+import io.highwater.broker.cli.client.ClusterConnection;
+import io.highwater.broker.cli.client.ClusterConnection.Cluster;
+import io.highwater.broker.cluster.balance.state.MoveJson;
+import io.highwater.broker.thread.Threads;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeConfigsRequest;
+
+/** Sends the steps of one attempt to all brokers at once. Closing it ends the attempt there. */
+final class BrokerSteps implements AutoCloseable {
+    private final String token = UUID.randomUUID().toString().substring(0, 8);
+    private final String clusterId;
+    private final List<Link> links = new ArrayList<>();
+
+    /** A broker has refused a step, or does not answer. */
+    static final class Refusal extends Exception {
+        private static final long serialVersionUID = 1L;
+        private final boolean mayPass;
+
+        Refusal(String reason, boolean mayPass) {
+            super(reason);
+            this.mayPass = mayPass;
+        }
+
+        /** Whether another attempt may succeed. */
+        boolean mayPass() {
+            return mayPass;
+        }
+    }
+
+    /** Only its thread uses the connection. */
+    private record Link(Node broker, BrokerConnections connection, ExecutorService thread) {}
+
+    BrokerSteps(ClusterConnection connection, Cluster cluster) {
+        clusterId = cluster.id();
+        cluster.brokers().stream()
+                .sorted(Comparator.comparingInt(Node::id))
+                .forEach(broker -> links.add(new Link(
+                        broker,
+                        connection.brokers("highwater-backup"),
+                        Executors.newSingleThreadExecutor(Threads.named("highwater-backup-steps")))));
+    }
+
+    /** The answers, when all brokers have done the step. */
+    List<Answer> all(Kind kind, String id, List<Extent> files, long uploadedBytes)
+            throws Refusal, InterruptedException {
+        List<Answer> answers;
+        do {
+            answers = ask(kind, id, files, uploadedBytes);
+        } while (!answers.stream().allMatch(Answer::done));
+        return answers;
+    }
+
+    /** How far the brokers are with a step. One that is not done takes a second to say so. */
+    List<Answer> ask(Kind kind, String id, List<Extent> files, long uploadedBytes)
+            throws Refusal, InterruptedException {
+        if (links.isEmpty()) {
+            throw new Refusal("the cluster names no broker", true);
+        }
+        BackupStep step = step(kind, id, files, uploadedBytes);
+        List<java.util.concurrent.Future<Answer>> asked = links.stream()
+                .map(link -> link.thread.submit(() -> send(link, step)))
+                .toList();
+        List<Answer> answers = new ArrayList<>();
+        Refusal refusal = null;
+        for (var answer : asked) {
+            try {
+                answers.add(answer.get());
+            } catch (ExecutionException e) {
+                Refusal its = e.getCause() instanceof Refusal given ? given : new Refusal(Reason.of(e), false);
+                refusal = refusal == null || (refusal.mayPass && !its.mayPass) ? its : refusal;
+            }
+        }
+        if (refusal != null) {
+            throw refusal;
+        }
+        return answers;
+    }
+
+    /** A broker that does not get this ends the attempt by itself. */
+    @Override
+    public void close() {
+        for (Link link : links) {
+            link.thread.execute(() -> {
+                try (BrokerConnections connection = link.connection) {
+                    var unused = connection.sendOnce(link.broker, request(step(Kind.END, "", List.of(), 0)));
+                } catch (IOException | KafkaException e) {
+                    // See above.
+                }
+            });
+            link.thread.shutdown();
+        }
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(2);
+        try {
+            for (Link link : links) {
+                var unused = link.thread.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private BackupStep step(Kind kind, String id, List<Extent> files, long uploadedBytes) {
+        return new BackupStep(
+                kind, token, links.stream().map(link -> link.broker.id()).toList(), id, files, uploadedBytes);
+    }
+
+    private Answer send(Link link, BackupStep step) throws Refusal {
+        String broker = "broker " + link.broker.id();
+        DescribeConfigsResponseData.DescribeConfigsResult result;
+        try {
+            String other = step.kind() == Kind.OPEN ? link.connection.findOtherCluster(link.broker, clusterId) : null;
+            if (other != null) {
+                throw new Refusal(other, false);
+            }
+            result = ((DescribeConfigsResponseData) link.connection.sendOnce(link.broker, request(step)))
+                    .results()
+                    .get(0);
+        } catch (IOException e) {
+            throw new Refusal(broker + " does not answer: " + Reason.of(e), true);
+        }
+        Errors error = Errors.forCode(result.errorCode());
+        if (error == Errors.CLUSTER_AUTHORIZATION_FAILED) {
+            throw new Refusal("this user needs Alter on the cluster, and " + broker + " Highwater 0.5 or later", false);
+        }
+        if (error != Errors.NONE) {
+            String reason = Objects.requireNonNullElse(result.errorMessage(), error.message());
+            throw new Refusal(broker + ": " + reason, error == Errors.BROKER_NOT_AVAILABLE);
+        }
+        if (result.configs().isEmpty()) {
+            throw new Refusal(
+                    broker + " runs Kafka or an older release; a backup needs Highwater 0.5 or later on all brokers",
+                    false);
+        }
+        return MoveJson.read(result.configs().get(0).value(), Answer.class);
+    }
+
+    private static DescribeConfigsRequest.Builder request(BackupStep step) {
+        return new DescribeConfigsRequest.Builder(new DescribeConfigsRequestData()
+                .setResources(List.of(new DescribeConfigsResource()
+                        .setResourceType(ConfigResource.Type.BROKER.id())
+                        .setResourceName("")
+                        .setConfigurationKeys(List.of(step.name())))));
+    }
+}

@@ -1,0 +1,103 @@
+package io.highwater.broker.cli.backup;
+
+import io.highwater.broker.backup.restore.RestorePlan;
+import io.highwater.broker.backup.store.BackupCatalog;
+import io.highwater.broker.backup.store.BackupCatalog.Topic;
+import io.highwater.broker.boot.Reason;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives restored topics their own retention and tiering back. It leaves alone a setting that was changed since the
+ * restore, and a topic that was created anew. It can be repeated.
+ */
+public final class RestoreFinish {
+    private static final int TOPICS_AT_ONCE = 500;
+
+    private final Admin admin;
+    private final Set<String> changed = new TreeSet<>();
+    private final List<String> faults = new ArrayList<>();
+
+    private RestoreFinish(Admin admin) {
+        this.admin = admin;
+    }
+
+    /** @param faults a sentence for each change that the cluster has refused */
+    public record Result(List<String> changedTopics, List<String> faults) {}
+
+    /** Does it, for the topics of the catalog that the cluster has. */
+    public static Result run(Admin admin, BackupCatalog catalog, BackupConsole console)
+            throws ExecutionException, InterruptedException {
+        Set<String> ids = admin.listTopics().listings().get().stream()
+                .map(listing -> listing.topicId().toString())
+                .collect(Collectors.toSet());
+        List<Topic> topics = catalog.topics().stream()
+                .filter(topic -> ids.contains(topic.id()))
+                .toList();
+        RestoreFinish finish = new RestoreFinish(admin);
+        for (int from = 0; from < topics.size(); from += TOPICS_AT_ONCE) {
+            console.progress(from + " of " + topics.size() + " topics");
+            List<Topic> some = topics.subList(from, Math.min(topics.size(), from + TOPICS_AT_ONCE));
+            Map<ConfigResource, Config> present = admin.describeConfigs(
+                            some.stream().map(RestoreFinish::resourceOf).toList())
+                    .all()
+                    .get();
+            // Apart, because a cluster without a tiered store refuses the second.
+            finish.change(some, present, false);
+            finish.change(some, present, true);
+        }
+        return new Result(List.copyOf(finish.changed), finish.faults);
+    }
+
+    private void change(List<Topic> topics, Map<ConfigResource, Config> present, boolean ofTiering)
+            throws InterruptedException {
+        Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
+        for (Topic topic : topics) {
+            Config config = Objects.requireNonNull(present.get(resourceOf(topic)));
+            RestorePlan.heldSettings(topic).forEach((name, held) -> {
+                String own = topic.settings().get(name);
+                if (name.equals(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG) == ofTiering
+                        && held.equals(ownValue(config.get(name)))
+                        && !held.equals(own)) {
+                    changes.computeIfAbsent(resourceOf(topic), unused -> new ArrayList<>())
+                            .add(new AlterConfigOp(
+                                    new ConfigEntry(name, own),
+                                    own == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET));
+                }
+            });
+        }
+        for (var each : admin.incrementalAlterConfigs(changes).values().entrySet()) {
+            try {
+                each.getValue().get();
+                changed.add(each.getKey().name());
+            } catch (ExecutionException e) {
+                faults.add(each.getKey().name() + " has not got its " + (ofTiering ? "tiering" : "retention")
+                        + " back: " + Reason.of(Errors.maybeUnwrapException(e)));
+            }
+        }
+    }
+
+    private static String ownValue(@Nullable ConfigEntry entry) {
+        return entry != null && entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG ? entry.value() : "";
+    }
+
+    private static ConfigResource resourceOf(Topic topic) {
+        return new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
+    }
+}

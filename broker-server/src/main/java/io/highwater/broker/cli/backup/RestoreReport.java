@@ -1,0 +1,89 @@
+package io.highwater.broker.cli.backup;
+
+import io.highwater.broker.backup.restore.NodeRestore;
+import io.highwater.broker.backup.restore.RestorePlan;
+import io.highwater.broker.backup.store.BackupCatalog;
+import io.highwater.broker.backup.store.Manifest;
+import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.time.Clock;
+import io.highwater.controlplane.format.RestoredCluster;
+import io.highwater.coordination.history.Phrases;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.internals.Topic;
+
+/** Says before a restore what comes back and what does not, and afterwards what is left to do. */
+public record RestoreReport(
+        BackupConsole console, Manifest manifest, BackupCatalog catalog, RestoredCluster cluster, BrokerConfig config) {
+    private static final int MAX_LISTED_TOPICS = 50;
+
+    /** Before anything is written. */
+    public void plan(NodeRestore node) {
+        List<String> topics = cluster.topics().stream()
+                .map(RestoredCluster.Topic::name)
+                .filter(name -> !Topic.isInternal(name))
+                .toList();
+        List<String> notes = notes();
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("backup", BackupConsole.fieldsOf(manifest));
+        fields.put("clusterId", cluster.clusterId());
+        fields.put("brokers", cluster.brokers());
+        fields.put("topics", topics);
+        fields.put("replicas", node.replicaCount());
+        fields.put("bytes", node.sizeBytes());
+        fields.put("notes", notes);
+        List<String> lines = new ArrayList<>(List.of(
+                "The backup %s has cluster %s as it was at %s."
+                        .formatted(manifest.id(), manifest.clusterId(), BackupConsole.timeOf(manifest)),
+                "It comes back as cluster %s on the brokers %s, with the positions of groups, and with settings, ACLs, users and quotas."
+                        .formatted(cluster.clusterId(), BackupConsole.withCommas(cluster.brokers())),
+                "Topics (%d of %d): %s%s"
+                        .formatted(
+                                topics.size(),
+                                manifest.topics(),
+                                String.join(", ", topics.subList(0, Math.min(topics.size(), MAX_LISTED_TOPICS))),
+                                topics.size() > MAX_LISTED_TOPICS ? " and more; --json lists all" : ""),
+                "Node %d gets %d replicas with %s."
+                        .formatted(config.nodeId(), node.replicaCount(), Phrases.size(node.sizeBytes()))));
+        lines.addAll(notes);
+        console.result(Map.of("plan", fields), lines);
+    }
+
+    /** When the node can start. */
+    public void done(RestorePlan.Request request) {
+        List<String> lines = new ArrayList<>();
+        lines.add("Node " + config.nodeId() + " is restored.");
+        if (!(config.isController() && cluster.brokers().equals(List.of(config.nodeId())))
+                || config.quorumVoters().size() > 1) {
+            lines.add("Each other node needs: highwater restore " + manifest.id() + " -c FILE --broker-ids "
+                    + BackupConsole.withCommas(cluster.brokers())
+                    + (request.topics().isEmpty() ? "" : " --topics " + BackupConsole.withCommas(request.topics()))
+                    + (request.clusterId() == null ? "" : " -t " + request.clusterId()));
+        }
+        lines.add("Start all nodes, look at the topics, and restart the clients.");
+        lines.add("Retention and tiering stay off until: highwater restore " + manifest.id()
+                + " --finish -c FILE --bootstrap-server HOST:PORT");
+        console.result(Map.of("id", manifest.id(), "clusterId", cluster.clusterId(), "nodeId", config.nodeId()), lines);
+    }
+
+    private List<String> notes() {
+        List<String> notes = new ArrayList<>();
+        notes.add("Later records are missing, and their offsets will be used again. Open and prepared transactions are"
+                + " aborted. Rights that were revoked since come back.");
+        if (!catalog.brokersWithSettings().isEmpty()) {
+            notes.add("The dynamic settings of single brokers do not come back; those of "
+                    + BackupConsole.withCommas(catalog.brokersWithSettings()) + " are left out.");
+        }
+        long ageMinutes = TimeUnit.MILLISECONDS.toMinutes(Clock.SYSTEM.wallMs() - manifest.timeMs());
+        long keptMinutes = config.getInt("offsets.retention.minutes");
+        if (config.isBroker() && ageMinutes > keptMinutes / 7) {
+            notes.add("The positions of groups expire by their old times, and some may do so minutes after the start."
+                    + " To keep them all, set offsets.retention.minutes=" + (ageMinutes + keptMinutes)
+                    + " until the consumers run.");
+        }
+        return notes;
+    }
+}
