@@ -134,7 +134,7 @@ class SpellingsTest {
         stop                                   | there is no command stop (see highwater --help)
         --json                                 | a command is missing
         why --bootstrap-servers=a:1            | unknown option --bootstrap-servers; did you mean --bootstrap-server?
-        doctor --json                          | it is for verify, why, drain, balance, can-stop (see highwater doctor --help)
+        doctor --json                          | it is for verify, why, drain, balance, can-stop, backup, restore (see highwater doctor --help)
         drain 1 --dry-run=false                | --dry-run takes no value
         why group --url http://a:1             | why takes nothing, group NAME or topic NAME
         why group a b                          | why does not take b

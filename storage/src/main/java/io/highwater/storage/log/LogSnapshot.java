@@ -48,7 +48,7 @@ public final class LogSnapshot implements AutoCloseable {
     private int cursorPosition;
 
     /** @param wasOpen whether its files were open for others */
-    private record Leased(SegmentLease lease, int sizeBytes, boolean wasOpen) {
+    private record Leased(SegmentLease lease, int sizeBytes, long endOffset, boolean wasOpen) {
         void release() {
             if (!wasOpen) {
                 lease.closeFiles();
@@ -69,7 +69,9 @@ public final class LogSnapshot implements AutoCloseable {
         for (Segment segment : state.segments.from(localStartOffset)) {
             SegmentLease lease = segment.baseOffset() < endOffset ? segment.lease() : null;
             if (lease != null) {
-                segments.put(segment.baseOffset(), new Leased(lease, segment.sizeBytes(), lease.isOpen()));
+                segments.put(
+                        segment.baseOffset(),
+                        new Leased(lease, segment.sizeBytes(), segment.endOffset(), lease.isOpen()));
             }
         }
     }
@@ -160,14 +162,21 @@ public final class LogSnapshot implements AutoCloseable {
     /** Null if the segment has no batch from that offset on. */
     private @Nullable ByteBuffer read(Leased segment, long from, long to, ByteBuffer buffer) throws IOException {
         SegmentLease lease = segment.lease;
-        int position = from == cursorOffset && lease.baseOffset() == cursorSegment
-                ? cursorPosition
-                : from <= lease.baseOffset() ? 0 : lease.positionBefore(from);
+        boolean goesOn = from == cursorOffset && lease.baseOffset() == cursorSegment;
+        int position = goesOn ? cursorPosition : from <= lease.baseOffset() ? 0 : lease.positionBefore(from);
+        long lowest = goesOn ? from : lease.baseOffset();
         while (position < segment.sizeBytes) {
             ByteBuffer bytes = wholeBatches(segment, position, buffer);
             int start = 0;
-            while (start < bytes.limit() && BatchHeader.lastOffset(bytes, start) < from) {
-                start += BatchHeader.sizeInBytes(bytes, start);
+            for (; start < bytes.limit(); start += BatchHeader.sizeInBytes(bytes, start)) {
+                long last = BatchHeader.lastOffset(bytes, start);
+                if (last < lowest || last >= segment.endOffset) {
+                    throw new CorruptRecordException("offset " + last + " is out of place in its " + lease);
+                }
+                if (last >= from) {
+                    break;
+                }
+                lowest = last + 1;
             }
             if (start < bytes.limit()) {
                 ByteBuffer batches = checked(bytes.slice(start, bytes.limit() - start), from, to);
@@ -228,11 +237,14 @@ public final class LogSnapshot implements AutoCloseable {
         for (RecordBatch batch : MemoryRecords.readableRecords(bytes).batches()) {
             boolean isOld = batch.magic() < RecordBatch.MAGIC_VALUE_V2;
             long base = FetchedRecords.baseOffset(batch);
-            if (batch.lastOffset() >= to) {
-                requireNoGap(next, size > 0 || isOld ? next : Math.min(base, to));
+            if (batch.lastOffset() >= to && size > 0) {
                 break;
             }
             batch.ensureValid();
+            if (batch.lastOffset() >= to) {
+                requireNoGap(next, isOld ? next : Math.min(base, to));
+                break;
+            }
             if (size > 0 && base < next) {
                 throw new CorruptRecordException("offset " + base + " follows " + (next - 1));
             }

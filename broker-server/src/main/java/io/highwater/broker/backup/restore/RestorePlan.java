@@ -7,6 +7,8 @@ import io.highwater.controlplane.format.RestoredCluster;
 import io.highwater.coordination.history.Phrases;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,7 @@ public final class RestorePlan {
             Set.of("leader.replication.throttled.replicas", "follower.replication.throttled.replicas");
 
     private final List<Integer> brokers;
+    private final Map<Integer, Integer> replicaCounts = new HashMap<>();
     private int nextBroker;
 
     private RestorePlan(List<Integer> brokers) {
@@ -61,19 +64,21 @@ public final class RestorePlan {
         }
         RestorePlan plan =
                 new RestorePlan(request.brokers().isEmpty() ? manifest.brokers() : List.copyOf(request.brokers()));
-        List<RestoredCluster.Topic> topics = catalog.topics().stream()
+        List<Topic> topics = catalog.topics().stream()
                 .filter(topic -> topic.hasLogs()
                         && (request.topics().isEmpty()
                                 || topic.holdsGroups()
                                 || request.topics().contains(topic.name())))
-                .map(plan::restored)
                 .toList();
+        topics.stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .forEach(partition -> partition.replicas().forEach(plan::count));
         String clusterId = request.clusterId();
         return new RestoredCluster(
                 clusterId == null ? idOf(manifest.id() + plan.brokers + request.topics()) : clusterId,
                 catalog.metadataOffset(),
                 plan.brokers,
-                topics);
+                topics.stream().map(plan::restored).toList());
     }
 
     /**
@@ -108,19 +113,24 @@ public final class RestorePlan {
         return new RestoredCluster.Topic(topic.name(), Uuid.fromString(topic.id()), settings, partitions);
     }
 
-    /** Replicas stay on brokers with their old ids. The brokers take the others in turns. */
+    /** Replicas stay on brokers with their old ids. The others go to the brokers with the fewest, and else in turns. */
     private List<Integer> place(List<Integer> old) {
         List<Integer> replicas = new ArrayList<>(old);
         replicas.retainAll(brokers);
         int wanted = Math.min(Math.max(1, old.size()), brokers.size());
-        int first = replicas.size() < wanted ? nextBroker++ : 0;
-        for (int i = first; replicas.size() < wanted; i++) {
-            Integer broker = brokers.get(i % brokers.size());
-            if (!replicas.contains(broker)) {
-                replicas.add(broker);
-            }
+        List<Integer> others = new ArrayList<>(brokers);
+        Collections.rotate(others, -nextBroker++);
+        others.removeAll(replicas);
+        others.sort(Comparator.comparingInt(broker -> replicaCounts.getOrDefault(broker, 0)));
+        for (int broker : others.subList(0, wanted - replicas.size())) {
+            replicas.add(broker);
+            count(broker);
         }
         return replicas;
+    }
+
+    private void count(int broker) {
+        replicaCounts.merge(broker, 1, Integer::sum);
     }
 
     /** It begins with a letter, so no tool takes it for an option. */
