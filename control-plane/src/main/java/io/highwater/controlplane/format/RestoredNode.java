@@ -17,6 +17,7 @@ import java.util.Set;
 import org.apache.kafka.common.message.VotersRecord;
 import org.apache.kafka.metadata.MetadataRecordSerde;
 import org.apache.kafka.metadata.properties.MetaPropertiesEnsemble;
+import org.apache.kafka.metadata.properties.PropertiesUtils;
 import org.apache.kafka.raft.ElectionState;
 import org.apache.kafka.raft.VoterSet;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
@@ -40,6 +41,20 @@ public final class RestoredNode {
     public static boolean isUsed(Path directory) {
         return DirectoryContent.holdsData(directory)
                 || Files.exists(directory.resolve(MetaPropertiesEnsemble.META_PROPERTIES_NAME));
+    }
+
+    /**
+     * Whether a directory holds part of a restore that has not finished. The marks are removed one by one, so a directory
+     * without one counts too if a marked one is formatted for the same cluster.
+     */
+    public static boolean isUnfinished(Path directory, NodeSettings settings) throws IOException {
+        for (Path marked : settings.allDirectories()) {
+            if (Files.isDirectory(marked.resolve(UNFINISHED))
+                    && (marked.equals(directory) || isSameCluster(marked, directory))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** What a restore may have written into a directory, without {@link #UNFINISHED}. */
@@ -101,6 +116,18 @@ public final class RestoredNode {
         }
         Files.delete(formatted.path());
         new QuorumStateFile(log).writeElectionState(ElectionState.withUnknownLeader(QUORUM_EPOCH, fixed), version);
+    }
+
+    private static boolean isSameCluster(Path one, Path other) throws IOException {
+        String id = clusterIdOf(one);
+        return id != null && id.equals(clusterIdOf(other));
+    }
+
+    private static @Nullable String clusterIdOf(Path directory) throws IOException {
+        Path file = directory.resolve(MetaPropertiesEnsemble.META_PROPERTIES_NAME);
+        return Files.exists(file)
+                ? PropertiesUtils.readPropertiesFile(file.toString()).getProperty("cluster.id")
+                : null;
     }
 
     static void requireFinished(NodeSettings settings) {

@@ -147,7 +147,7 @@ public final class NodeRestore {
 
     private void checkDirectories() throws IOException {
         for (Path directory : node.allDirectories()) {
-            if (RestoredNode.isUsed(directory) && !Files.isDirectory(directory.resolve(RestoredNode.UNFINISHED))) {
+            if (RestoredNode.isUsed(directory) && !RestoredNode.isUnfinished(directory, node)) {
                 throw new IOException(directory + " is formatted or holds data. A restore needs empty directories, and"
                         + " deletes nothing: move its content elsewhere, or name other log.dirs");
             }
