@@ -4,6 +4,7 @@ import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
 import io.highwater.controlplane.access.Credentials;
 import io.highwater.controlplane.access.SecurityMetadata;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -14,11 +15,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
 
@@ -147,16 +144,13 @@ public interface ControlPlane extends AutoCloseable {
      */
     CompletionStage<ApiMessage> ask(ApiMessage request);
 
-    /** Asks the active controller for the high watermark of the metadata log; -1 if it does not know it. */
-    default CompletionStage<Long> askHighWatermark() {
-        return ask(DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION))
-                .thenApply(response -> ((DescribeQuorumResponseData) response)
-                        .topics().stream()
-                                .flatMap(topic -> topic.partitions().stream())
-                                .filter(partition -> partition.errorCode() == Errors.NONE.code())
-                                .mapToLong(DescribeQuorumResponseData.PartitionData::highWatermark)
-                                .max()
-                                .orElse(-1));
+    /**
+     * An image with all that the active controller has committed by now. Unlike the other methods, it blocks.
+     *
+     * @throws IOException if no controller says how much that is, or this node does not get there within the time
+     */
+    default ClusterImage awaitCurrentImage(long timeoutMs) throws IOException {
+        return CurrentImage.await(this, timeoutMs);
     }
 
     /** Decides what clients may do. Also for the handlers of the broker. */

@@ -6,31 +6,32 @@ import io.highwater.broker.backup.store.BackupCatalog;
 import io.highwater.broker.backup.store.BackupId;
 import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.Extent;
+import io.highwater.broker.backup.store.LogIndex;
 import io.highwater.broker.time.Clock;
 import io.highwater.coordination.history.Phrases;
-import io.highwater.tiering.access.ByteQuota;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One broker's part in one attempt at a backup. Its steps run one after the other on the worker. It ends by itself if a
- * step fails, its command falls silent, or it takes too much of a disk. Any thread.
+ * step fails or stands still, its command falls silent, or it takes too much of a disk. Any thread.
  */
 final class BackupSession {
     private static final long MAX_SILENCE_MS = 30_000;
+    private static final long MAX_STANDSTILL_MS = 120_000;
     private static final long WATCH_EVERY_MS = 1_000;
 
-    private final String token;
+    private final String attemptId;
     private final List<Integer> brokers;
     private final BackupServices services;
     private final BackupStore store;
@@ -44,6 +45,7 @@ final class BackupSession {
     private final Map<Kind, CompletableFuture<Answer>> steps = new EnumMap<>(Kind.class);
 
     private volatile long askedAtMs = Clock.SYSTEM.monotonicMs();
+    private volatile long workedAtMs = askedAtMs;
     private volatile long leftBytes;
     private volatile @Nullable String whyEnded;
 
@@ -53,7 +55,7 @@ final class BackupSession {
             BackupStore store,
             Executor worker,
             ScheduledExecutorService watch) {
-        this.token = first.token();
+        this.attemptId = first.attemptId();
         this.brokers = first.brokers();
         this.services = services;
         this.store = store;
@@ -64,7 +66,7 @@ final class BackupSession {
     }
 
     boolean isOf(BackupStep step) {
-        return token.equals(step.token());
+        return attemptId.equals(step.attemptId());
     }
 
     /** Whether it has ended, and holds nothing any more. */
@@ -77,7 +79,7 @@ final class BackupSession {
     }
 
     Answer progress() {
-        return new Answer(false, "", List.of(), uploadedBytes.get(), leftBytes, null, null);
+        return Answer.running(uploadedBytes.get(), leftBytes);
     }
 
     /** Begins the step, unless it has been asked before. */
@@ -98,10 +100,10 @@ final class BackupSession {
                 checkNotEnded();
                 answer.complete(run(step));
             } catch (IOException | RuntimeException e) {
+                answer.completeExceptionally(e);
                 if (end(reasonOf(e))) {
                     Backups.LOG.warn("The backup has failed: {}", reasonOf(e), e instanceof IOException ? null : e);
                 }
-                answer.completeExceptionally(e);
             }
         });
         return answer;
@@ -115,6 +117,7 @@ final class BackupSession {
         whyEnded = reason;
         watching.cancel(false);
         var unused = cut.release();
+        steps.values().forEach(step -> step.completeExceptionally(new TryAgainException(reason)));
         worker.execute(() -> {
             try {
                 cut.close();
@@ -133,16 +136,14 @@ final class BackupSession {
 
     private Answer run(BackupStep step) throws IOException {
         boolean isFirst = brokers.get(0) == services.nodeId();
-        SharedObjects shared = new SharedObjects(services, store, brokers);
+        FirstBrokerSteps first = new FirstBrokerSteps(services, store, brokers);
         switch (step.kind()) {
             case OPEN -> {
-                return isFirst
-                        ? new Answer(true, shared.nextId().toString(), List.of(), 0, 0, null, null)
-                        : Answer.DONE;
+                return isFirst ? first.open() : Answer.DONE;
             }
             case HOLD -> cut.hold();
-            case NOTE_GROUPS -> cut.note(true);
-            case NOTE_LOGS -> cut.note(false);
+            case NOTE_GROUPS -> cut.noteGroupLogs();
+            case NOTE_LOGS -> cut.noteOtherLogs();
             case RELEASE -> {
                 if (!cut.release()) {
                     throw new TryAgainException(
@@ -150,52 +151,57 @@ final class BackupSession {
                 }
             }
             case METADATA -> {
-                return isFirst ? Answer.stored(shared.putMetadata(prefix(step), cut.timeMs()), 0) : Answer.DONE;
+                return isFirst ? first.putMetadata(prefix(step), cut.timeMs()) : Answer.DONE;
             }
             case UPLOAD -> {
-                return Answer.stored(List.of(upload(step)), uploadedBytes.get());
+                return upload(step);
             }
             case FINISH -> {
-                return isFirst ? shared.finish(idOf(step), step) : Answer.DONE;
+                return isFirst ? first.finish(idOf(step), step.results(), line -> checkNotEnded()) : Answer.DONE;
             }
             case END -> throw new IllegalArgumentException("the end is no step");
         }
         return Answer.DONE;
     }
 
-    private Extent upload(BackupStep step) throws IOException {
+    private Answer upload(BackupStep step) throws IOException {
         BackupCatalog catalog;
         try {
-            catalog = store.readJson(step.files().get(1), BackupCatalog.class);
+            catalog = store.readJson(Objects.requireNonNull(step.results().catalog()), BackupCatalog.class);
         } catch (IOException e) {
             throw new IOException("it cannot read what broker " + brokers.get(0)
                     + " has just stored; all brokers need the same store: " + e.getMessage());
         }
-        List<NotedLog> logs = cut.confirm(catalog);
-        ByteQuota quota = new ByteQuota(this::bytesPerSecond, System::nanoTime);
-        LogUpload.Pace pace = bytes -> {
-            checkNotEnded();
-            while (bytes > 0 && bytesPerSecond() > 0 && !quota.tryUse(bytes)) {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-                checkNotEnded();
-            }
-            uploadedBytes.addAndGet(bytes);
-        };
+        List<LeaderSnapshot> logs = cut.confirm(catalog);
+        UploadPace pace = new UploadPace(services.config(), this::checkNotEnded, uploadedBytes);
+        SnapshotBatches batches = new SnapshotBatches(pace);
+        Map<String, List<LogIndex.Piece>> reusable =
+                new ReusablePieces(store, batches, pace).find(services.tag(), logs);
+        Extent index;
         try (ObjectWriter objects = new ObjectWriter(store, prefix(step) + "." + services.nodeId())) {
-            return new LogUpload(objects, pace).run(logs, EarlierLogs.find(store, services.tag(), logs));
+            index = new LogUpload(objects, batches, pace).run(logs, reusable);
         }
-    }
-
-    private long bytesPerSecond() {
-        return services.config().current().getLong("highwater.backup.bytes.per.second");
+        List<String> shortened = logs.stream()
+                .filter(log -> log.startOffset() > log.records().startOffset())
+                .map(log -> log.replica().topicPartition() + " at " + log.startOffset())
+                .toList();
+        return new Answer(
+                true,
+                new BackupStep.Results(null, null, null, List.of(index), uploadedBytes.get()),
+                0,
+                null,
+                shortened.isEmpty()
+                        ? List.of()
+                        : List.of("tiered records were deleted before their upload, so these logs start later: "
+                                + Phrases.list(shortened)));
     }
 
     private String prefix(BackupStep step) throws IOException {
-        return idOf(step) + "." + token;
+        return idOf(step) + "." + attemptId;
     }
 
     private BackupId idOf(BackupStep step) throws IOException {
-        BackupId id = BackupId.parse(step.id());
+        BackupId id = BackupId.parse(String.valueOf(step.results().id()));
         if (id == null || !id.tag().equals(services.tag())) {
             throw new IOException("this is no backup of its cluster, " + services.clusterId());
         }
@@ -207,13 +213,24 @@ final class BackupSession {
         if (reason != null) {
             throw new TryAgainException(reason);
         }
+        workedAtMs = Clock.SYSTEM.monotonicMs();
+    }
+
+    private synchronized boolean isWorking() {
+        return !steps.values().stream().allMatch(CompletableFuture::isDone);
     }
 
     private void watch() {
+        long nowMs = Clock.SYSTEM.monotonicMs();
         leftBytes = cut.sizeBytes();
-        String reason = Clock.SYSTEM.monotonicMs() - askedAtMs > MAX_SILENCE_MS
-                ? "its command has been silent for " + Phrases.duration(MAX_SILENCE_MS)
-                : cut.whyTooLarge();
+        String reason;
+        if (nowMs - askedAtMs > MAX_SILENCE_MS) {
+            reason = "its command has been silent for " + Phrases.duration(MAX_SILENCE_MS);
+        } else if (isWorking() && nowMs - Math.max(workedAtMs, store.answeredAtMs()) > MAX_STANDSTILL_MS) {
+            reason = "neither a log nor the store has delivered for " + Phrases.duration(MAX_STANDSTILL_MS);
+        } else {
+            reason = cut.whyTooLarge();
+        }
         if (reason != null && end(reason)) {
             Backups.LOG.warn("The backup is given up: {}", reason);
         }

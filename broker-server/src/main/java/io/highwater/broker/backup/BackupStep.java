@@ -4,20 +4,18 @@ import io.highwater.broker.backup.store.Extent;
 import io.highwater.broker.backup.store.Manifest;
 import io.highwater.broker.cluster.balance.state.MoveJson;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What the command asks of all brokers. It travels as the name of a setting in DescribeConfigs, to which Kafka and older
  * releases give an empty answer. A step that is asked again is not done again: the answer says how far it is.
  *
- * @param token tells one attempt from another
+ * @param attemptId tells one attempt from another
  * @param brokers all that take part; the first does what only one must do
- * @param id of the backup; empty in {@link Kind#OPEN}
- * @param files what the steps before have stored: records, catalog, then the indexes
- * @param uploadedBytes by all attempts so far
+ * @param results of the steps before, of all brokers
  */
-public record BackupStep(
-        Kind kind, String token, List<Integer> brokers, String id, List<Extent> files, long uploadedBytes) {
+public record BackupStep(Kind kind, String attemptId, List<Integer> brokers, Results results) {
     private static final String PREFIX = "highwater.backup.step:";
 
     /** In their order. Each begins when all brokers have done the one before. */
@@ -26,7 +24,7 @@ public record BackupStep(
         OPEN,
         /** Hold back new commits, and finish the decided ones. */
         HOLD,
-        /** Note the logs with the positions of groups, so that none is ahead of its records. */
+        /** Note the logs with the committed offsets of groups, so that none is ahead of its records. */
         NOTE_GROUPS,
         NOTE_LOGS,
         /** Fails if a commit was decided meanwhile. */
@@ -42,25 +40,52 @@ public record BackupStep(
     }
 
     /**
+     * What steps have brought.
+     *
+     * @param uploadedBytes also by earlier attempts
+     */
+    public record Results(
+            @Nullable String id,
+            @Nullable Extent metadata,
+            @Nullable Extent catalog,
+            List<Extent> indexes,
+            long uploadedBytes) {
+        /** Only this figure. */
+        public static Results uploaded(long bytes) {
+            return new Results(null, null, null, List.of(), bytes);
+        }
+
+        /** These and the others together. */
+        public Results plus(Results more) {
+            return new Results(
+                    id == null ? more.id : id,
+                    metadata == null ? more.metadata : metadata,
+                    catalog == null ? more.catalog : catalog,
+                    Stream.concat(indexes.stream(), more.indexes.stream()).toList(),
+                    uploadedBytes + more.uploadedBytes);
+        }
+    }
+
+    /**
      * How far a broker is with a step.
      *
-     * @param id of the backup, if this step has chosen it
-     * @param files what this step has stored
      * @param leftBytes at most so many still have to be read
-     * @param warning about something that does not keep the backup from being complete
+     * @param warnings about what does not keep the backup from being complete
      */
     public record Answer(
             boolean done,
-            String id,
-            List<Extent> files,
-            long uploadedBytes,
+            Results results,
             long leftBytes,
             @Nullable Manifest manifest,
-            @Nullable String warning) {
-        static final Answer DONE = stored(List.of(), 0);
+            List<String> warnings) {
+        static final Answer DONE = done(Results.uploaded(0));
 
-        static Answer stored(List<Extent> files, long uploadedBytes) {
-            return new Answer(true, "", files, uploadedBytes, 0, null, null);
+        static Answer done(Results results) {
+            return new Answer(true, results, 0, null, List.of());
+        }
+
+        static Answer running(long uploadedBytes, long leftBytes) {
+            return new Answer(false, Results.uploaded(uploadedBytes), leftBytes, null, List.of());
         }
     }
 
@@ -72,7 +97,7 @@ public record BackupStep(
     /** Throws {@link IllegalArgumentException} if the name is no valid step. */
     static BackupStep parse(String name) {
         BackupStep step = MoveJson.read(name.substring(PREFIX.length()), BackupStep.class);
-        if (step.kind == null || step.id == null || step.brokers.isEmpty() || !isToken(step.token)) {
+        if (step.kind == null || step.results == null || step.brokers.isEmpty() || !isAttemptId(step.attemptId)) {
             throw new IllegalArgumentException("it is incomplete");
         }
         return step;
@@ -83,7 +108,7 @@ public record BackupStep(
         return PREFIX + MoveJson.write(this);
     }
 
-    private static boolean isToken(@Nullable String text) {
+    private static boolean isAttemptId(@Nullable String text) {
         return text != null && text.matches("[0-9a-f]{8}");
     }
 }

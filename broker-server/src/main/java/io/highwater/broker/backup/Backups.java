@@ -43,6 +43,7 @@ public final class Backups {
     private static final long ANSWER_AFTER_MS = 1_000;
 
     private static final long LOOK_AT_STORE_MINUTES = 5;
+    private static final String USAGE_FILE = "backup-store-in-use";
     private static final long NEVER = Long.MIN_VALUE;
 
     private final BackupServices services;
@@ -62,10 +63,16 @@ public final class Backups {
 
     private volatile long newestMs = NEVER;
 
+    /** As it was last logged. For the thread of {@link #ages}. */
+    private String whyAgeIsUnknown = "";
+
     /** Throws a {@link ConfigException} if a setting of the store is wrong. */
     public Backups(BackupServices services) {
         this.services = services;
-        this.store = BackupStore.open(services.config().current(), ObjectWriter.UPLOADS + 1);
+        this.store = BackupStore.open(
+                services.config().current(),
+                ObjectWriter.UPLOADS + 1,
+                services.config().current().logDirs().get(0).resolve(USAGE_FILE));
     }
 
     /** Takes the steps out of DescribeConfigs, whose handler the router must have already. */
@@ -174,14 +181,19 @@ public final class Backups {
         return newest == NEVER ? Double.POSITIVE_INFINITY : Math.max(0, Clock.SYSTEM.wallMs() - newest) / 1000.0;
     }
 
-    /** If the store cannot be read, the age goes on growing. A directory is not there before its first backup. */
+    /** If the store cannot be read, the age goes on growing. That is no warning: a directory is not there before its first backup. */
     private void findNewest() {
         try {
             BackupStore present = Objects.requireNonNull(store);
             BackupId newest = present.newest(services.tag());
             newestMs = newest == null ? NEVER : present.manifest(newest).timeMs();
+            whyAgeIsUnknown = "";
         } catch (IOException | RuntimeException e) {
-            LOG.debug("Cannot find the newest backup", e);
+            String reason = BackupSession.reasonOf(e);
+            if (!reason.equals(whyAgeIsUnknown)) {
+                LOG.info("Cannot look for the newest backup: {}", reason);
+            }
+            whyAgeIsUnknown = reason;
         }
     }
 }

@@ -3,6 +3,7 @@ package io.highwater.broker.backup;
 import io.highwater.broker.backup.store.BackupCatalog;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.RoleView;
+import io.highwater.broker.replicas.OpenSegmentLimit;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.coordination.txn.CommitHold;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
@@ -34,8 +36,11 @@ import org.jspecify.annotations.Nullable;
 final class Cut implements AutoCloseable {
     static final long MAX_HOLD_MS = 800;
 
+    /** The segments that only a backup keeps may take this part of those that can be open. */
+    private static final int OPEN_SEGMENTS_PART = 4;
+
     private final BackupServices services;
-    private final Map<String, NotedLog> logs = new ConcurrentHashMap<>();
+    private final Map<String, LeaderSnapshot> logs = new ConcurrentHashMap<>();
 
     /** The leader epochs in which it has coordinated transactions, by partition. */
     private final Map<Integer, Integer> coordinated = new HashMap<>();
@@ -77,21 +82,27 @@ final class Cut implements AutoCloseable {
         }
     }
 
-    /** Notes the logs that it leads: those with the positions of groups, or all others. */
-    void note(boolean ofGroups) {
+    void noteGroupLogs() {
+        note(topic -> Topic.isInternal(topic) && !topic.equals(Topic.TRANSACTION_STATE_TOPIC_NAME));
+    }
+
+    void noteOtherLogs() {
+        note(topic -> !Topic.isInternal(topic) && FirstBrokerSteps.isInCatalog(topic));
+        imageAfterNotes = services.controlPlane().image();
+    }
+
+    private void note(Predicate<String> topics) {
         for (Partition replica : services.partitions().hosted()) {
-            String topic = replica.topicPartition().topic();
             RoleView role = replica.role();
-            if (role.leading() && SharedObjects.isInBackups(topic) && Topic.isInternal(topic) == ofGroups) {
-                LogSnapshot records =
-                        topic.equals(Topic.TRANSACTION_STATE_TOPIC_NAME) ? null : replica.committed(role.leaderEpoch());
-                if (records != null) {
-                    NotedLog log = new NotedLog(replica, role.leaderEpoch(), records);
-                    logs.put(log.key(), log);
-                }
+            LogSnapshot records =
+                    role.leading() && topics.test(replica.topicPartition().topic())
+                            ? replica.snapshotCommitted(role.leaderEpoch())
+                            : null;
+            if (records != null) {
+                LeaderSnapshot log = new LeaderSnapshot(replica, role.leaderEpoch(), records);
+                logs.put(log.key(), log);
             }
         }
-        imageAfterNotes = services.controlPlane().image();
     }
 
     /** Lets commits go on. Returns whether none was decided since {@link #hold}. Any thread. */
@@ -104,17 +115,17 @@ final class Cut implements AutoCloseable {
      * The logs to upload, in the order of the catalog. A broker does not know at once that it has been replaced, so the
      * catalog, which was made later, must have the same leader epochs.
      */
-    List<NotedLog> confirm(BackupCatalog catalog) throws TryAgainException {
-        List<NotedLog> confirmed = new ArrayList<>();
+    List<LeaderSnapshot> confirm(BackupCatalog catalog) throws TryAgainException {
+        List<LeaderSnapshot> confirmed = new ArrayList<>();
         for (BackupCatalog.Topic topic : catalog.topics()) {
             for (int index = 0; index < topic.partitions().size(); index++) {
                 BackupCatalog.Partition partition = topic.partitions().get(index);
                 if (partition.leader() != services.nodeId()) {
                     continue;
                 }
-                NotedLog log = logs.get(NotedLog.keyOf(topic.id(), index));
+                LeaderSnapshot log = logs.get(LeaderSnapshot.keyOf(topic.id(), index));
                 int notedEpoch = log == null ? -1 : log.leaderEpoch();
-                int epoch = topic.hasLogs() ? notedEpoch : coordinated.getOrDefault(index, -1);
+                int epoch = topic.isBackedUp() ? notedEpoch : coordinated.getOrDefault(index, -1);
                 boolean isNew = partition.leaderEpoch() == 0
                         && imageAfterNotes.partition(Uuid.fromString(topic.id()), index) == null;
                 if (epoch != partition.leaderEpoch() && !isNew) {
@@ -127,7 +138,7 @@ final class Cut implements AutoCloseable {
                 }
             }
         }
-        Set<NotedLog> needed = new HashSet<>(confirmed);
+        Set<LeaderSnapshot> needed = new HashSet<>(confirmed);
         logs.values().stream()
                 .filter(log -> !needed.contains(log))
                 .forEach(log -> log.records().close());
@@ -141,14 +152,20 @@ final class Cut implements AutoCloseable {
                 .sum();
     }
 
-    /** Why the backup has to give way; null unless it keeps more deleted segments than a disk has room. Any thread. */
+    /** Why the backup has to give way; null unless the deleted segments that it keeps take too much. Any thread. */
     @Nullable
     String whyTooLarge() {
         Map<Path, Long> keptBytes = new HashMap<>();
-        for (NotedLog log : logs.values()) {
-            Path directory =
-                    Objects.requireNonNull(log.replica().log().directory().getParent());
-            keptBytes.merge(directory, log.records().keptBytes(), Long::sum);
+        int keptSegments = 0;
+        for (LeaderSnapshot log : logs.values()) {
+            LogSnapshot.Kept kept = log.records().kept();
+            keptSegments += kept.segments();
+            keptBytes.merge(
+                    Objects.requireNonNull(log.replica().log().directory().getParent()), kept.bytes(), Long::sum);
+        }
+        if (keptSegments > 0
+                && keptSegments > OpenSegmentLimit.of(services.config().current()) / OPEN_SEGMENTS_PART) {
+            return keptSegments + " deleted segments that were not uploaded yet keep too many files open";
         }
         return keptBytes.entrySet().stream()
                 .filter(kept -> kept.getValue() > kept.getKey().toFile().getUsableSpace())

@@ -3,6 +3,7 @@ package io.highwater.broker.backup;
 import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.Extent;
 import io.highwater.broker.backup.store.LogIndex;
+import io.highwater.broker.backup.store.ObjectNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -87,8 +88,7 @@ final class ObjectWriter implements AutoCloseable {
         return oldest.buffer;
     }
 
-    /** A bucket gives its storage class to names with this ending. */
     private String name() {
-        return prefix + "." + number + ".log";
+        return ObjectNames.ofBatches(prefix, number);
     }
 }

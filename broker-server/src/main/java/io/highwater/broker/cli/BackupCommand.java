@@ -33,11 +33,12 @@ record BackupCommand(BackupConsole console) implements Command {
             if (operands.isEmpty()) {
                 return make(arguments);
             }
+            String named = operands.size() > 1 ? operands.get(1) : null;
             try (BackupStore store = storeOf(arguments.config())) {
                 return switch (operands.get(0)) {
                     case "list" -> list(store);
-                    case "verify" -> verify(store, choose(store, operands.size() > 1 ? operands.get(1) : null));
-                    default -> expire(store, arguments);
+                    case "verify" -> verify(store, choose(store, named));
+                    default -> expire(store, choose(store, named).tag(), arguments);
                 };
             }
         } catch (IOException | StartRefusedException | ConfigException e) {
@@ -46,7 +47,7 @@ record BackupCommand(BackupConsole console) implements Command {
     }
 
     static BackupStore storeOf(BrokerConfig config) throws IOException {
-        BackupStore store = BackupStore.open(config, NodeRestore.THREADS);
+        BackupStore store = BackupStore.open(config, NodeRestore.THREADS, null);
         if (store == null) {
             throw new IOException("no store is named: give -c FILE with " + BackupStore.SETTING);
         }
@@ -116,20 +117,15 @@ record BackupCommand(BackupConsole console) implements Command {
         return result.faults().isEmpty() ? 0 : 1;
     }
 
-    private int expire(BackupStore store, Arguments arguments) throws IOException {
+    private int expire(BackupStore store, String tag, Arguments arguments) throws IOException {
         int keep = Integer.parseInt(Objects.requireNonNull(arguments.value(Option.KEEP)));
         boolean isDryRun = arguments.has(Option.DRY_RUN);
-        List<String> expired = new ArrayList<>();
-        int objects = 0;
-        for (String tag : store.backups().stream().map(BackupId::tag).distinct().toList()) {
-            BackupExpiry.Result result = BackupExpiry.run(store, tag, keep, isDryRun, console::progress);
-            expired.addAll(result.expired());
-            objects += result.deletedObjects();
-        }
-        List<String> lines = new ArrayList<>(expired);
-        lines.add(
-                (isDryRun ? "Would be deleted" : "Deleted") + ": backups: " + expired.size() + ", objects: " + objects);
-        console.result(new BackupExpiry.Result(expired, objects), lines);
+        BackupExpiry.Result result = BackupExpiry.run(store, tag, keep, isDryRun, console::progress);
+        List<String> lines = new ArrayList<>(result.expired());
+        lines.add("%s %d backups and %d objects."
+                .formatted(
+                        isDryRun ? "Would delete" : "Deleted", result.expired().size(), result.deletedObjects()));
+        console.result(result, lines);
         return 0;
     }
 }

@@ -120,7 +120,7 @@ enum CommandTable {
             new Row(WAIT, "ask again for so long while the answer is no"),
             new Row(JSON, "print the answer as JSON")),
     BACKUP(
-            "[list | verify [ID] | expire]",
+            "[list | verify [ID] | expire [ID]]",
             "copy a running cluster to the brokers' highwater.backup.store; or list, verify or expire the backups there",
             "0 if it is done, 1 if not, or if an object is missing or altered",
             Rows.SERVER,
@@ -131,7 +131,9 @@ enum CommandTable {
                             + BackupCommand.DEFAULT_WAIT_SECONDS),
             new Row(CONFIG, "for list, verify and expire, which need no cluster: a broker's file, with the store"),
             Rows.SETTING,
-            new Row(Option.KEEP, "for expire: how many of each cluster's newest backups stay"),
+            new Row(
+                    Option.KEEP,
+                    "for expire: how many of a cluster's newest backups stay; any ID of it names the cluster"),
             new Row(DRY_RUN, "for expire: say what would be deleted, and change nothing"),
             new Row(JSON, "print the result as JSON")),
     RESTORE(

@@ -71,7 +71,7 @@ record RestoreCommand(BackupConsole console) implements Command {
         checkNode(config, cluster, catalog);
         NodeSettings node = Node.settings(config);
         NodeRestore restore = new NodeRestore(store, manifest, cluster, config, node);
-        RestoreReport report = new RestoreReport(console, manifest, catalog, cluster, config);
+        RestoreReport report = new RestoreReport(console, manifest, cluster, config);
         report.plan(restore);
         restore.check(arguments.voters());
         if (!arguments.has(Option.DRY_RUN)) {

@@ -144,7 +144,7 @@ final class UsageRules {
                                 : "; it reads the store that -c FILE names"));
             }
         }
-        if (operands.size() > 1 && !action.equals("verify")) {
+        if (operands.size() > 1 && action.equals("list")) {
             throw new WrongUsageException("backup " + action + " does not take " + operands.get(1));
         }
         checkBackupIds(operands.stream().skip(1).toList());

@@ -317,7 +317,7 @@ public final class BrokerConfig {
 
     /** The address of the built-in tiered store; null if there is none. */
     public @Nullable String tieredStore() {
-        return Stream.of("highwater.tiered.store", "rsm.config.address")
+        return Stream.of("highwater.tiered.store", getString("remote.log.storage.manager.impl.prefix") + "address")
                 .map(name -> fromFile.getOrDefault(name, "").strip())
                 .filter(address -> !address.isEmpty())
                 .findFirst()

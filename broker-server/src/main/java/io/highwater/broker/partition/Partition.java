@@ -267,7 +267,7 @@ public final class Partition {
      *
      * @return null unless it leads in that epoch, and knows what its predecessors have committed
      */
-    public @Nullable LogSnapshot committed(int leaderEpoch) {
+    public @Nullable LogSnapshot snapshotCommitted(int leaderEpoch) {
         return lock.<@Nullable LogSnapshot>ask(role -> {
             RoleView now = state.role();
             boolean knows = now.leading()

@@ -60,15 +60,16 @@ final class RestoredRecords implements Consumer<ApiMessageAndVersion> {
         } else if (message instanceof ProducerIdsRecord ids) {
             ids.setNextProducerId(ids.nextProducerId() + SKIPPED_PRODUCER_IDS);
             out.accept(record);
-        } else if (message instanceof ConfigRecord config
-                ? stays(config)
-                : !(message instanceof RegisterControllerRecord)) {
+        } else if (stays(message)) {
             out.accept(record);
         }
     }
 
     /** Settings of one broker name its machine, and requests to move replicas name the old brokers. */
-    private static boolean stays(ConfigRecord config) {
+    private static boolean stays(ApiMessage message) {
+        if (!(message instanceof ConfigRecord config)) {
+            return !(message instanceof RegisterControllerRecord);
+        }
         return switch (ConfigResource.Type.forId(config.resourceType())) {
             case TOPIC -> false;
             case BROKER -> config.resourceName().isEmpty() && !config.name().startsWith(MoveSettings.STORED);
@@ -77,7 +78,10 @@ final class RestoredRecords implements Consumer<ApiMessageAndVersion> {
     }
 
     private void register(RegisterBrokerRecord old, short version) {
-        for (int id : hasBrokers ? List.<Integer>of() : cluster.brokers()) {
+        if (hasBrokers) {
+            return;
+        }
+        for (int id : cluster.brokers()) {
             RegisterBrokerRecord broker = new RegisterBrokerRecord()
                     .setBrokerId(id)
                     .setBrokerEpoch(RestoredCluster.BROKER_EPOCH)

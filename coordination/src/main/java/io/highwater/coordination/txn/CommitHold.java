@@ -2,7 +2,6 @@ package io.highwater.coordination.txn;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Holds back one broker's decisions to commit. While all brokers do, and have finished the earlier ones, each
@@ -10,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommitHold {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private volatile boolean hasLetPass;
+    private volatile boolean hasAdmittedCommit;
 
     CommitHold(long maxMs) {
         var unused = ended.completeOnTimeout(null, maxMs, TimeUnit.MILLISECONDS);
@@ -18,22 +17,21 @@ public final class CommitHold {
 
     /** Ends the hold. Returns whether no commit has been decided since it began. */
     public boolean release() {
-        boolean wasWhole = !hasLetPass;
+        boolean wasWhole = !hasAdmittedCommit;
         ended.complete(null);
         return wasWhole;
     }
 
-    boolean hasEnded() {
-        return ended.isDone();
+    CompletableFuture<Void> ended() {
+        return ended;
     }
 
-    /** What a commit has to wait for; null if it is decided now. */
-    @Nullable
-    CompletableFuture<Void> beforeCommit() {
-        if (!hasEnded()) {
-            return ended;
+    /** Whether a commit is decided now. Otherwise it has to wait until the hold has {@link #ended}. */
+    boolean admitCommit() {
+        if (!ended.isDone()) {
+            return false;
         }
-        hasLetPass = true;
-        return null;
+        hasAdmittedCommit = true;
+        return true;
     }
 }

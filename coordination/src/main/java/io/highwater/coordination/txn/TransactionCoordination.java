@@ -12,12 +12,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
@@ -67,6 +67,9 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
 
     /** Of a partition in an open transaction, which has four bytes in the record. */
     private static final long PARTITION_BYTES = 64;
+
+    /** Stands for a commit that waits for a {@link CommitHold}. No shard gives it, and no client gets it. */
+    private static final ProducerAnswer HELD = ProducerAnswer.of(Errors.OPERATION_NOT_ATTEMPTED);
 
     private final TransactionSettings settings;
     private final TransactionMarkers markers;
@@ -291,20 +294,17 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
     /** The shard's thread asks the hold, so that no commit comes between its beginning and {@link #finishCommits}. */
     private CompletableFuture<ProducerAnswer> end(
             String id, Producer producer, TransactionResult result, short clientVersion) {
-        AtomicReference<@Nullable CompletableFuture<Void>> awaited = new AtomicReference<>();
         return this.<ProducerAnswer>write("EndTransaction", id, shard -> {
                     CommitHold present = hold;
-                    awaited.set(present == null || result == TransactionResult.ABORT ? null : present.beforeCommit());
-                    return awaited.get() == null
+                    return present == null || result == TransactionResult.ABORT || present.admitCommit()
                             ? shard.end(id, producer, result, clientVersion)
-                            : new CoordinatorResult<>(List.of(), ProducerAnswer.of(Errors.CONCURRENT_TRANSACTIONS));
+                            : new CoordinatorResult<>(List.of(), HELD);
                 })
-                .thenCompose(answer -> {
-                    CompletableFuture<Void> holdEnds = awaited.get();
-                    return holdEnds == null
-                            ? CompletableFuture.completedFuture(answer)
-                            : holdEnds.thenCompose(ended -> end(id, producer, result, clientVersion));
-                });
+                .thenCompose(answer -> answer.equals(HELD)
+                        ? Objects.requireNonNull(hold)
+                                .ended()
+                                .thenCompose(ended -> end(id, producer, result, clientVersion))
+                        : CompletableFuture.completedFuture(answer));
     }
 
     /** From now on, decisions to commit wait until the hold is released, at most for {@code maxMs}. */
@@ -334,7 +334,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
                     if (ids.isEmpty()) {
                         return CompletableFuture.completedFuture(null);
                     }
-                    if (during.hasEnded()) {
+                    if (during.ended().isDone()) {
                         throw Errors.CONCURRENT_TRANSACTIONS.exception(
                                 "the commit of " + ids.get(0) + " has not reached all its partitions");
                     }

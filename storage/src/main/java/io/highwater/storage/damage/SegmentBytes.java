@@ -122,6 +122,11 @@ public final class SegmentBytes {
         }
     }
 
+    /** Whether a whole batch with a good checksum begins at a position. It may be of any size. */
+    public boolean hasBatchAt(int position) throws IOException {
+        return batchAt(position) != null;
+    }
+
     /** Whether the file ends inside one of the batches from this position on, as far as their lengths show that. */
     public boolean isCutBehind(int firstPosition) throws IOException {
         int position = firstPosition;

@@ -21,7 +21,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * What stands in the place of lost records: empty batches, as compaction leaves them, which all clients skip and
  * followers copy. Abort markers that the index remembers are written again, so that their records stay hidden.
  */
-final class LossBatches {
+public final class LossBatches {
     private LossBatches() {}
 
     /** @param aborted the segment's transaction index */
@@ -56,7 +56,8 @@ final class LossBatches {
                 .buffer();
     }
 
-    private static ByteBuffer empty(long firstOffset, long endOffset, int leaderEpoch) {
+    /** A batch without records for the offsets in [firstOffset, endOffset), which must fit into one. */
+    public static ByteBuffer empty(long firstOffset, long endOffset, int leaderEpoch) {
         ByteBuffer batch = ByteBuffer.allocate(BatchHeader.SIZE);
         DefaultRecordBatch.writeEmptyHeader(
                 batch,

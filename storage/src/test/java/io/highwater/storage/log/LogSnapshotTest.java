@@ -48,10 +48,10 @@ class LogSnapshotTest {
     void outlivesRetentionAndTheLogItself() throws IOException {
         PartitionLog log = sixBatches(root);
         try (LogSnapshot snapshot = log.snapshot(12)) {
-            assertThat(snapshot.keptBytes()).isZero();
+            assertThat(snapshot.kept().bytes()).isZero();
             log.raiseLogStartOffset(8);
             assertThat(log.retain(LogFixture.NOW, 12)).isEqualTo(2);
-            assertThat(snapshot.keptBytes()).isEqualTo(snapshot.sizeBytes() * 2 / 3);
+            assertThat(snapshot.kept().bytes()).isEqualTo(snapshot.sizeBytes() * 2 / 3);
             log.close();
             FileTree.delete(log.directory());
 
@@ -60,7 +60,7 @@ class LogSnapshotTest {
             snapshot.releaseBelow(5);
             assertThat(read(snapshot, 5, 12, 4096)).hasSize(4);
             snapshot.releaseBelow(12);
-            assertThat(snapshot.keptBytes()).isZero();
+            assertThat(snapshot.kept().bytes()).isZero();
         }
     }
 

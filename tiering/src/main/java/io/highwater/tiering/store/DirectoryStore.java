@@ -18,6 +18,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -89,9 +90,11 @@ final class DirectoryStore implements ObjectStore {
             ByteBuffer rest = into.duplicate().rewind();
             while (rest.hasRemaining()) {
                 if (channel.read(rest, position + rest.position()) < 0) {
-                    throw new IOException("it ends " + rest.remaining() + " bytes too early");
+                    throw new EOFException("it ends " + rest.remaining() + " bytes too early");
                 }
             }
+        } catch (EOFException e) {
+            throw new EOFException("cannot read " + locationOf(key) + ": " + e.getMessage());
         } catch (IOException e) {
             throw failure("read", key, e);
         }
@@ -123,14 +126,13 @@ final class DirectoryStore implements ObjectStore {
     }
 
     @Override
-    public List<String> list(String folder) throws IOException {
+    public void list(String folder, Consumer<String> onKey) throws IOException {
         try {
             root.check();
             try (Stream<Path> files = Files.list(fileOf(folder))) {
-                return files.map(file -> folder + "/" + file.getFileName()).toList();
+                files.forEach(file -> onKey.accept(folder + "/" + file.getFileName()));
             } catch (NoSuchFileException e) {
                 root.check();
-                return List.of();
             }
         } catch (IOException e) {
             throw failure("list", folder, e);

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 
@@ -73,8 +74,8 @@ final class KnownBucket implements ObjectStore {
     }
 
     @Override
-    public List<String> list(String folder) throws IOException {
-        return bucket.list(folder);
+    public void list(String folder, Consumer<String> onKey) throws IOException {
+        bucket.list(folder, onKey);
     }
 
     @Override

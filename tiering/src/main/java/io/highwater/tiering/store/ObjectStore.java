@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Objects by key; the parts of a key are separated by slashes. For any number of threads. The message of every
@@ -40,7 +42,14 @@ public interface ObjectStore extends Closeable {
     void delete(String key) throws IOException;
 
     /** The keys of the objects in a folder, which has no slash at its end; none if there is no such folder. */
-    List<String> list(String folder) throws IOException;
+    default List<String> list(String folder) throws IOException {
+        List<String> keys = new ArrayList<>();
+        list(folder, keys::add);
+        return keys;
+    }
+
+    /** The same for a folder of any size. */
+    void list(String folder, Consumer<String> onKey) throws IOException;
 
     /** Removes only what is left of an object's unfinished uploads. */
     default void deleteUploadsOf(String key) throws IOException {}

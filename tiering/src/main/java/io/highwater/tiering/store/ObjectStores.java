@@ -42,12 +42,16 @@ public final class ObjectStores {
      * A store for another use than tiering, which is not touched yet.
      *
      * @param options those of a bucket, by their names behind {@code rsm.config.}
+     * @param usageFile on a broker's own disk, by which it notices a directory that is not mounted; or null
      * @throws ConfigException if the address or an option is wrong
      */
-    public static ObjectStore open(String address, Map<String, String> options) {
+    public static ObjectStore open(String address, Map<String, String> options, @Nullable Path usageFile) {
         Map<String, String> settings = new HashMap<>(options);
         settings.keySet().retainAll(S3Options.NAMES);
         settings.put(ADDRESS, address);
+        if (usageFile != null) {
+            settings.put(USAGE_FILE, usageFile.toString());
+        }
         return open(settings);
     }
 

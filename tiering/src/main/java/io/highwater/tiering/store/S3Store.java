@@ -10,12 +10,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
@@ -166,8 +165,7 @@ final class S3Store implements ObjectStore {
     }
 
     @Override
-    public List<String> list(String folder) throws IOException {
-        List<String> keys = new ArrayList<>();
+    public void list(String folder, Consumer<String> onKey) throws IOException {
         String token = null;
         do {
             ListObjectsV2Request request = ListObjectsV2Request.builder()
@@ -178,10 +176,9 @@ final class S3Store implements ObjectStore {
             ListObjectsV2Response page = call(Action.LIST, folder, () -> client().listObjectsV2(request));
             page.contents()
                     .forEach(object ->
-                            keys.add(object.key().substring(bucket.prefix().length())));
+                            onKey.accept(object.key().substring(bucket.prefix().length())));
             token = Boolean.TRUE.equals(page.isTruncated()) ? page.nextContinuationToken() : null;
         } while (token != null);
-        return keys;
     }
 
     @Override

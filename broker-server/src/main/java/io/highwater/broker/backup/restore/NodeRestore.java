@@ -5,6 +5,7 @@ import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.Extent;
 import io.highwater.broker.backup.store.LogIndex;
 import io.highwater.broker.backup.store.Manifest;
+import io.highwater.broker.backup.store.ObjectNames;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.thread.Threads;
 import io.highwater.controlplane.NodeSettings;
@@ -14,6 +15,7 @@ import io.highwater.controlplane.format.RestoredCluster;
 import io.highwater.controlplane.format.RestoredNode;
 import io.highwater.coordination.history.Phrases;
 import io.highwater.storage.dir.DirectoryRefusedException;
+import io.highwater.storage.dir.DiskSpace;
 import io.highwater.storage.dir.DurableFiles;
 import io.highwater.storage.dir.FileTree;
 import io.highwater.storage.dir.LogDirectory;
@@ -32,15 +34,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.CompletionService;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -62,7 +61,7 @@ public final class NodeRestore {
     private final List<Replica> replicas = new ArrayList<>();
     private final OpenSegments openSegments = new OpenSegments(4 * THREADS);
     private final AtomicLong writtenBytes = new AtomicLong();
-    private volatile boolean hasFailed;
+    private final AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
 
     private record Replica(
             TopicPartition name, Uuid topicId, LogSettings settings, int leaderEpoch, LogIndex.Log stored) {}
@@ -93,11 +92,12 @@ public final class NodeRestore {
                 .sum();
     }
 
-    /** Checks that the directories are empty, or hold an unfinished restore, and that all objects are there. */
+    /** Checks that the directories are empty, or hold an unfinished restore, have room, and that all objects are there. */
     public void check(@Nullable InitialVoters voters) throws IOException {
         checkDirectories();
         RestoredNode.checkVoters(node, voters);
-        Set<String> present = store.objects(BackupId.tagOf(manifest.clusterId()));
+        checkRoom();
+        ObjectNames present = store.objects(BackupId.tagOf(manifest.clusterId()), id -> true);
         for (Replica replica : replicas) {
             for (LogIndex.Piece piece : replica.stored.pieces()) {
                 if (!present.contains(piece.bytes().object())) {
@@ -124,7 +124,7 @@ public final class NodeRestore {
                     FileTree.delete(left);
                 }
             }
-            try (InputStream records = store.readCompressed(manifest.records())) {
+            try (InputStream records = store.readCompressed(manifest.metadata())) {
                 RestoredNode.format(node, voters, cluster, records);
             }
             if (node.isBroker()) {
@@ -154,13 +154,35 @@ public final class NodeRestore {
         }
     }
 
+    /** What an unfinished restore has left makes more room, so then {@link #place} finds out. */
+    private void checkRoom() throws IOException {
+        long room = 0;
+        for (Path directory : node.logDirectories()) {
+            Path existing = directory;
+            while (Files.notExists(existing) && existing.getParent() != null) {
+                existing = existing.getParent();
+            }
+            room += RestoredNode.isUsed(directory)
+                    ? sizeBytes()
+                    : DiskSpace.of(existing).usableBytes();
+        }
+        if (room < sizeBytes()) {
+            throw noRoom();
+        }
+    }
+
+    private IOException noRoom() {
+        return new IOException("the log directories have no room for " + Phrases.size(sizeBytes())
+                + "; restore on more brokers, or fewer topics");
+    }
+
     /** A partition that no index has was created during the cut. */
     private void findReplicas() throws IOException {
         Map<String, RestoredCluster.Topic> topics = new HashMap<>();
         cluster.topics().forEach(topic -> topics.put(topic.id().toString(), topic));
         Map<Map<String, String>, LogSettings> parsed = new HashMap<>();
         for (Extent index : manifest.indexes()) {
-            for (LogIndex.Log log : store.readJson(index, LogIndex.class).logs()) {
+            store.readIndex(index, log -> {
                 RestoredCluster.Topic topic = topics.get(log.topicId());
                 RestoredCluster.Partition partition =
                         topic == null ? null : topic.partitions().get(log.partition());
@@ -170,7 +192,7 @@ public final class NodeRestore {
                     TopicPartition name = new TopicPartition(topic.name(), log.partition());
                     replicas.add(new Replica(name, topic.id(), settings, partition.leaderEpoch(), log));
                 }
-            }
+            });
         }
         replicas.sort(Comparator.comparingLong(replica -> -replica.stored.sizeBytes()));
     }
@@ -181,27 +203,22 @@ public final class NodeRestore {
         Map<TopicPartition, Long> ends = new ConcurrentHashMap<>();
         ThreadLocal<ByteBuffer> buffers = ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(largestPiece()));
         ExecutorService pool = Executors.newFixedThreadPool(THREADS, Threads.numbered("highwater-restore"));
-        try {
-            CompletionService<Boolean> logs = new ExecutorCompletionService<>(pool);
-            placed.forEach((directory, its) -> its.forEach(replica -> {
-                var unused = logs.submit(() -> {
-                    if (!hasFailed) {
-                        ends.put(replica.name, write(directory, replica, buffers.get()));
-                    }
-                    return true;
-                });
-            }));
-            for (int left = replicas.size(); left > 0; ) {
-                java.util.concurrent.Future<Boolean> done = logs.poll(1, TimeUnit.SECONDS);
-                left -= done != null && done.get() ? 1 : 0;
-                progress.accept(writtenBytes.get());
+        placed.forEach((directory, its) -> its.forEach(replica -> pool.execute(() -> {
+            try {
+                if (failure.get() == null) {
+                    ends.put(replica.name, write(directory, replica, buffers.get()));
+                }
+            } catch (IOException | RuntimeException | OutOfMemoryError e) {
+                String reason = e instanceof IOException ? e.getMessage() : e.toString();
+                failure.compareAndSet(null, new IOException("cannot restore " + replica.name + ": " + reason, e));
             }
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
-        } finally {
-            hasFailed = ends.size() < replicas.size();
-            pool.shutdown();
-            var unused = pool.awaitTermination(1, TimeUnit.MINUTES);
+        })));
+        pool.shutdown();
+        while (!pool.awaitTermination(1, TimeUnit.SECONDS)) {
+            progress.accept(writtenBytes.get());
+        }
+        if (ends.size() < replicas.size()) {
+            throw Objects.requireNonNullElseGet(failure.get(), () -> new IOException("a log was not written"));
         }
         for (Map.Entry<LogDirectory, List<Replica>> each : placed.entrySet()) {
             checkpoint(each.getKey(), each.getValue(), ends);
@@ -224,8 +241,7 @@ public final class NodeRestore {
                             ? room.getOrDefault(directory, 0L)
                             : -placed.getOrDefault(directory, List.of()).size()));
             if (room.merge(chosen, -bytes, Long::sum) < 0) {
-                throw new IOException("the log directories have no room for " + Phrases.size(sizeBytes())
-                        + "; restore on more brokers, or fewer topics");
+                throw noRoom();
             }
             Objects.requireNonNull(placed.get(chosen)).add(replica);
         }
@@ -247,15 +263,13 @@ public final class NodeRestore {
         RestoredLog log = new RestoredLog(path, replica.name, replica.settings, replica.stored, openSegments);
         try {
             for (LogIndex.Piece piece : replica.stored.pieces()) {
-                if (hasFailed) {
+                if (failure.get() != null) {
                     throw new IOException("another log has failed");
                 }
                 log.append(store.read(piece.bytes(), buffer));
                 writtenBytes.addAndGet(piece.bytes().size());
             }
             return log.finish(replica.leaderEpoch - 1, manifest.timeMs());
-        } catch (IOException e) {
-            throw new IOException("cannot restore " + replica.name + ": " + e.getMessage(), e);
         } finally {
             log.abandon();
         }

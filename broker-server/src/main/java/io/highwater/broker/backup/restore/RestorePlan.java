@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.apache.kafka.common.Uuid;
@@ -23,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides what a restored cluster looks like. It depends on no node, so each of them comes to the same result. */
 public final class RestorePlan {
+    /** No limit of retention. */
+    public static final String UNLIMITED = "-1";
+
     /** The original may have had more elections after the backup, and its clients ignore older epochs. */
     private static final int SKIPPED_LEADER_EPOCHS = 1_000;
 
@@ -52,7 +54,7 @@ public final class RestorePlan {
     /** Throws an {@link IllegalArgumentException} with the reason if the backup does not allow it. */
     public static RestoredCluster of(Manifest manifest, BackupCatalog catalog, Request request) {
         Set<String> unknown = new TreeSet<>(request.topics());
-        catalog.topics().stream().filter(Topic::hasLogs).map(Topic::name).forEach(unknown::remove);
+        catalog.topics().stream().filter(Topic::isBackedUp).map(Topic::name).forEach(unknown::remove);
         if (!unknown.isEmpty()) {
             throw new IllegalArgumentException("the backup " + manifest.id() + " has no topic " + Phrases.list(unknown)
                     + "; an earlier one may have it");
@@ -65,9 +67,9 @@ public final class RestorePlan {
         RestorePlan plan =
                 new RestorePlan(request.brokers().isEmpty() ? manifest.brokers() : List.copyOf(request.brokers()));
         List<Topic> topics = catalog.topics().stream()
-                .filter(topic -> topic.hasLogs()
+                .filter(topic -> topic.isBackedUp()
                         && (request.topics().isEmpty()
-                                || topic.holdsGroups()
+                                || topic.isGroupState()
                                 || request.topics().contains(topic.name())))
                 .toList();
         topics.stream()
@@ -81,30 +83,20 @@ public final class RestorePlan {
                 topics.stream().map(plan::restored).toList());
     }
 
-    /**
-     * The settings that a topic has until the restore is finished, in place of its own; an empty value means none. Its
-     * old records would expire at once otherwise.
-     */
-    public static Map<String, String> heldSettings(Topic topic) {
-        Map<String, String> held = new TreeMap<>();
-        if (topic.hasLogs()
-                && !topic.holdsGroups()
-                && !TopicConfig.CLEANUP_POLICY_COMPACT.equals(
-                        topic.settings().get(TopicConfig.CLEANUP_POLICY_CONFIG))) {
-            held.put(TopicConfig.RETENTION_MS_CONFIG, "-1");
-            held.put(TopicConfig.RETENTION_BYTES_CONFIG, "-1");
-        }
-        if (topic.settings().containsKey(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)) {
-            held.put(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG, "");
-        }
-        return held;
+    /** The settings of a topic that are {@link #UNLIMITED} until the restore is finished, or its old records would expire. */
+    public static List<String> suspendedRetention(Topic topic) {
+        boolean onlyCompacts =
+                TopicConfig.CLEANUP_POLICY_COMPACT.equals(topic.settings().get(TopicConfig.CLEANUP_POLICY_CONFIG));
+        return topic.isBackedUp() && !topic.isGroupState() && !onlyCompacts
+                ? List.of(TopicConfig.RETENTION_MS_CONFIG, TopicConfig.RETENTION_BYTES_CONFIG)
+                : List.of();
     }
 
     private RestoredCluster.Topic restored(Topic topic) {
         Map<String, String> settings = new HashMap<>(topic.settings());
         settings.keySet().removeAll(NAMING_BROKERS);
-        heldSettings(topic)
-                .forEach((name, value) -> settings.compute(name, (same, own) -> value.isEmpty() ? null : value));
+        settings.remove(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG);
+        suspendedRetention(topic).forEach(name -> settings.put(name, UNLIMITED));
         List<RestoredCluster.Partition> partitions = new ArrayList<>();
         for (BackupCatalog.Partition old : topic.partitions()) {
             partitions.add(

@@ -9,6 +9,7 @@ import io.highwater.storage.log.LogOpenOptions;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.producer.ActiveProducer;
+import io.highwater.storage.repair.LossBatches;
 import io.highwater.storage.segment.BatchHeader;
 import io.highwater.storage.segment.OpenSegments;
 import java.io.IOException;
@@ -20,18 +21,18 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.ControlRecordType;
-import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * Writes one replica from its pieces, as a follower would, and aborts the transactions that were open at the cut. Each
  * replica of a partition gets the same batches. For one thread.
  */
 final class RestoredLog implements BackgroundTasks {
+    /** Only open transactions stay. A log can have had millions of producers, and a start would keep each for a day. */
+    private static final long PRODUCER_EXPIRATION_MS = 0;
+
     private final Deque<Task> tasks = new ArrayDeque<>();
     private final LogIndex.Log stored;
     private final PartitionLog log;
@@ -52,7 +53,7 @@ final class RestoredLog implements BackgroundTasks {
                         0,
                         Integer.MAX_VALUE,
                         true,
-                        Long.MAX_VALUE,
+                        PRODUCER_EXPIRATION_MS,
                         open,
                         LogOpenOptions.RecoveryProgress.NONE,
                         LogOpenOptions.Aside.NONE),
@@ -109,6 +110,7 @@ final class RestoredLog implements BackgroundTasks {
         if (result.isRefused()) {
             throw new IOException("cannot write " + log.directory() + ": " + result.message(), result.diskFailure());
         }
+        log.producers().removeExpired(Clock.SYSTEM.wallMs());
         for (Task task = tasks.poll(); task != null; task = tasks.poll()) {
             task.run();
         }
@@ -116,21 +118,9 @@ final class RestoredLog implements BackgroundTasks {
 
     /** A compaction has removed the last records. Their offsets must not be used again. */
     private MemoryRecords emptyBatch() {
-        ByteBuffer batch = ByteBuffer.allocate(DefaultRecordBatch.RECORD_BATCH_OVERHEAD);
-        DefaultRecordBatch.writeEmptyHeader(
-                batch,
-                RecordBatch.MAGIC_VALUE_V2,
-                RecordBatch.NO_PRODUCER_ID,
-                RecordBatch.NO_PRODUCER_EPOCH,
-                RecordBatch.NO_SEQUENCE,
-                log.logEndOffset(),
-                Math.min(stored.endOffset(), log.logEndOffset() + Integer.MAX_VALUE) - 1,
-                Math.max(0, log.latestEpoch()),
-                TimestampType.CREATE_TIME,
-                RecordBatch.NO_TIMESTAMP,
-                false,
-                false);
-        return MemoryRecords.readableRecords(batch.flip());
+        long end = Math.min(stored.endOffset(), log.logEndOffset() + Integer.MAX_VALUE);
+        return MemoryRecords.readableRecords(
+                LossBatches.empty(log.logEndOffset(), end, Math.max(0, log.latestEpoch())));
     }
 
     @Override

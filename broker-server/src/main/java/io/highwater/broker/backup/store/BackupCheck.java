@@ -1,8 +1,8 @@
 package io.highwater.broker.backup.store;
 
+import io.highwater.tiering.store.MissingObjectException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,9 +10,6 @@ import java.util.function.BiConsumer;
 
 /** Reads every byte that a restore would, and names each object that is missing or altered. */
 public final class BackupCheck {
-    /** After so many, the store itself is probably at fault. */
-    private static final int MAX_FAULTS = 1_000;
-
     private final BackupStore store;
     private final Map<String, String> faultsByObject = new LinkedHashMap<>();
     private long bytes;
@@ -29,7 +26,7 @@ public final class BackupCheck {
     }
 
     /**
-     * Fails only if the manifest cannot be read.
+     * Fails if the manifest is not good, or the store does not work.
      *
      * @param progress gets the bytes that are read, and all
      */
@@ -37,32 +34,30 @@ public final class BackupCheck {
         BackupCheck check = new BackupCheck(store);
         Manifest manifest = store.manifest(id);
         ByteBuffer buffer = ByteBuffer.allocateDirect(BackupStore.OBJECT_BYTES);
-        for (Extent extent : List.of(manifest.records(), manifest.catalog())) {
+        for (Extent extent : List.of(manifest.metadata(), manifest.catalog())) {
             check.attempt(extent, () -> store.read(extent, buffer));
         }
         for (Extent index : manifest.indexes()) {
-            List<LogIndex.Log> logs = new ArrayList<>();
             check.attempt(
                     index,
-                    () -> logs.addAll(store.readJson(index, LogIndex.class).logs()));
-            for (LogIndex.Log log : logs) {
-                for (LogIndex.Piece piece : log.pieces()) {
-                    check.attempt(piece.bytes(), () -> {
-                        check.bytes += store.read(piece.bytes(), buffer).remaining();
-                    });
-                    progress.accept(check.bytes, manifest.bytes());
-                }
-            }
+                    () -> store.readIndex(index, log -> {
+                        for (LogIndex.Piece piece : log.pieces()) {
+                            check.attempt(piece.bytes(), () -> {
+                                check.bytes += store.read(piece.bytes(), buffer).remaining();
+                            });
+                            progress.accept(check.bytes, manifest.bytes());
+                        }
+                    }));
         }
         return new Result(manifest.id(), check.bytes, List.copyOf(check.faultsByObject.values()));
     }
 
-    private void attempt(Extent extent, Read read) {
+    private void attempt(Extent extent, Read read) throws IOException {
         try {
-            if (faultsByObject.size() < MAX_FAULTS && !faultsByObject.containsKey(extent.object())) {
+            if (!faultsByObject.containsKey(extent.object())) {
                 read.run();
             }
-        } catch (IOException e) {
+        } catch (AlteredObjectException | MissingObjectException e) {
             faultsByObject.put(extent.object(), String.valueOf(e.getMessage()));
         }
     }

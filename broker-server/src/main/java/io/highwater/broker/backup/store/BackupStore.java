@@ -1,30 +1,32 @@
 package io.highwater.broker.backup.store;
 
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.thread.Threads;
+import io.highwater.broker.time.Clock;
 import io.highwater.tiering.store.ObjectStore;
 import io.highwater.tiering.store.ObjectStores;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Objects;
-import java.util.Set;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -34,7 +36,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.apache.kafka.common.config.ConfigException;
@@ -63,6 +68,14 @@ public final class BackupStore implements AutoCloseable {
 
     private final ObjectStore objects;
     private final ThreadPoolExecutor calls;
+    private volatile long answeredAtMs = Clock.SYSTEM.monotonicMs();
+
+    /** Gets the logs of an index, one after the other. */
+    @FunctionalInterface
+    public interface LogVisitor {
+        /** May end the reading by an exception. */
+        void visit(LogIndex.Log log) throws IOException;
+    }
 
     /** Writes the content of an object. */
     @FunctionalInterface
@@ -87,10 +100,11 @@ public final class BackupStore implements AutoCloseable {
      * The store that a node's file names. It is not touched yet.
      *
      * @param threads how many calls can run at once
+     * @param usageFile by which a broker notices that a directory is not mounted; null for a command
      * @return null if the file names none
      * @throws ConfigException if a setting is wrong
      */
-    public static @Nullable BackupStore open(BrokerConfig config, int threads) {
+    public static @Nullable BackupStore open(BrokerConfig config, int threads, @Nullable Path usageFile) {
         String address = config.fromFile().getOrDefault(SETTING, "");
         if (address.isBlank()) {
             return null;
@@ -102,7 +116,7 @@ public final class BackupStore implements AutoCloseable {
             }
         });
         try {
-            return new BackupStore(ObjectStores.open(address, options), threads);
+            return new BackupStore(ObjectStores.open(address, options, usageFile), threads);
         } catch (ConfigException e) {
             throw new ConfigException(String.valueOf(e.getMessage())
                     .replace("the tiered store", SETTING)
@@ -119,10 +133,9 @@ public final class BackupStore implements AutoCloseable {
 
     /** The complete backups of all clusters, oldest first. */
     public NavigableSet<BackupId> backups() throws IOException {
-        return list(MANIFESTS).stream()
-                .map(BackupId::parse)
-                .filter(Objects::nonNull)
-                .collect(Collectors.toCollection(TreeSet::new));
+        NavigableSet<BackupId> ids = new TreeSet<>();
+        list(MANIFESTS, name -> Optional.ofNullable(BackupId.parse(name)).ifPresent(ids::add));
+        return ids;
     }
 
     /** The newest complete backup of a cluster; null if it has none. */
@@ -134,10 +147,20 @@ public final class BackupStore implements AutoCloseable {
     }
 
     /** The names of a cluster's objects, without the manifests. */
-    public Set<String> objects(String tag) throws IOException {
-        Set<String> names = new HashSet<>(list(folderOf(tag)));
-        names.removeIf(name -> BackupId.ofObject(name) == null);
+    public ObjectNames objects(String tag, Predicate<BackupId> ofBackups) throws IOException {
+        ObjectNames names = new ObjectNames();
+        list(folderOf(tag), name -> {
+            BackupId id = BackupId.ofObject(name);
+            if (id != null && ofBackups.test(id)) {
+                names.set(name, true);
+            }
+        });
         return names;
+    }
+
+    /** When a call has last ended, or a listing has gone on; by the monotonic clock. */
+    public long answeredAtMs() {
+        return answeredAtMs;
     }
 
     /** The names of objects whose uploads have left something, of all clusters. */
@@ -189,9 +212,32 @@ public final class BackupStore implements AutoCloseable {
                 keyOf(extent.object()), read(extent, ByteBuffer.allocate(0)).array(), type);
     }
 
-    /** Reads an index that no manifest need name. Its compression has a checksum. */
-    public LogIndex readIndex(String name) throws IOException {
-        return parse(keyOf(name), whole(keyOf(name)), LogIndex.class);
+    /** Reads a {@link LogIndex} without holding all its logs. */
+    public void readIndex(Extent extent, LogVisitor visitor) throws IOException {
+        visit(read(extent, ByteBuffer.allocate(0)).array(), visitor);
+    }
+
+    /** The same for one that no manifest names. Its compression has a checksum. */
+    public void readIndex(String name, LogVisitor visitor) throws IOException {
+        byte[] bytes = whole(keyOf(name));
+        try (InputStream text = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
+            var unused = text.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            throw altered(keyOf(name), e.toString());
+        }
+        visit(bytes, visitor);
+    }
+
+    private static void visit(byte[] index, LogVisitor visitor) throws IOException {
+        try (JsonParser parser = JSON.createParser(new GZIPInputStream(new ByteArrayInputStream(index)))) {
+            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+                if (token == JsonToken.START_ARRAY && "logs".equals(parser.currentName())) {
+                    while (parser.nextToken() == JsonToken.START_OBJECT) {
+                        visitor.visit(JSON.readValue(parser, LogIndex.Log.class));
+                    }
+                }
+            }
+        }
     }
 
     /** Reads what {@link #putCompressed} has stored. */
@@ -206,7 +252,12 @@ public final class BackupStore implements AutoCloseable {
         ByteBuffer into = extent.size() <= buffer.capacity()
                 ? buffer.clear().slice(0, extent.size())
                 : ByteBuffer.allocate(extent.size());
-        var unused = act(key, () -> objects.read(key, extent.position(), into)).await();
+        try {
+            var unused =
+                    act(key, () -> objects.read(key, extent.position(), into)).await();
+        } catch (EOFException e) {
+            throw altered(key, "it is too short");
+        }
         if (Extent.checksum(into.rewind()) != extent.crc32c()) {
             throw altered(
                     key, "its " + extent.size() + " bytes from " + extent.position() + " on have another checksum");
@@ -248,13 +299,24 @@ public final class BackupStore implements AutoCloseable {
 
         /** Waits for its end. */
         public T await() throws IOException {
+            return await(() -> 0);
+        }
+
+        /** It does not count as hung while that number grows. */
+        private T await(LongSupplier progress) throws IOException {
+            long before = progress.getAsLong();
             try {
-                return objects.endsHungCalls() ? result.get() : result.get(MAX_CALL_SECONDS, TimeUnit.SECONDS);
+                T value = objects.endsHungCalls() ? result.get() : result.get(MAX_CALL_SECONDS, TimeUnit.SECONDS);
+                answeredAtMs = Clock.SYSTEM.monotonicMs();
+                return value;
             } catch (ExecutionException e) {
                 throw e.getCause() instanceof IOException failure
                         ? failure
                         : new IOException("cannot use " + objects.locationOf(key) + ": " + e.getCause(), e);
             } catch (TimeoutException e) {
+                if (progress.getAsLong() > before) {
+                    return await(progress);
+                }
                 cancel();
                 throw new IOException("the store hangs: no answer about " + objects.locationOf(key) + " in "
                         + MAX_CALL_SECONDS + " s");
@@ -291,9 +353,16 @@ public final class BackupStore implements AutoCloseable {
         return new Call<>(key, () -> objects.getAll(key, MAX_INDEX_BYTES)).await();
     }
 
-    private List<String> list(String folder) throws IOException {
-        return new Call<>(folder, () -> objects.list(folder))
-                .await().stream().map(key -> key.substring(folder.length() + 1)).toList();
+    private void list(String folder, Consumer<String> onName) throws IOException {
+        AtomicLong names = new AtomicLong();
+        Call<Boolean> call = act(
+                folder,
+                () -> objects.list(folder, key -> {
+                    onName.accept(key.substring(folder.length() + 1));
+                    names.incrementAndGet();
+                    answeredAtMs = Clock.SYSTEM.monotonicMs();
+                }));
+        var unused = call.await(names::get);
     }
 
     private <T> T parse(String key, byte[] bytes, Class<T> type) throws IOException {

@@ -29,7 +29,7 @@ public record LogIndex(List<Log> logs) {
     /**
      * The batches whose last offsets are in [from, to), as the leader has them.
      *
-     * @param lastHeader a checksum of the offset, epoch and checksum of the last batch, which ends at {@code to}
+     * @param lastHeaderCrc a checksum of the offset, epoch and checksum of the last batch, which ends at {@code to}
      */
-    public record Piece(long from, long to, int lastHeader, Extent bytes) {}
+    public record Piece(long from, long to, int lastHeaderCrc, Extent bytes) {}
 }

@@ -9,7 +9,7 @@ import java.util.List;
  * @param brokers those that have replicas, or took part
  * @param bytes of all its batches
  * @param uploadedBytes those that earlier backups did not have
- * @param records the cluster's metadata, see {@code ImageRecords}
+ * @param metadata Kafka's records, see {@code ImageRecords}
  * @param catalog its {@link BackupCatalog}
  * @param indexes a {@link LogIndex} from each broker
  */
@@ -23,7 +23,7 @@ public record Manifest(
         int partitions,
         long bytes,
         long uploadedBytes,
-        Extent records,
+        Extent metadata,
         Extent catalog,
         List<Extent> indexes) {
     /** Of the format of all objects of a backup. */

@@ -2,7 +2,7 @@ package io.highwater.broker.cli.backup;
 
 import io.highwater.broker.backup.BackupStep.Answer;
 import io.highwater.broker.backup.BackupStep.Kind;
-import io.highwater.broker.backup.store.Extent;
+import io.highwater.broker.backup.BackupStep.Results;
 import io.highwater.broker.backup.store.Manifest;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
@@ -11,7 +11,7 @@ import io.highwater.broker.cli.client.ClusterConnection.Cluster;
 import io.highwater.broker.time.Clock;
 import io.highwater.coordination.history.Phrases;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.utils.internals.ExponentialBackoff;
@@ -55,7 +55,7 @@ public final class BackupRun {
                     failures = 0;
                 }
                 long pauseMs = PAUSES.backoff(failures++);
-                if (!e.mayPass() || nowMs + pauseMs > giveUpAtMs || attempt == MAX_ATTEMPTS) {
+                if (!e.isRetriable() || nowMs + pauseMs > giveUpAtMs || attempt == MAX_ATTEMPTS) {
                     throw new IOException("the backup has failed: " + e.getMessage(), e);
                 }
                 console.note("Trying again: " + e.getMessage());
@@ -78,38 +78,34 @@ public final class BackupRun {
     }
 
     private Manifest attempt(Cluster cluster) throws BrokerSteps.Refusal, InterruptedException {
+        Results results = Results.uploaded(uploadedBytes);
+        List<Answer> answers = List.of();
         try (BrokerSteps brokers = new BrokerSteps(connection, cluster)) {
-            String id = brokers.all(Kind.OPEN, "", List.of(), 0).get(0).id();
-            for (Kind kind : List.of(Kind.HOLD, Kind.NOTE_GROUPS, Kind.NOTE_LOGS, Kind.RELEASE)) {
-                var unused = brokers.all(kind, id, List.of(), 0);
+            for (Kind kind : EnumSet.range(Kind.OPEN, Kind.FINISH)) {
+                Results before = results;
+                answers = brokers.take(kind, before, soFar -> onProgress(kind, before, soFar));
+                results = sum(before, answers);
+                uploadedBytes = results.uploadedBytes();
+                answers.forEach(answer -> answer.warnings().forEach(warning -> console.note("Warning: " + warning)));
             }
-            List<Extent> files = new ArrayList<>(
-                    brokers.all(Kind.METADATA, id, List.of(), 0).get(0).files());
-            upload(brokers, id, files).forEach(answer -> files.addAll(answer.files()));
-            Answer last = brokers.all(Kind.FINISH, id, files, uploadedBytes).get(0);
-            if (last.warning() != null) {
-                console.note("Warning: " + last.warning());
-            }
-            return Objects.requireNonNull(last.manifest());
         }
+        return Objects.requireNonNull(answers.get(0).manifest());
     }
 
-    private List<Answer> upload(BrokerSteps brokers, String id, List<Extent> files)
-            throws BrokerSteps.Refusal, InterruptedException {
-        long before = uploadedBytes;
-        while (true) {
-            List<Answer> answers = brokers.ask(Kind.UPLOAD, id, files, 0);
-            uploadedBytes =
-                    before + answers.stream().mapToLong(Answer::uploadedBytes).sum();
-            if (answers.stream().allMatch(Answer::done)) {
-                return answers;
-            }
-            console.progress("%s uploaded; local segments still to be read: %s"
-                    .formatted(
-                            Phrases.size(uploadedBytes),
-                            Phrases.size(answers.stream()
-                                    .mapToLong(Answer::leftBytes)
-                                    .sum())));
-        }
+    private void onProgress(Kind kind, Results before, List<Answer> answers) {
+        uploadedBytes = sum(before, answers).uploadedBytes();
+        long leftBytes = answers.stream().mapToLong(Answer::leftBytes).sum();
+        console.progress(
+                switch (kind) {
+                    case UPLOAD ->
+                        Phrases.size(uploadedBytes) + " uploaded; local segments still to be read: "
+                                + Phrases.size(leftBytes);
+                    case FINISH -> "checking the store, and expiring old backups";
+                    default -> "waiting for the store or a broker";
+                });
+    }
+
+    private static Results sum(Results before, List<Answer> answers) {
+        return answers.stream().map(Answer::results).reduce(before, Results::plus);
     }
 }

@@ -3,7 +3,7 @@ package io.highwater.broker.cli.backup;
 import io.highwater.broker.backup.BackupStep;
 import io.highwater.broker.backup.BackupStep.Answer;
 import io.highwater.broker.backup.BackupStep.Kind;
-import io.highwater.broker.backup.store.Extent;
+import io.highwater.broker.backup.BackupStep.Results;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.cli.client.BrokerConnections;
 import io.highwater.broker.cli.client.ClusterConnection;
@@ -19,7 +19,9 @@ import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
@@ -31,23 +33,23 @@ import org.apache.kafka.common.requests.DescribeConfigsRequest;
 
 /** Sends the steps of one attempt to all brokers at once. Closing it ends the attempt there. */
 final class BrokerSteps implements AutoCloseable {
-    private final String token = UUID.randomUUID().toString().substring(0, 8);
+    private final String attemptId = UUID.randomUUID().toString().substring(0, 8);
     private final String clusterId;
     private final List<Link> links = new ArrayList<>();
 
     /** A broker has refused a step, or does not answer. */
     static final class Refusal extends Exception {
         private static final long serialVersionUID = 1L;
-        private final boolean mayPass;
+        private final boolean isRetriable;
 
-        Refusal(String reason, boolean mayPass) {
+        Refusal(String reason, boolean isRetriable) {
             super(reason);
-            this.mayPass = mayPass;
+            this.isRetriable = isRetriable;
         }
 
         /** Whether another attempt may succeed. */
-        boolean mayPass() {
-            return mayPass;
+        boolean isRetriable() {
+            return isRetriable;
         }
     }
 
@@ -64,24 +66,25 @@ final class BrokerSteps implements AutoCloseable {
                         Executors.newSingleThreadExecutor(Threads.named("highwater-backup-steps")))));
     }
 
-    /** The answers, when all brokers have done the step. */
-    List<Answer> all(Kind kind, String id, List<Extent> files, long uploadedBytes)
-            throws Refusal, InterruptedException {
-        List<Answer> answers;
-        do {
-            answers = ask(kind, id, files, uploadedBytes);
-        } while (!answers.stream().allMatch(Answer::done));
-        return answers;
-    }
-
-    /** How far the brokers are with a step. One that is not done takes a second to say so. */
-    List<Answer> ask(Kind kind, String id, List<Extent> files, long uploadedBytes)
-            throws Refusal, InterruptedException {
+    /**
+     * The answers, when all brokers have done the step.
+     *
+     * @param progress gets the answers before that. A broker that is not done takes a second to say so
+     */
+    List<Answer> take(Kind kind, Results before, Consumer<List<Answer>> progress) throws Refusal, InterruptedException {
         if (links.isEmpty()) {
             throw new Refusal("the cluster names no broker", true);
         }
-        BackupStep step = step(kind, id, files, uploadedBytes);
-        List<java.util.concurrent.Future<Answer>> asked = links.stream()
+        List<Answer> answers = ask(step(kind, before));
+        while (!answers.stream().allMatch(Answer::done)) {
+            progress.accept(answers);
+            answers = ask(step(kind, before));
+        }
+        return answers;
+    }
+
+    private List<Answer> ask(BackupStep step) throws Refusal, InterruptedException {
+        List<Future<Answer>> asked = links.stream()
                 .map(link -> link.thread.submit(() -> send(link, step)))
                 .toList();
         List<Answer> answers = new ArrayList<>();
@@ -91,7 +94,7 @@ final class BrokerSteps implements AutoCloseable {
                 answers.add(answer.get());
             } catch (ExecutionException e) {
                 Refusal its = e.getCause() instanceof Refusal given ? given : new Refusal(Reason.of(e), false);
-                refusal = refusal == null || (refusal.mayPass && !its.mayPass) ? its : refusal;
+                refusal = refusal == null || (refusal.isRetriable && !its.isRetriable) ? its : refusal;
             }
         }
         if (refusal != null) {
@@ -106,7 +109,7 @@ final class BrokerSteps implements AutoCloseable {
         for (Link link : links) {
             link.thread.execute(() -> {
                 try (BrokerConnections connection = link.connection) {
-                    var unused = connection.sendOnce(link.broker, request(step(Kind.END, "", List.of(), 0)));
+                    var unused = connection.sendOnce(link.broker, request(step(Kind.END, Results.uploaded(0))));
                 } catch (IOException | KafkaException e) {
                     // See above.
                 }
@@ -123,9 +126,9 @@ final class BrokerSteps implements AutoCloseable {
         }
     }
 
-    private BackupStep step(Kind kind, String id, List<Extent> files, long uploadedBytes) {
+    private BackupStep step(Kind kind, Results before) {
         return new BackupStep(
-                kind, token, links.stream().map(link -> link.broker.id()).toList(), id, files, uploadedBytes);
+                kind, attemptId, links.stream().map(link -> link.broker.id()).toList(), before);
     }
 
     private Answer send(Link link, BackupStep step) throws Refusal {
@@ -144,7 +147,10 @@ final class BrokerSteps implements AutoCloseable {
         }
         Errors error = Errors.forCode(result.errorCode());
         if (error == Errors.CLUSTER_AUTHORIZATION_FAILED) {
-            throw new Refusal("this user needs Alter on the cluster, and " + broker + " Highwater 0.5 or later", false);
+            throw new Refusal(
+                    broker
+                            + " refuses: the user needs Alter on the cluster, or the broker is not Highwater 0.5 or later",
+                    false);
         }
         if (error != Errors.NONE) {
             String reason = Objects.requireNonNullElse(result.errorMessage(), error.message());

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -50,6 +51,9 @@ public final class RestoreFinish {
         List<Topic> topics = catalog.topics().stream()
                 .filter(topic -> ids.contains(topic.id()))
                 .toList();
+        if (topics.isEmpty()) {
+            return new Result(List.of(), List.of("This cluster has no topic of that backup."));
+        }
         RestoreFinish finish = new RestoreFinish(admin);
         for (int from = 0; from < topics.size(); from += TOPICS_AT_ONCE) {
             console.progress(from + " of " + topics.size() + " topics");
@@ -59,42 +63,54 @@ public final class RestoreFinish {
                     .all()
                     .get();
             // Apart, because a cluster without a tiered store refuses the second.
-            finish.change(some, present, false);
-            finish.change(some, present, true);
+            finish.change("retention", some, topic -> retentionOf(topic, present));
+            finish.change("tiering", some, topic -> tieringOf(topic, present));
         }
         return new Result(List.copyOf(finish.changed), finish.faults);
     }
 
-    private void change(List<Topic> topics, Map<ConfigResource, Config> present, boolean ofTiering)
+    private static List<String> retentionOf(Topic topic, Map<ConfigResource, Config> present) {
+        return RestorePlan.suspendedRetention(topic).stream()
+                .filter(name -> RestorePlan.UNLIMITED.equals(ownValue(topic, name, present))
+                        && !RestorePlan.UNLIMITED.equals(topic.settings().get(name)))
+                .toList();
+    }
+
+    private static List<String> tieringOf(Topic topic, Map<ConfigResource, Config> present) {
+        String name = TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG;
+        return Boolean.parseBoolean(topic.settings().get(name)) && ownValue(topic, name, present) == null
+                ? List.of(name)
+                : List.of();
+    }
+
+    /** @param names of the settings that get the values of the backup */
+    private void change(String what, List<Topic> topics, Function<Topic, List<String>> names)
             throws InterruptedException {
         Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
         for (Topic topic : topics) {
-            Config config = Objects.requireNonNull(present.get(resourceOf(topic)));
-            RestorePlan.heldSettings(topic).forEach((name, held) -> {
+            for (String name : names.apply(topic)) {
                 String own = topic.settings().get(name);
-                if (name.equals(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG) == ofTiering
-                        && held.equals(ownValue(config.get(name)))
-                        && !held.equals(own)) {
-                    changes.computeIfAbsent(resourceOf(topic), unused -> new ArrayList<>())
-                            .add(new AlterConfigOp(
-                                    new ConfigEntry(name, own),
-                                    own == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET));
-                }
-            });
+                changes.computeIfAbsent(resourceOf(topic), unused -> new ArrayList<>())
+                        .add(new AlterConfigOp(
+                                new ConfigEntry(name, own),
+                                own == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET));
+            }
         }
         for (var each : admin.incrementalAlterConfigs(changes).values().entrySet()) {
             try {
                 each.getValue().get();
                 changed.add(each.getKey().name());
             } catch (ExecutionException e) {
-                faults.add(each.getKey().name() + " has not got its " + (ofTiering ? "tiering" : "retention")
-                        + " back: " + Reason.of(Errors.maybeUnwrapException(e)));
+                faults.add(each.getKey().name() + " has not got its " + what + " back: "
+                        + Reason.of(Errors.maybeUnwrapException(e)));
             }
         }
     }
 
-    private static String ownValue(@Nullable ConfigEntry entry) {
-        return entry != null && entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG ? entry.value() : "";
+    private static @Nullable String ownValue(Topic topic, String name, Map<ConfigResource, Config> present) {
+        ConfigEntry entry =
+                Objects.requireNonNull(present.get(resourceOf(topic))).get(name);
+        return entry != null && entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG ? entry.value() : null;
     }
 
     private static ConfigResource resourceOf(Topic topic) {

@@ -2,7 +2,6 @@ package io.highwater.broker.cli.backup;
 
 import io.highwater.broker.backup.restore.NodeRestore;
 import io.highwater.broker.backup.restore.RestorePlan;
-import io.highwater.broker.backup.store.BackupCatalog;
 import io.highwater.broker.backup.store.Manifest;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.time.Clock;
@@ -16,8 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.internals.Topic;
 
 /** Says before a restore what comes back and what does not, and afterwards what is left to do. */
-public record RestoreReport(
-        BackupConsole console, Manifest manifest, BackupCatalog catalog, RestoredCluster cluster, BrokerConfig config) {
+public record RestoreReport(BackupConsole console, Manifest manifest, RestoredCluster cluster, BrokerConfig config) {
     private static final int MAX_LISTED_TOPICS = 50;
 
     /** Before anything is written. */
@@ -38,7 +36,7 @@ public record RestoreReport(
         List<String> lines = new ArrayList<>(List.of(
                 "The backup %s has cluster %s as it was at %s."
                         .formatted(manifest.id(), manifest.clusterId(), BackupConsole.timeOf(manifest)),
-                "It comes back as cluster %s on the brokers %s, with the positions of groups, and with settings, ACLs, users and quotas."
+                "It comes back as cluster %s on the brokers %s, with the committed offsets of groups, and with settings, ACLs, users and quotas."
                         .formatted(cluster.clusterId(), BackupConsole.withCommas(cluster.brokers())),
                 "Topics (%d of %d): %s%s"
                         .formatted(
@@ -71,18 +69,16 @@ public record RestoreReport(
 
     private List<String> notes() {
         List<String> notes = new ArrayList<>();
-        notes.add("Later records are missing, and their offsets will be used again. Open and prepared transactions are"
-                + " aborted. Rights that were revoked since come back.");
-        if (!catalog.brokersWithSettings().isEmpty()) {
-            notes.add("The dynamic settings of single brokers do not come back; those of "
-                    + BackupConsole.withCommas(catalog.brokersWithSettings()) + " are left out.");
-        }
+        notes.add(
+                "Later records are missing, and their offsets will be used again. Open and prepared transactions are"
+                        + " aborted. ACLs and users that were deleted since exist again. Per-broker dynamic configs are not restored.");
         long ageMinutes = TimeUnit.MILLISECONDS.toMinutes(Clock.SYSTEM.wallMs() - manifest.timeMs());
         long keptMinutes = config.getInt("offsets.retention.minutes");
-        if (config.isBroker() && ageMinutes > keptMinutes / 7) {
-            notes.add("The positions of groups expire by their old times, and some may do so minutes after the start."
-                    + " To keep them all, set offsets.retention.minutes=" + (ageMinutes + keptMinutes)
-                    + " until the consumers run.");
+        if (config.isBroker() && ageMinutes > Math.min(keptMinutes / 2, TimeUnit.DAYS.toMinutes(1))) {
+            notes.add(
+                    "The committed offsets of groups expire by their old times, and some may do so minutes after the start."
+                            + " To keep them all, set offsets.retention.minutes=" + (ageMinutes + keptMinutes)
+                            + " until the consumers run.");
         }
         return notes;
     }

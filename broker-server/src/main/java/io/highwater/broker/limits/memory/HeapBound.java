@@ -20,6 +20,9 @@ public enum HeapBound {
             "the records of one batch, with 160 bytes for each record and header; a partition with a larger one is not compacted"),
     TIERED_BATCH(HeapShare.of(1, 8), "one batch that is read from tiered storage; a larger one is taken for damage"),
     TIERED_CACHE_SETTING(HeapShare.of(1, 2), "the value of `highwater.tiered.cache.bytes`"),
+    BACKUP(
+            HeapShare.of(1, 4),
+            "a backup, with 24 MiB of buffers and 200 bytes for each piece of the logs that the broker leads; a larger one fails"),
     DEAD_LETTER(HeapShare.of(1, 16).atMostMiB(1023), "one record that is copied into a dead letter"),
     SHARE_STATE_REQUESTS(
             HeapShare.of(1, 4),

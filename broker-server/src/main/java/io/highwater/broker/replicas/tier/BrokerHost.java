@@ -14,8 +14,6 @@ import io.highwater.tiering.metadata.MetadataTopic;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -31,7 +29,6 @@ record BrokerHost(int localId, Supplier<Partitions> partitions, ControlPlane con
         implements TieringHost {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerHost.class);
     private static final long CATCH_UP_MS = 3_000;
-    private static final long LOOK_EVERY_MS = 20;
 
     @Override
     public List<TieredReplica> replicas() {
@@ -71,16 +68,10 @@ record BrokerHost(int localId, Supplier<Partitions> partitions, ControlPlane con
 
     @Override
     public void awaitClusterMetadata() throws IOException {
-        long committed = Calls.await(controlPlane.askHighWatermark());
-        if (committed < 0) {
-            throw new IOException("the controller does not confirm that the topic is deleted");
-        }
-        for (long waitedMs = 0; controlPlane.image().offset() + 1 < committed; waitedMs += LOOK_EVERY_MS) {
-            if (waitedMs >= CATCH_UP_MS) {
-                throw new IOException(
-                        "this broker is behind the controller, so the topic may not be deleted after all");
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_EVERY_MS));
+        try {
+            var unused = controlPlane.awaitCurrentImage(CATCH_UP_MS);
+        } catch (IOException e) {
+            throw new IOException(e.getMessage() + ", so the topic may not be deleted after all", e);
         }
     }
 

@@ -82,7 +82,7 @@ class RestorePlanTest {
         BackupCatalog.Topic orders = new BackupCatalog.Topic("orders", new Uuid(1, 1).toString(), Map.of(), partitions);
         return RestorePlan.of(
                 MANIFEST,
-                new BackupCatalog(0, 0, null, List.of(), List.of(orders)),
+                new BackupCatalog(0, 0, null, List.of(orders)),
                 new RestorePlan.Request(new TreeSet<>(brokers), new TreeSet<>(topics), id));
     }
 }

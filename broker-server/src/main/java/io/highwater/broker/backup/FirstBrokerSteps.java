@@ -1,5 +1,7 @@
 package io.highwater.broker.backup;
 
+import io.highwater.broker.backup.BackupStep.Answer;
+import io.highwater.broker.backup.BackupStep.Results;
 import io.highwater.broker.backup.store.BackupCatalog;
 import io.highwater.broker.backup.store.BackupExpiry;
 import io.highwater.broker.backup.store.BackupId;
@@ -7,6 +9,7 @@ import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.Extent;
 import io.highwater.broker.backup.store.LogIndex;
 import io.highwater.broker.backup.store.Manifest;
+import io.highwater.broker.backup.store.ObjectNames;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
@@ -20,54 +23,56 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.config.ConfigResource;
-import org.jspecify.annotations.Nullable;
 
 /** What one broker does for all: it names a backup, stores the metadata, and writes the manifest. For the worker. */
-record SharedObjects(BackupServices services, BackupStore store, List<Integer> brokers) {
+record FirstBrokerSteps(BackupServices services, BackupStore store, List<Integer> brokers) {
     private static final long CATCH_UP_MS = 10_000;
 
     /** A backup has the remote records themselves, and so needs no index of tiered storage. */
-    static boolean isInBackups(String topic) {
+    static boolean isInCatalog(String topic) {
         return !topic.equals(TieredIndex.TOPIC);
     }
 
-    /** Fails if the backup could not succeed now, so that no commit waits in vain. */
-    BackupId nextId() throws IOException {
+    /** Chooses the id. Fails if the backup could not succeed now, so that no commit waits in vain. */
+    Answer open() throws IOException {
         store.create();
         BackupId newest = store.newest(services.tag());
         var unused = topicsOf(services.controlPlane().image());
         long now = TimeUnit.MILLISECONDS.toSeconds(Clock.SYSTEM.wallMs());
-        return new BackupId(newest == null ? now : Math.max(now, newest.epochSecond() + 1), services.tag());
+        BackupId id = new BackupId(newest == null ? now : Math.max(now, newest.epochSecond() + 1), services.tag());
+        return Answer.done(new Results(id.toString(), null, null, List.of(), 0));
     }
 
-    /** Stores the records and the catalog. */
-    List<Extent> putMetadata(String prefix, long timeMs) throws IOException {
-        ClusterImage image = currentImage();
-        List<Integer> withSettings = image.configuredResources().stream()
-                .filter(owner -> owner.type() == ConfigResource.Type.BROKER
-                        && owner.name().matches("\\d{1,9}"))
-                .map(owner -> Integer.valueOf(owner.name()))
-                .sorted()
-                .toList();
-        BackupCatalog catalog = new BackupCatalog(
-                timeMs, image.offset(), services.config().current().tieredStore(), withSettings, topicsOf(image));
-        return List.of(
-                store.putCompressed(prefix + ".records", image::writeRecords),
-                store.putJson(prefix + ".catalog", catalog));
-    }
-
-    /** Writes the manifest if all that it names is in the store. */
-    BackupStep.Answer finish(BackupId id, BackupStep step) throws IOException {
-        List<Extent> files = step.files();
-        List<Extent> indexes = files.subList(2, files.size());
-        if (indexes.size() != brokers.size() || store.backups().contains(id)) {
-            throw new IOException("the backup " + id + " exists already, or lacks the index of a broker");
+    /** Stores Kafka's records and the catalog. */
+    Answer putMetadata(String prefix, long timeMs) throws IOException {
+        ClusterImage image;
+        try {
+            image = services.controlPlane().awaitCurrentImage(CATCH_UP_MS);
+        } catch (IOException e) {
+            throw new TryAgainException("its metadata may be old: " + e.getMessage());
         }
-        BackupCatalog catalog = store.readJson(files.get(1), BackupCatalog.class);
+        BackupCatalog catalog = new BackupCatalog(
+                timeMs, image.offset(), services.config().current().tieredStore(), topicsOf(image));
+        Extent metadata = store.putCompressed(prefix + ".metadata", image::writeRecords);
+        return Answer.done(new Results(null, metadata, store.putJson(prefix + ".catalog", catalog), List.of(), 0));
+    }
+
+    /** Writes the manifest if all that it names is in the store, and expires old backups. */
+    Answer finish(BackupId id, Results all, BackupExpiry.Progress progress) throws IOException {
+        Extent metadata = all.metadata();
+        Extent storedCatalog = all.catalog();
+        if (metadata == null || storedCatalog == null || all.indexes().size() != brokers.size()) {
+            throw new IOException("the backup " + id + " lacks its metadata, or the index of a broker");
+        }
+        BackupId newest = store.newest(services.tag());
+        if (newest != null && newest.compareTo(id) >= 0) {
+            throw new TryAgainException("the store has got the backup " + newest + " meanwhile");
+        }
+        BackupCatalog catalog = store.readJson(storedCatalog, BackupCatalog.class);
         List<BackupCatalog.Topic> topics = catalog.topics().stream()
-                .filter(topic -> topic.hasLogs() && !topic.holdsGroups())
+                .filter(topic -> topic.isBackedUp() && !topic.isGroupState())
                 .toList();
         Set<Integer> allBrokers = new TreeSet<>(brokers);
         catalog.topics().forEach(topic -> topic.partitions().forEach(each -> allBrokers.addAll(each.replicas())));
@@ -79,53 +84,53 @@ record SharedObjects(BackupServices services, BackupStore store, List<Integer> b
                 List.copyOf(allBrokers),
                 topics.size(),
                 topics.stream().mapToInt(topic -> topic.partitions().size()).sum(),
-                storedBytes(indexes),
-                step.uploadedBytes(),
-                files.get(0),
-                files.get(1),
-                indexes);
+                storedBytes(all.indexes()),
+                all.uploadedBytes(),
+                metadata,
+                storedCatalog,
+                all.indexes());
         store.putManifest(manifest);
         Backups.LOG.info("The backup {} is complete", id);
-        return new BackupStep.Answer(true, "", List.of(), 0, 0, manifest, expire());
+        return new Answer(true, Results.uploaded(0), 0, manifest, expire(progress));
     }
 
     private long storedBytes(List<Extent> indexes) throws IOException {
-        Set<String> present = store.objects(services.tag());
-        long bytes = 0;
+        ObjectNames present = store.objects(services.tag(), id -> true);
+        AtomicLong bytes = new AtomicLong();
         for (Extent index : indexes) {
-            for (LogIndex.Log log : store.readJson(index, LogIndex.class).logs()) {
+            store.readIndex(index, log -> {
                 for (LogIndex.Piece piece : log.pieces()) {
                     if (!present.contains(piece.bytes().object())) {
                         throw new TryAgainException(
                                 store.locationOf(piece.bytes().object()) + " has vanished during the backup");
                     }
                 }
-                bytes += log.sizeBytes();
-            }
+                bytes.addAndGet(log.sizeBytes());
+            });
         }
-        return bytes;
+        return bytes.get();
     }
 
-    /** Returns why it has failed, or null. */
-    private @Nullable String expire() {
+    /** Returns a warning if it has failed. */
+    private List<String> expire(BackupExpiry.Progress progress) {
         int keep = services.config().current().getInt("highwater.backup.keep");
         try {
             if (keep > 0) {
-                BackupExpiry.run(store, services.tag(), keep, false, line -> {})
+                BackupExpiry.run(store, services.tag(), keep, false, progress)
                         .expired()
                         .forEach(id -> Backups.LOG.info("The backup {} has expired", id));
             }
-            return null;
+            return List.of();
         } catch (IOException e) {
             Backups.LOG.warn("Old backups were not expired: {}", e.getMessage());
-            return "old backups were not expired: " + e.getMessage();
+            return List.of("old backups were not expired: " + e.getMessage());
         }
     }
 
     private List<BackupCatalog.Topic> topicsOf(ClusterImage image) throws TryAgainException {
         List<BackupCatalog.Topic> topics = new ArrayList<>();
         for (TopicView topic : image.topics()) {
-            if (isInBackups(topic.name())) {
+            if (isInCatalog(topic.name())) {
                 List<BackupCatalog.Partition> partitions = new ArrayList<>();
                 for (PartitionView partition : topic.partitions()) {
                     partitions.add(entryOf(partition));
@@ -149,24 +154,5 @@ record SharedObjects(BackupServices services, BackupStore store, List<Integer> b
         List<Integer> replicas = new ArrayList<>(partition.replicas());
         replicas.removeAll(partition.addingReplicas());
         return new BackupCatalog.Partition(partition.leader(), partition.leaderEpoch(), replicas);
-    }
-
-    /** It has all that the controller has committed by now. */
-    private ClusterImage currentImage() throws TryAgainException {
-        long deadlineMs = Clock.SYSTEM.monotonicMs() + CATCH_UP_MS;
-        long committed = services.controlPlane()
-                .askHighWatermark()
-                .toCompletableFuture()
-                .exceptionally(failure -> -1L)
-                .completeOnTimeout(-1L, CATCH_UP_MS, TimeUnit.MILLISECONDS)
-                .join();
-        while (committed >= 0 && Clock.SYSTEM.monotonicMs() < deadlineMs) {
-            ClusterImage image = services.controlPlane().image();
-            if (image.offset() + 1 >= committed) {
-                return image;
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-        }
-        throw new TryAgainException("no active controller confirms that its metadata are current");
     }
 }

@@ -1,5 +1,6 @@
 package io.highwater.broker.backup;
 
+import io.highwater.broker.backup.store.Extent;
 import io.highwater.broker.time.Clock;
 import io.highwater.storage.segment.BatchHeader;
 import java.io.IOException;
@@ -13,24 +14,27 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
-/** Reads checked batches of noted logs, from the disk or from tiered storage. For the worker. */
-final class NotedBatches {
+/** Reads checked batches of snapshots, from the disk or from tiered storage. For the worker. */
+final class SnapshotBatches {
     private static final int READ_BYTES = 512 << 10;
     private static final long MAX_REMOTE_WAIT_MS = 60_000;
 
-    private final ByteBuffer buffer = ByteBuffer.allocateDirect(READ_BYTES);
-    private final LogUpload.Pace pace;
+    /** A batch begins with its offset, length, epoch, format and checksum. */
+    private static final int IDENTITY_BYTES = 21;
 
-    NotedBatches(LogUpload.Pace pace) {
+    private final ByteBuffer buffer = ByteBuffer.allocateDirect(READ_BYTES);
+    private final UploadPace pace;
+
+    SnapshotBatches(UploadPace pace) {
         this.pace = pace;
     }
 
     /** The next batches whose last offsets are in [from, to); empty if there are none. Valid until the next call. */
-    ByteBuffer read(NotedLog log, long from, long to) throws IOException {
+    ByteBuffer read(LeaderSnapshot log, long from, long to) throws IOException {
         if (from >= to) {
             return ByteBuffer.allocate(0);
         }
-        pace.before(0);
+        pace.checkNotEnded();
         long localStart = log.records().localStartOffset();
         try {
             ByteBuffer remote = from < localStart ? readRemote(log, from, to) : null;
@@ -43,8 +47,26 @@ final class NotedBatches {
         }
     }
 
+    /** The offset behind the last of some batches. */
+    static long endOffsetOf(ByteBuffer batches) {
+        return BatchHeader.lastOffset(batches, positionOfLast(batches)) + 1;
+    }
+
+    /** What a piece that ends with these batches has as its {@code lastHeaderCrc}. */
+    static int lastHeaderCrcOf(ByteBuffer batches) {
+        return Extent.checksum(batches.slice(positionOfLast(batches), IDENTITY_BYTES));
+    }
+
+    private static int positionOfLast(ByteBuffer batches) {
+        int last = 0;
+        for (int at = 0; at < batches.limit(); at += BatchHeader.sizeInBytes(batches, at)) {
+            last = at;
+        }
+        return last;
+    }
+
     /** Null if all remote records from that offset on have been deleted. */
-    private @Nullable ByteBuffer readRemote(NotedLog log, long from, long to) throws IOException {
+    private @Nullable ByteBuffer readRemote(LeaderSnapshot log, long from, long to) throws IOException {
         long deadlineMs = Clock.SYSTEM.monotonicMs() + MAX_REMOTE_WAIT_MS;
         long localStart = log.records().localStartOffset();
         for (long offset = log.skipDeleted(from); offset < localStart; offset = log.skipDeleted(offset)) {
@@ -66,7 +88,7 @@ final class NotedBatches {
                     throw new IOException(Errors.maybeUnwrapException(e).getMessage(), e);
                 }
             }
-            pace.before(0);
+            pace.checkNotEnded();
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
         }
         return null;

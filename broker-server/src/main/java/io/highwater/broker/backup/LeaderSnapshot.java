@@ -4,14 +4,14 @@ import io.highwater.broker.partition.Partition;
 import io.highwater.storage.log.LogSnapshot;
 
 /** A log as its leader had it at the cut. For the worker. */
-final class NotedLog {
+final class LeaderSnapshot {
     private final Partition replica;
     private final int leaderEpoch;
     private final LogSnapshot records;
     private final boolean isCompacted;
     private long startOffset;
 
-    NotedLog(Partition replica, int leaderEpoch, LogSnapshot records) {
+    LeaderSnapshot(Partition replica, int leaderEpoch, LogSnapshot records) {
         this.replica = replica;
         this.leaderEpoch = leaderEpoch;
         this.records = records;

@@ -1,0 +1,71 @@
+package io.highwater.broker.backup;
+
+import io.highwater.broker.backup.store.BackupStore;
+import io.highwater.broker.config.LiveConfig;
+import io.highwater.broker.limits.memory.HeapBound;
+import io.highwater.coordination.history.Phrases;
+import io.highwater.tiering.access.ByteQuota;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+
+/** Keeps an upload within its rate and its share of the heap, and ends it when its session has ended. For the worker. */
+final class UploadPace {
+    /** A byte that is only compared costs the disk a read, and the store nothing. */
+    private static final int COMPARED_PER_UPLOADED = 4;
+
+    private static final long BUFFER_BYTES = (ObjectWriter.UPLOADS + 1L) * BackupStore.OBJECT_BYTES;
+    private static final long PIECE_BYTES = 200;
+
+    private final LiveConfig config;
+    private final Session session;
+    private final AtomicLong uploadedBytes;
+    private final ByteQuota quota;
+    private long pieces;
+
+    interface Session {
+        void checkNotEnded() throws TryAgainException;
+    }
+
+    UploadPace(LiveConfig config, Session session, AtomicLong uploadedBytes) {
+        this.config = config;
+        this.session = session;
+        this.uploadedBytes = uploadedBytes;
+        this.quota = new ByteQuota(this::bytesPerSecond, System::nanoTime);
+    }
+
+    void checkNotEnded() throws TryAgainException {
+        session.checkNotEnded();
+    }
+
+    void beforeUpload(int bytes) throws TryAgainException {
+        use(bytes);
+        uploadedBytes.addAndGet(bytes);
+    }
+
+    void afterComparison(int bytes) throws TryAgainException {
+        use(bytes / COMPARED_PER_UPLOADED);
+    }
+
+    /** So many more are kept in memory. */
+    void onPieces(int count) throws IOException {
+        pieces += count;
+        if (BUFFER_BYTES + pieces * PIECE_BYTES > HeapBound.BACKUP.bytes()) {
+            throw new IOException("its heap is too small: a backup may take " + Phrases.size(HeapBound.BACKUP.bytes())
+                    + " of it, and needs more for its buffers and " + pieces + " or more pieces of logs");
+        }
+    }
+
+    private void use(int bytes) throws TryAgainException {
+        checkNotEnded();
+        while (bytesPerSecond() > 0 && !quota.tryUse(bytes)) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+            checkNotEnded();
+        }
+    }
+
+    private long bytesPerSecond() {
+        return config.current().getLong("highwater.backup.bytes.per.second");
+    }
+}

@@ -1,0 +1,69 @@
+package io.highwater.broker.backup.store;
+
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Names of a cluster's objects. The many with batches are numbered, so each of those takes one bit. For one thread. */
+public final class ObjectNames {
+    private static final Pattern NUMBERED = Pattern.compile("(.+)\\.(0|[1-9]\\d{0,6})\\.log");
+
+    private final Map<String, BitSet> numbersByPrefix = new HashMap<>();
+    private final Set<String> others = new HashSet<>();
+
+    /** The name of an object with batches. A bucket gives its storage class to names with this ending. */
+    public static String ofBatches(String prefix, int number) {
+        return prefix + "." + number + ".log";
+    }
+
+    /** Whether the store had it. */
+    public boolean contains(String name) {
+        Matcher parts = NUMBERED.matcher(name);
+        if (!parts.matches()) {
+            return others.contains(name);
+        }
+        BitSet numbers = numbersByPrefix.get(parts.group(1));
+        return numbers != null && numbers.get(Integer.parseInt(parts.group(2)));
+    }
+
+    /** Those of all {@link LogIndex} objects. */
+    public Stream<String> indexes() {
+        return others.stream().filter(name -> name.endsWith(LogIndex.SUFFIX));
+    }
+
+    /** Adds or removes a name. */
+    void set(String name, boolean isPresent) {
+        Matcher parts = NUMBERED.matcher(name);
+        if (parts.matches()) {
+            numbersByPrefix
+                    .computeIfAbsent(parts.group(1), prefix -> new BitSet())
+                    .set(Integer.parseInt(parts.group(2)), isPresent);
+        } else if (isPresent) {
+            others.add(name);
+        } else {
+            others.remove(name);
+        }
+    }
+
+    int size() {
+        return others.size()
+                + numbersByPrefix.values().stream()
+                        .mapToInt(BitSet::cardinality)
+                        .sum();
+    }
+
+    /** Makes the names of one prefix at a time. */
+    Iterable<String> all() {
+        return () -> Stream.concat(
+                        others.stream(),
+                        numbersByPrefix.entrySet().stream()
+                                .flatMap(each ->
+                                        each.getValue().stream().mapToObj(number -> ofBatches(each.getKey(), number))))
+                .iterator();
+    }
+}
