@@ -1,0 +1,2 @@
+/** Backups under load and kills, and their restore. */
+package io.highwater.itests.backup;
