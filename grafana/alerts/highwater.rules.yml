@@ -316,6 +316,15 @@ groups:
           summary: "{{ $labels.instance }}: tiered storage fails for {{ $value }} partitions ({{ $labels.activity }})"
           description: "Segments that are not copied fill the disk, and records that are only in the store may be unreadable."
           runbook: "/api/events?kind=TIERING_FAILED names the partitions and the cause. Check that this broker reaches the store, its credentials and the store's space; for metadata, that __remote_log_metadata has leaders. The broker tries again by itself."
+      # 36 hours are a day and a backup of 12 hours. Before the first backup the age is +Inf; then the store must be so old.
+      - alert: BackupTooOld
+        expr: min by (job) (highwater_backup_age_seconds) > 36 * 3600 unless (min by (job) (highwater_backup_age_seconds) > 1000000000 unless on (job) last_over_time(highwater_backup_age_seconds[1d] offset 36h))
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has {{ if gt $value 1000000000.0 }}no complete backup{{ else }}no backup newer than {{ $value | humanizeDuration }}{{ end }}"
+          description: "No backup has completed for 36 hours. Change the limit if your backups are not daily."
+          runbook: "Does the schedule run? The output of highwater backup has the reason of a failure; with the chart, it is in the log of the CronJob's last pod. Check that each broker reaches the store, its credentials and the store's space. If a backup takes too long, raise highwater.backup.bytes.per.second."
       - alert: ReplicaMovesStalled
         expr: max by (job) (highwater_balance_stalled) > 0
         for: 15m

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.itests.rig.Scrape;
 import io.highwater.testkit.HighwaterCluster;
 import io.highwater.testkit.HighwaterTestCluster;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A running cluster has the series that Highwater's dashboards and alerts need, and those of popular other dashboards.
@@ -25,7 +27,7 @@ class DashboardQueriesIT {
         List<PromQuery> queries = Dashboards.everyQuery().stream()
                 // A healthy cluster has no such series; PrometheusIT has offline partitions.
                 .filter(query -> !query.contains("highwater_partition_offline"))
-                .filter(query -> !Dashboards.needsTiering(query))
+                .filter(query -> !Dashboards.needsTiering(query) && !Dashboards.needsBackupStore(query))
                 .map(PromQuery::parse)
                 .toList();
 
@@ -38,6 +40,22 @@ class DashboardQueriesIT {
                                 .distinct())
                         .isEmpty();
             });
+        }
+    }
+
+    @Test
+    void aBrokerWithAStoreHasTheSeriesOfBackups(@TempDir Path store) {
+        try (HighwaterTestCluster cluster = HighwaterTestCluster.builder()
+                .config("highwater.http.port", "0")
+                .config("highwater.backup.store", "file:" + store)
+                .start()) {
+            eventually()
+                    .untilAsserted(() -> assertThat(Dashboards.everyQuery())
+                            .filteredOn(Dashboards::needsBackupStore)
+                            .isNotEmpty()
+                            .allSatisfy(
+                                    query -> assertThat(PromQuery.parse(query).missingFrom(scraped(cluster)))
+                                            .isEmpty()));
         }
     }
 

@@ -18,6 +18,7 @@ public final class Dashboards {
     static final Path FOLDER = Path.of("../grafana");
     static final Path RULES = FOLDER.resolve("alerts/highwater.rules.yml");
     static final Path RULES_TEST = FOLDER.resolve("alerts/highwater.rules.test.yml");
+    static final Path RULES_TEST_OF_DAYS = FOLDER.resolve("alerts/days.rules.test.yml");
 
     private static final Pattern EXPRESSION = Pattern.compile("(?m)^ +expr: (.*)$");
     private static final Pattern ALERT = Pattern.compile("(?m)^ +- alert: (.*)$");
@@ -91,6 +92,11 @@ public final class Dashboards {
     /** Whether only a broker with a remote store has the series; {@code TieringVisibleIT} looks for those. */
     public static boolean needsTiering(String query) {
         return query.contains("highwater_tiering_") || query.contains("brokertopicmetrics_remote");
+    }
+
+    /** Whether only a broker with a store for backups has the series. */
+    static boolean needsBackupStore(String query) {
+        return query.contains("highwater_backup_");
     }
 
     private static List<String> found(Pattern pattern, Path file) {

@@ -92,7 +92,7 @@ class DashboardsTest {
     @Test
     void everyAlertHasARunbookAndAUnitTest() throws IOException {
         String rules = Files.readString(Dashboards.RULES);
-        String tests = Files.readString(Dashboards.RULES_TEST);
+        String tests = Files.readString(Dashboards.RULES_TEST) + Files.readString(Dashboards.RULES_TEST_OF_DAYS);
 
         assertThat(Dashboards.alertNames()).hasSizeGreaterThan(20).doesNotHaveDuplicates();
         assertThat(Dashboards.alertQueries()).hasSameSizeAs(Dashboards.alertNames());

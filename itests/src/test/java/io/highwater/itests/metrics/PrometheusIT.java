@@ -56,7 +56,8 @@ class PrometheusIT {
     void alertsAreValidAndPassTheirUnitTests() throws Exception {
         assertThat(PrometheusServer.promtool("check", "rules", Dashboards.RULES.toString()))
                 .contains("SUCCESS: " + Dashboards.alertNames().size());
-        assertThat(PrometheusServer.promtool("test", "rules", Dashboards.RULES_TEST.toString()))
+        assertThat(PrometheusServer.promtool(
+                        "test", "rules", Dashboards.RULES_TEST.toString(), Dashboards.RULES_TEST_OF_DAYS.toString()))
                 .contains("SUCCESS");
     }
 
@@ -88,7 +89,10 @@ class PrometheusIT {
             eventually(() -> assertThat(PANELS.stream()
                             .flatMap(panel -> panel.queries().stream())
                             .filter(query -> prometheus.query(query).isEmpty()))
-                    .allMatch(MAY_BE_EMPTY.asPredicate().or(Dashboards::needsTiering)));
+                    .allMatch(MAY_BE_EMPTY
+                            .asPredicate()
+                            .or(Dashboards::needsTiering)
+                            .or(Dashboards::needsBackupStore)));
             eventually(this::assertHealthy);
             assertThat(shown("broker: Requests"))
                     .containsKeys("FetchConsumer", "FetchFollower")
@@ -183,6 +187,7 @@ class PrometheusIT {
                         .map(Panel::toString)
                         .filter(name -> !tile(name).startsWith("green")))
                 .isEmpty();
+        assertThat(tile("cluster: Last backup")).isEqualTo("text no store or no data");
         assertThat(firing()).isEmpty();
     }
 

@@ -1,0 +1,38 @@
+# promtool test rules days.rules.test.yml
+# Tests that span days. At the interval of the other file, each day would take over ten seconds.
+rule_files: [highwater.rules.yml]
+evaluation_interval: 5m
+tests:
+
+  - name: daily backups take 11 hours, stop, or never begin; one broker cannot read the store, and one cluster has none
+    interval: 5m
+    input_series:
+      - {series: 'highwater_backup_age_seconds{job="slow",instance="b1"}', values: '39600+300x287 39600+300x287'}
+      - {series: 'highwater_backup_age_seconds{job="slow",instance="b2"}', values: '+Inf+0x575'}
+      - {series: 'highwater_backup_age_seconds{job="first-is-late",instance="b3"}', values: '+Inf+0x420 39600+300x154'}
+      - {series: 'highwater_backup_age_seconds{job="stopped",instance="b4"}', values: '86400+300x575'}
+      - {series: 'highwater_backup_age_seconds{job="never",instance="b5"}', values: '+Inf+0x575'}
+      - {series: 'up{job="no-store",instance="b6"}', values: '1x575'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="BackupTooOld",alertstate="firing"}
+        eval_time: 12h
+        exp_samples: []
+      - expr: ALERTS{alertname="BackupTooOld",alertstate="firing"}
+        eval_time: 23h55m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="BackupTooOld",alertstate="firing",job="stopped",severity="warning"}', value: 1}
+      - expr: ALERTS{alertname="BackupTooOld",alertstate="firing"}
+        eval_time: 35h
+        exp_samples:
+          - {labels: 'ALERTS{alertname="BackupTooOld",alertstate="firing",job="stopped",severity="warning"}', value: 1}
+    alert_rule_test:
+      - eval_time: 37h
+        alertname: BackupTooOld
+        exp_alerts:
+          - exp_labels: {job: stopped, severity: warning}
+            exp_annotations:
+              summary: "stopped has no backup newer than 2d 13h 0m 0s"
+              description: &backup-description "No backup has completed for 36 hours. Change the limit if your backups are not daily."
+              runbook: &backup-runbook "Does the schedule run? The output of highwater backup has the reason of a failure; with the chart, it is in the log of the CronJob's last pod. Check that each broker reaches the store, its credentials and the store's space. If a backup takes too long, raise highwater.backup.bytes.per.second."
+          - exp_labels: {job: never, severity: warning}
+            exp_annotations: {summary: "never has no complete backup", description: *backup-description, runbook: *backup-runbook}
