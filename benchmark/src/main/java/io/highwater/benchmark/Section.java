@@ -69,7 +69,13 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
     }
 
     boolean hasNoBaseline() {
-        return List.of(LargeSections.CAPACITY, Sections.VERIFY, Sections.PLAN, TieringSection.S3, DiskSections.OVERLOAD)
+        return List.of(
+                        LargeSections.CAPACITY,
+                        Sections.VERIFY,
+                        Sections.PLAN,
+                        TieringSection.S3,
+                        DiskSections.OVERLOAD,
+                        BackupSection.NAME)
                 .contains(name);
     }
 
@@ -77,6 +83,7 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
         return switch (name) {
             case TieringSection.NAME -> ClusterPlan.Store.DIRECTORY;
             case TieringSection.S3 -> ClusterPlan.Store.S3;
+            case BackupSection.NAME -> ClusterPlan.Store.BACKUPS;
             default -> ClusterPlan.Store.NONE;
         };
     }

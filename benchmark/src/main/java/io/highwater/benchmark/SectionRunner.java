@@ -19,15 +19,15 @@ import java.util.concurrent.Callable;
 /** Starts the two clusters of a section, and measures its scenarios on them. */
 record SectionRunner(Workspace workspace, Product baseline, Product highwater, int firstPort, ProgressLines progress) {
     List<FigureRow> run(Section section) throws Exception {
-        if (section.hasNoBaseline()) {
-            return alone(section, section.scenarios().get(0));
-        }
-        if (!section.freshNodes()) {
+        if (!section.hasNoBaseline() && !section.freshNodes()) {
             return onNewClusters(section);
         }
         List<FigureRow> rows = new ArrayList<>();
         for (Scenario scenario : section.scenarios()) {
-            rows.addAll(onNewClusters(section.with(List.of(scenario))));
+            rows.addAll(
+                    section.hasNoBaseline()
+                            ? alone(section, scenario)
+                            : onNewClusters(section.with(List.of(scenario))));
         }
         return rows;
     }

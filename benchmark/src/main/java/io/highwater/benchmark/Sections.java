@@ -120,7 +120,8 @@ record Sections(double length, double size) {
                 new ApplicationsSection(length, size).section(),
                 new FleetSection(length, size).section(),
                 new TieringSection(length, size).section(),
-                new TieringSection(length, size).s3());
+                new TieringSection(length, size).s3(),
+                new BackupSection(length, size).section());
     }
 
     private Scenario plan() {

@@ -34,11 +34,13 @@ public record ClusterPlan(
         ONE_SLOW
     }
 
-    /** Where tiered segments go. */
+    /** Where tiered segments or backups go. */
     public enum Store {
         NONE,
         DIRECTORY,
-        S3
+        S3,
+        /** A directory for backups, and no tiering. */
+        BACKUPS
     }
 
     /** The ports that a cluster of four nodes takes. */
@@ -90,7 +92,7 @@ public record ClusterPlan(
                 PASSWORD);
     }
 
-    Properties nodeSettings(int id, Path data, Path keyStore, Path tieredStore) {
+    Properties nodeSettings(int id, Path data, Path keyStore, Path storeDirectory) {
         Map<String, Object> settings = new HashMap<>();
         settings.put("process.roles", "broker,controller");
         settings.put("node.id", id);
@@ -122,9 +124,12 @@ public record ClusterPlan(
             settings.putAll(keys("keystore", keyStore));
             settings.putAll(keys("truststore", keyStore));
         }
-        if (store != Store.NONE) {
+        if (store == Store.BACKUPS) {
+            settings.put("highwater.backup.store", "file:" + storeDirectory);
+        } else if (store != Store.NONE) {
             settings.putAll(tiering());
-            settings.putAll(store == Store.S3 ? s3().settings() : Map.of("rsm.config.address", "file:" + tieredStore));
+            settings.putAll(
+                    store == Store.S3 ? s3().settings() : Map.of("rsm.config.address", "file:" + storeDirectory));
         }
         Properties properties = new Properties();
         settings.forEach((name, value) -> properties.setProperty(name, value.toString()));

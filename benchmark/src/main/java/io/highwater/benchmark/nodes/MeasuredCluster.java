@@ -19,7 +19,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /** The nodes of one product, with the clients and topics of the current scenario. */
 public final class MeasuredCluster implements AutoCloseable {
-    private static final String TOPIC_PREFIX = "benchmark-";
+    public static final String TOPIC_PREFIX = "benchmark-";
+
     private static final int TOPICS_PER_REQUEST = 500;
 
     private final Workspace workspace;
@@ -191,7 +192,7 @@ public final class MeasuredCluster implements AutoCloseable {
         return Files.createDirectories(directory.resolve("scratch"));
     }
 
-    /** The directory of tiered segments, which all nodes share. */
+    /** The directory of tiered segments or backups, which all nodes share. */
     public Path store() {
         return directory.resolve("store");
     }

@@ -5,10 +5,12 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -16,6 +18,13 @@ import org.jspecify.annotations.Nullable;
 
 /** One broker process. If it ends by itself, the thread that started it is interrupted, and need not wait for timeouts. */
 public final class MeasuredNode {
+    /** Is called every 10 ms while a command runs. */
+    public interface Meanwhile {
+        void run(Process command) throws Exception;
+    }
+
+    private static final Duration MAX_TIMED = Duration.ofMinutes(20);
+
     private final Workspace workspace;
     private final Product product;
     private final Path data;
@@ -109,6 +118,32 @@ public final class MeasuredNode {
     /** Runs a command, with its output in this node's log. Fails unless it exits with 0. */
     public void run(List<String> command) throws Exception {
         workspace.run(command, log);
+    }
+
+    /** The same for one that may take minutes. Returns its seconds. */
+    public double time(List<String> command, Meanwhile meanwhile) throws Exception {
+        long startNanos = System.nanoTime();
+        Process timed = workspace.start(command, log);
+        while (!timed.waitFor(10, TimeUnit.MILLISECONDS)) {
+            if (System.nanoTime() - startNanos > MAX_TIMED.toNanos()) {
+                throw new IOException(command + " took over " + MAX_TIMED.toMinutes() + " minutes (see " + log + ")");
+            }
+            meanwhile.run(timed);
+        }
+        if (timed.exitValue() != 0) {
+            throw new IOException(command + " exited with " + timed.exitValue() + " (see " + log + ")");
+        }
+        return (System.nanoTime() - startNanos) / 1e9;
+    }
+
+    /** The command line of a backup through this node. */
+    public List<String> backupCommand() {
+        return List.of(launcher(), "backup", "--bootstrap-server", ClusterPlan.HOST + ":" + port);
+    }
+
+    /** That of a restore of the newest backup, for a node like this one with another directory. */
+    public List<String> restoreCommand(Path directory) {
+        return withSettings(List.of(launcher(), "restore", "--set", "log.dirs=" + directory, "-c"));
     }
 
     /** How many lines of its log contain a match. */
