@@ -92,6 +92,48 @@ check_refusals() {
     refuses 'only the chart can mount' "$volume, extraVolumeMounts: [{name: a, mountPath: /etc/highwater/tls/}]"
 }
 
+job_of() { render "{$1}" | as_json | jq -c "select(.kind == \"CronJob\").spec | $2"; } # VALUES FILTER
+has_no() { render "{$2}" > rendered && ! grep "$1" rendered; } # TEXT VALUES
+
+check_backups() {
+    local store='store: "s3://bucket/kafka?region=a&endpoint=https://b:1"' id=20260101T020000Z-1a2b3c4d address
+    local new='clusterId: QWxsVmFsdWVzT2ZDaGFydA' mount='extraVolumeMounts: [{name: a, mountPath: /backups}]'
+    local shared="extraVolumes: [{name: a, nfs: {server: a, path: /}}], $mount" restore="backup: {$store, restore: $id}"
+    check 'without a store there is no CronJob' has_no CronJob ''
+    check 'nor without a schedule' has_no CronJob "backup: {$store, schedule: ''}"
+    check 'nor during a restore' has_no CronJob "$new, $restore"
+    check 'the brokers get the store' prints 'store=s3://bucket/kafka?region=a&endpoint=https://b:1' render "{backup: {$store}}"
+    check 'and how many to keep' prints highwater.backup.keep=7 render "{backup: {$store, keep: 7}}"
+    check 'and the keys of the bucket' prints '[["a","AWS_ACCESS_KEY_ID"],["a","AWS_SECRET_ACCESS_KEY"]]' \
+        pod_of "backup: {$store, secretName: a}" '[.spec.containers[0].env[].valueFrom.secretKeyRef | values | [.name, .key]]'
+    check 'backups are daily, and do not overlap' prints '["0 2 * * *","Forbid"]' job_of "backup: {$store}" '[.schedule, .concurrencyPolicy]'
+    check 'the schedule can be chosen' prints '"@hourly"' job_of "backup: {$store, schedule: '@hourly'}" .schedule
+    check 'the pod of a backup does not count as a node' prints '"highwater-backup"' \
+        job_of "backup: {$store}" '.jobTemplate.spec.template.metadata.labels["app.kubernetes.io/name"]'
+    check 'a long name leaves room for those of Jobs' prints "name: $(printf 'a%.0s' {1..45})-backup" \
+        helm template "$(printf 'a%.0s' {1..53})" "$chart" --set backup.store=s3://bucket
+    check 'all pods restore for the same brokers' prints "\"$id\",\"--broker-ids\",\"0,1,2,3\"]" \
+        pod_of "nodes: 4, $new, $restore" '.spec.containers[0].command'
+    check 'a directory can be on a shared volume' render "{$shared, backup: {store: 'file:/backups/kafka'}}"
+    refuses 'all pods share' "$shared, backup: {store: 'file:/backups-2'}"
+    refuses 'all pods share' "backup: {store: 'file:/var/lib/kafka/data/backups'}"
+    refuses 'all pods share' "extraVolumes: [{name: a, emptyDir: {}}], $mount, backup: {store: 'file:/backups'}"
+    refuses 'is for a bucket' "$shared, backup: {store: 'file:/backups', secretName: a}"
+    for address in bucket s3:// s3://host:9000/bucket file:backups; do
+        refuses 'must be s3://BUCKET' "backup: {store: '$address'}"
+    done
+    refuses 'backup.secretName needs backup.store' 'backup: {secretName: a}'
+    refuses 'backup.keep needs backup.store' 'backup: {keep: 1}'
+    refuses 'backup.restore needs backup.store' "backup: {restore: $id}"
+    refuses keep "backup: {$store, keep: -1}"
+    refuses 'five fields' "backup: {$store, schedule: '0 0 2 * * *'}"
+    refuses 'remove that setting' "backup: {$store}, settings: {highwater.backup.keep: 1}"
+    refuses 'remove that setting' "backup: {$store}, env: [{name: KAFKA_HIGHWATER_BACKUP_STORE, value: a}]"
+    refuses 'the same backup' "$new, backup: {$store, restore: latest}"
+    refuses 'needs a clusterId' "$restore"
+    check 'an upgrade does not restore' fails_with 'only for helm install' render "{$new, $restore}" --is-upgrade
+}
+
 # Without what each release changes, and without what Kubernetes may change in place and 0.4 lacks.
 comparable() {
     as_json | jq -Sc '.metadata.namespace //= "default" | del(.spec.minReadySeconds)
@@ -110,7 +152,7 @@ renders_as_before() { # CHART
 renders_without_newer_defaults() {
     mkdir older
     tar -x -C older -f "$chart"
-    sed -i -E '/^(minReadySeconds|externalAccess|service|pod|containerSecurity|extraVolume|rackAwareness|topologySpread)/,/^($|#)/d' \
+    sed -i -E '/^(minReadySeconds|backup|externalAccess|service|pod|containerSecurity|extraVolume|rackAwareness|topologySpread)/,/^($|#)/d' \
         older/highwater/values.yaml
     renders_as_before older/highwater
 }

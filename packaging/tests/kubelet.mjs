@@ -18,6 +18,7 @@ const addresses = new Map();
 let started = 0;
 
 const ip = (words) => execFileSync('ip', words.split(' '));
+const isOfJob = (pod) => pod.spec.restartPolicy === 'Never';
 
 function connect(pod, number) {
     const { hostname, subdomain } = pod.spec;
@@ -26,7 +27,7 @@ function connect(pod, number) {
     ip(`link add pod${number} master pods up type veth peer name eth0 netns pod${number}`);
     ip(`-n pod${number} address add ${address}/24 dev eth0`);
     ip(`-n pod${number} link set eth0 up`);
-    addresses.set(hostname, `${address} ${hostname}.${subdomain}.default.svc.cluster.local ${hostname}\n`);
+    if (hostname) addresses.set(hostname, `${address} ${hostname}.${subdomain}.default.svc.cluster.local ${hostname}\n`);
     writeFileSync('hosts', `127.0.0.1 localhost\n${[...addresses.values()].join('')}`.padEnd(4096, '\n'), { flag: 'r+' });
     return address;
 }
@@ -61,8 +62,8 @@ async function start(pod) {
     const { runAsUser = CHOSEN_ID, runAsGroup = CHOSEN_ID } = pod.spec.securityContext;
     const number = ++started;
     const address = connect(pod, number);
-    const options = ['-N', `pod${number}`, '-h', pod.spec.hostname, '-H', 'hosts', '-u', `${runAsUser}:${runAsGroup}`];
-    for (const variable of container.env) {
+    const options = ['-N', `pod${number}`, '-h', pod.spec.hostname ?? name, '-H', 'hosts', '-u', `${runAsUser}:${runAsGroup}`];
+    for (const variable of container.env ?? []) {
         options.push('-e', `${variable.name}=${variable.value ?? fieldOf(pod, variable.valueFrom.fieldRef)}`);
     }
     for (const mount of container.volumeMounts) {
@@ -72,7 +73,10 @@ async function start(pod) {
     const log = openSync(`${name}.log`, 'a');
     const child = spawn(process.argv[2], ['run', ...options, '-p', `${name}.pid`, 'rootfs', ...container.command], { stdio: ['ignore', log, log] });
     const state = { uid, number, address, container, options, isReady: false, ended: once(child, 'exit') };
-    child.on('exit', (code) => console.log(running.get(name) === state ? `CRASHED ${name}` : `stopped ${name} with ${code}`));
+    child.on('exit', (code) => {
+        state.exitCode = code;
+        console.log(running.get(name) === state && !isOfJob(pod) ? `CRASHED ${name}` : `stopped ${name} with ${code}`);
+    });
     running.set(name, state);
     await api(`/pods/${name}/status`, { status: { podIP: address, podIPs: [{ ip: address }] } });
     console.log(`started ${name} at ${address}`);
@@ -93,19 +97,30 @@ async function stop(name, state) {
     await api(`/pods/${name}?gracePeriodSeconds=0`, undefined, 'DELETE');
 }
 
-async function passes({ address, container }, { httpGet, timeoutSeconds }) {
+async function endIfExited(name, state) {
+    if (state.exitCode === undefined) return;
+    running.delete(name);
+    await api(`/pods/${name}/status`, { status: { phase: state.exitCode === 0 ? 'Succeeded' : 'Failed' } });
+}
+
+async function passes({ address, container, options }, { httpGet, exec, timeoutSeconds }) {
+    if (exec) {
+        const [code] = await once(spawn(process.argv[2], ['run', ...options, 'rootfs', ...exec.command]), 'exit');
+        return code === 0;
+    }
     const port = container.ports.find((each) => each.name === httpGet.port).containerPort;
     // As a kubelet does, this accepts any certificate.
-    const options = { host: address, port, path: httpGet.path, rejectUnauthorized: false, signal: AbortSignal.timeout(timeoutSeconds * 1000) };
+    const request = { host: address, port, path: httpGet.path, rejectUnauthorized: false, signal: AbortSignal.timeout(timeoutSeconds * 1000) };
     return new Promise((answer) => {
         (httpGet.scheme === 'HTTPS' ? https : http)
-            .get(options, (response) => answer(response.resume().statusCode === 200))
+            .get(request, (response) => answer(response.resume().statusCode === 200))
             .on('error', () => answer(false));
     });
 }
 
 async function probe(name, state) {
-    const isReady = (await passes(state, state.container.livenessProbe)) && (await passes(state, state.container.readinessProbe));
+    const { livenessProbe, readinessProbe } = state.container;
+    const isReady = (!livenessProbe || (await passes(state, livenessProbe))) && (await passes(state, readinessProbe));
     if (isReady !== state.isReady) {
         state.isReady = isReady;
         console.log(`${isReady ? 'ready' : 'not ready'} ${name}`);
@@ -116,10 +131,12 @@ async function probe(name, state) {
 
 for (;;) {
     const { items: pods } = await api('/pods');
-    for (const pod of pods.filter((each) => each.spec.nodeName)) {
+    for (const pod of pods.filter((each) => each.spec.nodeName && !['Succeeded', 'Failed'].includes(each.status.phase))) {
         const { name, deletionTimestamp } = pod.metadata;
         const state = running.get(name);
-        if (state) {
+        if (state && isOfJob(pod)) {
+            await endIfExited(name, state);
+        } else if (state) {
             await (deletionTimestamp ? stop(name, state) : probe(name, state));
         } else {
             await start(pod);

@@ -102,6 +102,18 @@ containerSecurityContext:
 extraVolumes: []
 extraVolumeMounts: []
 
+backup:
+  # s3://BUCKET/PREFIX?region=..., or file:/PATH on one of extraVolumes that all pods share. Empty for no backups.
+  store: ""
+  # A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Without it, a role of the serviceAccount is used.
+  secretName: ""
+  # Each backup deletes all but so many of the newest. With 0 all stay.
+  keep: 0
+  # Of the CronJob. Empty for none.
+  schedule: "0 2 * * *"
+  # The id of a backup. The pods then only fill their empty volumes from it, and start no node.
+  restore: ""
+
 monitoring:
   # These two need the Prometheus operator.
   podMonitor: false

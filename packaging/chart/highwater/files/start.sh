@@ -1,6 +1,48 @@
 #!/bin/bash
-# Adds what differs from pod to pod, and the logins, to the settings. Then it starts the node.
+# Adds the logins, and what differs from pod to pod, to the settings. Then it starts the node.
+# With the arguments `backup OPTION...` or `restore ID OPTION...`, it runs that command instead.
 set -euo pipefail
+
+# A restarted pod has a new address, and Java would keep the old one for 30 s.
+export JAVA_OPTS="-Dsun.net.inetaddr.ttl=2 ${JAVA_OPTS:-}"
+
+# Prints a file's text as a string of JAAS inside a properties file. Each of the two takes one level of backslashes.
+quoted() {
+    printf '"%s"' "$(sed -e 's/[\"]/\\&/g' -e 's/\\/\\\\/g' "$1")"
+}
+
+# For stop.sh, backups, and commands that an operator runs in the pod.
+client=/tmp/client.properties
+(umask 077; : > $client)
+protocol=PLAINTEXT
+if [ -d /etc/highwater/tls ]; then
+    protocol=SSL
+    printf '%s\n' ssl.truststore.{type=PEM,location=/etc/highwater/tls/ca.crt} >> $client
+    # For ssl.client.auth. Kafka's clients want key and certificate in one file, and fail on any key but plain PKCS#8.
+    if grep -q 'BEGIN PRIVATE KEY' /etc/highwater/tls/tls.key; then
+        (umask 077; printf '%s\n' "$(< /etc/highwater/tls/tls.key)" "$(< /etc/highwater/tls/tls.crt)" > /tmp/client.pem)
+        printf '%s\n' ssl.keystore.{type=PEM,location=/tmp/client.pem} >> $client
+    fi
+fi
+
+logins=/etc/highwater/logins
+if [ -d $logins ]; then
+    [ -s $logins/node ] || { echo 'highwater: the Secret with the logins needs a password for the user "node"' >&2; exit 1; }
+    password=$(quoted $logins/node)
+    own="org.apache.kafka.common.security.plain.PlainLoginModule required username=\"node\" password=$password"
+    users=
+    for user in "$logins"/*; do
+        [ "$user" = $logins/node ] || users+=" user_${user##*/}=$(quoted "$user")"
+    done
+    export KAFKA_LISTENER_NAME_CLIENTS_PLAIN_SASL_JAAS_CONFIG="$own user_node=$password$users;"
+    # The super user cannot log in from outside.
+    if [ -n "${CHART_EXTERNAL_ADDRESSES:-}" ]; then export KAFKA_LISTENER_NAME_EXTERNAL_PLAIN_SASL_JAAS_CONFIG="$own$users;"; fi
+    export KAFKA_LISTENER_NAME_CONTROLLER_PLAIN_SASL_JAAS_CONFIG="$own user_node=$password;"
+    protocol=SASL_$protocol
+    printf '%s\n' sasl.mechanism=PLAIN "sasl.jaas.config=$own;" >> $client
+fi
+echo "security.protocol=$protocol" >> $client
+if [ "${1:-}" = backup ]; then exec highwater "$@" --command-config $client; fi
 
 pod=${HOSTNAME%%.*}
 export KAFKA_NODE_ID=${pod##*-} KAFKA_PROCESS_ROLES=broker
@@ -33,43 +75,24 @@ first=/var/lib/kafka/data/controllers
 [ -s $first ] || echo "$CONTROLLERS" > $first
 [ "$(< $first)" = "$CONTROLLERS" ] || { echo "highwater: controllers must stay $(< $first), as $first says" >&2; exit 1; }
 
-# A restarted pod has a new address, and Java would keep the old one for 30 s.
-export JAVA_OPTS="-Dsun.net.inetaddr.ttl=2 ${JAVA_OPTS:-}"
+# For the commands that read the store of backups.
+server=/tmp/server.properties
+if grep -q '^highwater\.backup\.store=' /mnt/shared/config/server.properties; then
+    (umask 077; /etc/kafka/docker/run settings > $server)
+fi
 
-# Prints a file's text as a string of JAAS inside a properties file. Each of the two takes one level of backslashes.
-quoted() {
-    printf '"%s"' "$(sed -e 's/[\"]/\\&/g' -e 's/\\/\\\\/g' "$1")"
-}
-
-# For stop.sh, and for commands that an operator runs in the pod.
-client=/tmp/client.properties
-(umask 077; : > $client)
-protocol=PLAINTEXT
-if [ -d /etc/highwater/tls ]; then
-    protocol=SSL
-    printf '%s\n' ssl.truststore.{type=PEM,location=/etc/highwater/tls/ca.crt} >> $client
-    # For ssl.client.auth. Kafka's clients want key and certificate in one file, and fail on any key but plain PKCS#8.
-    if grep -q 'BEGIN PRIVATE KEY' /etc/highwater/tls/tls.key; then
-        (umask 077; printf '%s\n' "$(< /etc/highwater/tls/tls.key)" "$(< /etc/highwater/tls/tls.crt)" > /tmp/client.pem)
-        printf '%s\n' ssl.keystore.{type=PEM,location=/tmp/client.pem} >> $client
+# A pod either restores or runs a node. So a new volume in a running cluster is never filled from a backup.
+restored=/var/lib/kafka/data/restored
+if [ "${1:-}" = restore ]; then
+    trap 'exit 0' TERM
+    if ! grep -qsxF "$* $CLUSTER_ID" $restored; then
+        highwater "$@" -c $server -t "$CLUSTER_ID" &
+        wait $!
+        echo "$* $CLUSTER_ID" > $restored
     fi
+    touch /tmp/restored # for the readiness probe
+    sleep infinity &
+    wait
 fi
-
-logins=/etc/highwater/logins
-if [ -d $logins ]; then
-    [ -s $logins/node ] || { echo 'highwater: the Secret with the logins needs a password for the user "node"' >&2; exit 1; }
-    password=$(quoted $logins/node)
-    own="org.apache.kafka.common.security.plain.PlainLoginModule required username=\"node\" password=$password"
-    users=
-    for user in "$logins"/*; do
-        [ "$user" = $logins/node ] || users+=" user_${user##*/}=$(quoted "$user")"
-    done
-    export KAFKA_LISTENER_NAME_CLIENTS_PLAIN_SASL_JAAS_CONFIG="$own user_node=$password$users;"
-    # The super user cannot log in from outside.
-    if [ -n "${CHART_EXTERNAL_ADDRESSES:-}" ]; then export KAFKA_LISTENER_NAME_EXTERNAL_PLAIN_SASL_JAAS_CONFIG="$own$users;"; fi
-    export KAFKA_LISTENER_NAME_CONTROLLER_PLAIN_SASL_JAAS_CONFIG="$own user_node=$password;"
-    protocol=SASL_$protocol
-    printf '%s\n' sasl.mechanism=PLAIN "sasl.jaas.config=$own;" >> $client
-fi
-echo "security.protocol=$protocol" >> $client
+rm -f $restored
 exec /etc/kafka/docker/run

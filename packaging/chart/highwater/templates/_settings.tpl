@@ -43,6 +43,10 @@ sasl.mechanism.controller.protocol=PLAIN
 super.users={{ append (include "highwater.value" (list "super.users" $own) | splitList ";") "User:node" | compact | uniq | join ";" }}
 {{- $own = omit $own "super.users" }}
 {{- end }}
+{{- if (.Values.backup).store }}
+highwater.backup.store={{ include "highwater.value" (list "store" .Values.backup) }}
+highwater.backup.keep={{ int .Values.backup.keep }}
+{{- end }}
 {{- range $name, $value := $own }}
 {{- if not (kindIs "invalid" $value) }}
 {{ $name }}={{ include "highwater.value" (list $name $own) }}

@@ -109,3 +109,50 @@
 {{- fail "the release's name is too long for the Services of externalAccess" }}
 {{- end }}
 {{- end }}
+
+{{- $backup := .Values.backup | default dict }}
+{{- range list "secretName" "keep" "restore" }}
+{{- if and (get $backup .) (not $backup.store) }}
+{{- fail (printf "backup.%s needs backup.store" .) }}
+{{- end }}
+{{- end }}
+{{- with $backup.store }}
+{{- range list "store" "keep" }}
+{{- if hasKey (include "highwater.given" $ | fromJson) (print "highwater.backup." .) }}
+{{- fail (printf "backup.%s gives the setting highwater.backup.%s: remove that setting" . .) }}
+{{- end }}
+{{- end }}
+{{- if hasPrefix "file:/" . }}
+{{- $path := print (trimPrefix "file:" . | clean) "/" }}
+{{- $isShared := false }}
+{{- range $mount := $.Values.extraVolumeMounts }}
+{{- range $.Values.extraVolumes }}
+{{- if and (eq .name $mount.name) (hasPrefix (print (clean $mount.mountPath) "/") $path) (not (hasKey . "emptyDir")) (not (hasKey . "ephemeral")) }}
+{{- $isShared = true }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- if not $isShared }}
+{{- fail "backup.store is a directory, so it must be in one of extraVolumeMounts, on a volume that all pods share" }}
+{{- end }}
+{{- if $backup.secretName }}
+{{- fail "backup.secretName is for a bucket, but backup.store is a directory" }}
+{{- end }}
+{{- else if not (regexMatch `^s3://[A-Za-z0-9][-.\w]+[A-Za-z0-9]([/?].*)?$` .) }}
+{{- fail "backup.store must be s3://BUCKET/PREFIX or file:/PATH; a server is given as ?endpoint=https://HOST:PORT" }}
+{{- end }}
+{{- end }}
+{{- if and $backup.schedule (not (regexMatch `^(@\w.*|\S+( +\S+){4})$` $backup.schedule)) }}
+{{- fail "backup.schedule must have the five fields of cron, such as \"0 2 * * *\", or be a word such as @daily" }}
+{{- end }}
+{{- with $backup.restore }}
+{{- if not (regexMatch `^\d{8}T\d{6}Z-\w+$` .) }}
+{{- fail "backup.restore must be an id that highwater backup list prints, so that all pods restore the same backup" }}
+{{- end }}
+{{- if not $.Values.clusterId }}
+{{- fail "backup.restore needs a clusterId that is not the original's: kafka-storage.sh random-uuid makes one" }}
+{{- end }}
+{{- if $.Release.IsUpgrade }}
+{{- fail "backup.restore is only for helm install: in an upgrade it would stop the nodes" }}
+{{- end }}
+{{- end }}

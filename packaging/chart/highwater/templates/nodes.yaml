@@ -1,11 +1,6 @@
-{{- /* With --reuse-values, a release of an older chart lacks the newer values. So their defaults are here too. */ -}}
-{{- $podSecurity := .Values.podSecurityContext | default (dict "runAsNonRoot" true "runAsUser" 1000 "runAsGroup" 1000 "fsGroup" 1000 "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault")) -}}
-{{- /* An empty string removes a field. Helm 4.2 ignores a null in the values.yaml of a parent chart. */ -}}
-{{- range $field, $value := $podSecurity }}{{ if eq (toString $value) "" }}{{ $podSecurity = omit $podSecurity $field }}{{ end }}{{ end -}}
-{{- $containerSecurity := .Values.containerSecurityContext | default (dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL"))) -}}
-{{- range $field, $value := $containerSecurity }}{{ if eq (toString $value) "" }}{{ $containerSecurity = omit $containerSecurity $field }}{{ end }}{{ end -}}
 {{- $hasRacks := (.Values.rackAwareness).enabled -}}
 {{- $isExternal := (.Values.externalAccess).enabled -}}
+{{- $restore := (.Values.backup).restore -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -46,7 +41,7 @@ spec:
       # A service named kafka would add variables that look like settings.
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ add 300 .Values.stopWaitSeconds }}
-      securityContext: {{ toJson $podSecurity }}
+      securityContext: {{ include "highwater.podSecurity" . }}
       imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
@@ -82,15 +77,23 @@ spec:
       {{- end }}
       containers:
         - name: highwater
-          image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          {{- include "highwater.image" . | nindent 10 }}
+          {{- if $restore }}
+          command: [/bin/bash, /mnt/shared/config/start.sh, restore, {{ quote $restore }}, --broker-ids, {{ until (int .Values.nodes) | join "," | quote }}]
+          {{- else }}
           command: [/bin/bash, /mnt/shared/config/start.sh]
+          {{- end }}
           env:
             - {name: CLUSTER_ID, value: {{ include "highwater.clusterId" . | quote }}}
             - {name: CONTROLLERS, value: {{ .Values.controllers | quote }}}
             - {name: DOMAIN, value: {{ include "highwater.domain" . | quote }}}
             {{- if $hasRacks }}
             - {name: CHART_ZONE, valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}}
+            {{- end }}
+            {{- with (.Values.backup).secretName }}
+            # Not as AWS_ variables, which tiered storage would use too.
+            - {name: KAFKA_HIGHWATER_BACKUP_CONFIG_STORAGE_AWS_ACCESS_KEY_ID, valueFrom: {secretKeyRef: {name: {{ quote . }}, key: AWS_ACCESS_KEY_ID}}}
+            - {name: KAFKA_HIGHWATER_BACKUP_CONFIG_STORAGE_AWS_SECRET_ACCESS_KEY, valueFrom: {secretKeyRef: {name: {{ quote . }}, key: AWS_SECRET_ACCESS_KEY}}}
             {{- end }}
             {{- with .Values.env }}
             {{- toYaml . | nindent 12 }}
@@ -105,6 +108,10 @@ spec:
             {{- if $isExternal }}
             - {name: external, containerPort: 9094}
             {{- end }}
+          {{- if $restore }}
+          readinessProbe:
+            exec: {command: [test, -e, /tmp/restored]}
+          {{- else }}
           # This answers during a long recovery too.
           livenessProbe:
             httpGet: {path: /healthz, port: http, scheme: {{ include "highwater.scheme" . | upper }}}
@@ -122,8 +129,9 @@ spec:
               exec:
                 command: [/bin/bash, /mnt/shared/config/stop.sh, {{ int .Values.stopWaitSeconds | quote }}]
           {{- end }}
+          {{- end }}
           resources: {{ toJson .Values.resources }}
-          securityContext: {{ toJson $containerSecurity }}
+          securityContext: {{ include "highwater.containerSecurity" . }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/kafka/data}
             - {name: settings, mountPath: /mnt/shared/config}
