@@ -11,6 +11,7 @@ import io.highwater.broker.time.Clock;
 import io.highwater.coordination.history.Phrases;
 import java.io.IOException;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -90,7 +91,7 @@ final class BackupSession {
             return begun;
         }
         checkNotEnded();
-        if (step.kind().ordinal() != steps.size()) {
+        if (EnumSet.range(Kind.OPEN, step.kind()).size() != steps.size() + 1) {
             throw new IOException("the step " + step.kind() + " is out of order");
         }
         CompletableFuture<Answer> answer = new CompletableFuture<>();

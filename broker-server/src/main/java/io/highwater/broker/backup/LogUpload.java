@@ -29,7 +29,7 @@ final class LogUpload {
     }
 
     /**
-     * Returns the index.
+     * Uploads the logs one after the other, and returns their index.
      *
      * @param reusable by {@link LeaderSnapshot#key}, ascending
      */

@@ -24,7 +24,7 @@ final class ObjectWriter implements AutoCloseable {
     private int size;
     private int number;
 
-    private record Upload(BackupStore.Call<Boolean> call, byte[] buffer) {}
+    private record Upload(BackupStore.Call<Boolean> call, ByteBuffer buffer) {}
 
     /** @param prefix of the objects' names */
     ObjectWriter(BackupStore store, String prefix) {
@@ -61,7 +61,7 @@ final class ObjectWriter implements AutoCloseable {
     void nextObject() throws IOException {
         if (size > 0) {
             byte[] free = uploads.size() < UPLOADS ? NONE : awaitOldest();
-            uploads.add(new Upload(store.beginPut(name(), buffer, size), buffer));
+            uploads.add(new Upload(store.beginPut(name(), buffer, size), ByteBuffer.wrap(buffer)));
             buffer = free;
             size = 0;
             number++;
@@ -85,7 +85,7 @@ final class ObjectWriter implements AutoCloseable {
     private byte[] awaitOldest() throws IOException {
         Upload oldest = uploads.remove();
         var unused = oldest.call.await();
-        return oldest.buffer;
+        return oldest.buffer.array();
     }
 
     private String name() {

@@ -59,9 +59,10 @@ public final class ObjectStores {
     public static boolean isSamePlace(String address, String other) {
         StoreAddress one = StoreAddress.parse(address);
         StoreAddress two = StoreAddress.parse(other);
-        return one instanceof Bucket first && two instanceof Bucket second
-                ? first.name().equals(second.name()) && first.prefix().equals(second.prefix())
-                : one.equals(two);
+        if (one instanceof Bucket first && two instanceof Bucket second) {
+            return first.name().equals(second.name()) && first.prefix().equals(second.prefix());
+        }
+        return one.equals(two);
     }
 
     static ObjectStore open(Map<String, ?> settings) {

@@ -10,15 +10,12 @@ import java.util.function.BiConsumer;
 
 /** Reads every byte that a restore would, and names each object that is missing or altered. */
 public final class BackupCheck {
-    private final BackupStore store;
     private final Map<String, String> faultsByObject = new LinkedHashMap<>();
     private long bytes;
 
-    private BackupCheck(BackupStore store) {
-        this.store = store;
-    }
+    private BackupCheck() {}
 
-    /** @param faults one sentence for each object */
+    /** The faults are one sentence for each object. */
     public record Result(String id, long bytes, List<String> faults) {}
 
     private interface Read {
@@ -31,7 +28,7 @@ public final class BackupCheck {
      * @param progress gets the bytes that are read, and all
      */
     public static Result run(BackupStore store, BackupId id, BiConsumer<Long, Long> progress) throws IOException {
-        BackupCheck check = new BackupCheck(store);
+        BackupCheck check = new BackupCheck();
         Manifest manifest = store.manifest(id);
         ByteBuffer buffer = ByteBuffer.allocateDirect(BackupStore.OBJECT_BYTES);
         for (Extent extent : List.of(manifest.metadata(), manifest.catalog())) {

@@ -39,7 +39,7 @@ public final class RestoreFinish {
         this.admin = admin;
     }
 
-    /** @param faults a sentence for each change that the cluster has refused */
+    /** The faults are one sentence for each change that the cluster has refused. */
     public record Result(List<String> changedTopics, List<String> faults) {}
 
     /** Does it, for the topics of the catalog that the cluster has. */
