@@ -24,7 +24,8 @@ final class ObjectWriter implements AutoCloseable {
     private int size;
     private int number;
 
-    private record Upload(BackupStore.Call<Boolean> call, ByteBuffer buffer) {}
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Upload(BackupStore.Call<Boolean> call, byte[] buffer) {}
 
     /** @param prefix of the objects' names */
     ObjectWriter(BackupStore store, String prefix) {
@@ -61,7 +62,7 @@ final class ObjectWriter implements AutoCloseable {
     void nextObject() throws IOException {
         if (size > 0) {
             byte[] free = uploads.size() < UPLOADS ? NONE : awaitOldest();
-            uploads.add(new Upload(store.beginPut(name(), buffer, size), ByteBuffer.wrap(buffer)));
+            uploads.add(new Upload(store.beginPut(name(), buffer, size), buffer));
             buffer = free;
             size = 0;
             number++;
@@ -85,7 +86,7 @@ final class ObjectWriter implements AutoCloseable {
     private byte[] awaitOldest() throws IOException {
         Upload oldest = uploads.remove();
         var unused = oldest.call.await();
-        return oldest.buffer.array();
+        return oldest.buffer;
     }
 
     private String name() {

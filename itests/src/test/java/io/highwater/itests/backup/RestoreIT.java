@@ -155,7 +155,7 @@ class RestoreIT {
             assertThat(share(nodes.servers())).startsWith(10L);
             try (KafkaProducer<String, String> producer = transactional(nodes.servers())) {
                 producer.beginTransaction();
-                producer.send(new ProducerRecord<>("open", "new"));
+                producer.send(new ProducerRecord<>("open", "new")).get();
                 producer.commitTransaction();
             }
             assertThat(Collections.max(producerIds(admin))).isGreaterThan(openProducerId + 1_000);
@@ -289,7 +289,7 @@ class RestoreIT {
         long now = System.currentTimeMillis();
         try (KafkaProducer<String, String> producer = Clients.producer(servers, Map.of())) {
             for (int i = 0; i < 8; i++) {
-                producer.send(new ProducerRecord<>("compacted", 0, now + 10 * i, "k" + i % 3, i == 5 ? null : "v" + i))
+                producer.send(new ProducerRecord<>("compacted", 0, now + 10L * i, "k" + i % 3, i == 5 ? null : "v" + i))
                         .get();
             }
         }
