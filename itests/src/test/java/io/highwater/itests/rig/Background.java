@@ -16,6 +16,10 @@ public final class Background<T> {
         thread.start();
     }
 
+    public boolean isDone() {
+        return task.isDone();
+    }
+
     /** Waits for the result. */
     public T result() throws ExecutionException, InterruptedException {
         return task.get();
