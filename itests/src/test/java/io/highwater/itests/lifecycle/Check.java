@@ -1,5 +1,6 @@
 package io.highwater.itests.lifecycle;
 
+import io.highwater.itests.rig.ProcessCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -13,6 +14,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -36,32 +40,42 @@ final class Check {
 
     void run() throws Exception {
         tested.transactions().awaitMarkers();
-        topics();
+        topics(tested.admin());
         logs();
-        offsets();
+        offsets(tested.admin());
+    }
+
+    /** For a backup that was made after the last change. */
+    void runOnRestored(ProcessCluster restored) throws Exception {
+        topics(restored.admin());
+        try (KafkaConsumer<String, byte[]> consumer = consumer(Map.of("bootstrap.servers", restored.servers()))) {
+            tested.forEachLog(log ->
+                    checkTombstones(log, () -> log.checkRestored(read(consumer, log, LongUnaryOperator.identity()))));
+        }
+        offsets(restored.admin());
     }
 
     /** Waits, because a broker may get the last change a little later than the response of the controller. */
-    private void topics() {
+    private void topics(Admin admin) {
         Map<String, Integer> expected = new TreeMap<>();
         tested.topics().forEach((name, topic) -> expected.put(name, topic.logs().size()));
         Awaitility.await("topics and their partitions")
                 .atMost(TIMEOUT)
                 .ignoreExceptions()
-                .until(this::topicsFound, expected::equals);
+                .until(() -> topicsFound(admin), expected::equals);
     }
 
-    private Map<String, Integer> topicsFound() throws Exception {
-        var names = ClientFutures.of(tested.admin().listTopics().names());
+    private Map<String, Integer> topicsFound(Admin admin) throws Exception {
+        var names = ClientFutures.of(admin.listTopics().names());
         Map<String, Integer> found = new TreeMap<>();
-        ClientFutures.of(tested.admin().describeTopics(names).allTopicNames())
+        ClientFutures.of(admin.describeTopics(names).allTopicNames())
                 .forEach((name, topic) -> found.put(name, topic.partitions().size()));
         found.remove(TieredTopics.METADATA_TOPIC); // as in Kafka, it is not marked as internal
         return found;
     }
 
     private void logs() {
-        try (KafkaConsumer<String, byte[]> consumer = consumer()) {
+        try (KafkaConsumer<String, byte[]> consumer = consumer(tested.connection())) {
             tested.forEachLog(log -> log(consumer, log));
         }
     }
@@ -93,9 +107,13 @@ final class Check {
     }
 
     private void compare(KafkaConsumer<String, byte[]> consumer, ExpectedLog log) {
-        Set<Long> deleted = new TreeSet<>(readAndCheck(consumer, log));
+        checkTombstones(log, () -> readAndCheck(consumer, log));
+    }
+
+    private static void checkTombstones(ExpectedLog log, Supplier<Set<Long>> readAndCheck) {
+        Set<Long> deleted = new TreeSet<>(readAndCheck.get());
         if (!deleted.isEmpty()) {
-            deleted.retainAll(readAndCheck(consumer, log));
+            deleted.retainAll(readAndCheck.get());
         }
         if (!deleted.isEmpty()) {
             throw new AssertionError("%s has lost the tombstones for the records at %s".formatted(log.name(), deleted));
@@ -104,7 +122,7 @@ final class Check {
 
     private Set<Long> readAndCheck(KafkaConsumer<String, byte[]> consumer, ExpectedLog log) {
         long localStart = tested.isTiered(log) ? localStart(log) : 0;
-        ReadLog read = read(consumer, log);
+        ReadLog read = read(consumer, log, log::reachableEnd);
         if (read.records().stream().anyMatch(record -> record.offset() < localStart)) {
             tested.coverage().add(Coverage.Event.REMOTE_RECORD_READ);
         }
@@ -151,14 +169,15 @@ final class Check {
         }
     }
 
-    private KafkaConsumer<String, byte[]> consumer() {
-        Map<String, Object> settings = new HashMap<>(tested.connection());
+    private static KafkaConsumer<String, byte[]> consumer(Map<String, Object> connection) {
+        Map<String, Object> settings = new HashMap<>(connection);
         settings.putAll(
                 Map.of("auto.offset.reset", "none", "fetch.max.wait.ms", 10, "isolation.level", "read_committed"));
         return new KafkaConsumer<>(settings, new StringDeserializer(), new ByteArrayDeserializer());
     }
 
-    private static ReadLog read(KafkaConsumer<String, byte[]> consumer, ExpectedLog log) {
+    private static ReadLog read(
+            KafkaConsumer<String, byte[]> consumer, ExpectedLog log, LongUnaryOperator reachableEnd) {
         TopicPartition partition = log.name();
         long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         List<TopicPartition> one = List.of(partition);
@@ -167,7 +186,7 @@ final class Check {
             long start = Objects.requireNonNull(consumer.beginningOffsets(one).get(partition));
             long end = Objects.requireNonNull(consumer.endOffsets(one).get(partition));
             List<ConsumerRecord<String, byte[]>> records = new ArrayList<>();
-            long reachable = log.reachableEnd(end);
+            long reachable = reachableEnd.applyAsLong(end);
             consumer.seek(partition, start);
             try {
                 while (consumer.position(partition) < reachable) {
@@ -194,14 +213,13 @@ final class Check {
     }
 
     /** Compares committed offsets of existing partitions only, because consumers cannot get others. */
-    private void offsets() throws Exception {
+    private void offsets(Admin admin) throws Exception {
         List<TopicPartition> all = new ArrayList<>();
         tested.forEachLog(log -> all.add(log.name()));
         for (Map.Entry<String, Map<TopicPartition, Long>> group :
                 tested.committed().entrySet()) {
             Map<TopicPartition, Long> found = new HashMap<>();
-            ClientFutures.of(tested.admin()
-                            .listConsumerGroupOffsets(
+            ClientFutures.of(admin.listConsumerGroupOffsets(
                                     Map.of(group.getKey(), new ListConsumerGroupOffsetsSpec().topicPartitions(all)))
                             .partitionsToOffsetAndMetadata(group.getKey()))
                     .forEach((partition, offset) -> {

@@ -25,7 +25,8 @@ final class Coverage {
         PRODUCER_EPOCH_LIMIT,
         SEQUENCE_LIMIT,
         FETCH_SESSION_EPOCH_LIMIT,
-        OFFSET_LIMIT
+        OFFSET_LIMIT,
+        BACKUP_RESTORED
     }
 
     private final Set<Event> current = new HashSet<>();

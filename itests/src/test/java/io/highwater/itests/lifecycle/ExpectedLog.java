@@ -233,6 +233,20 @@ final class ExpectedLog {
     Set<Long> check(ReadLog read, Coverage coverage) {
         checkStart(read);
         checkEnd(read);
+        return checkRecords(read, coverage);
+    }
+
+    /** As {@link #check}, for a restored copy. There, the open transactions are aborted. */
+    Set<Long> checkRestored(ReadLog read) {
+        checkStart(read);
+        if (read.end() < end()) {
+            throw new AssertionError("%s: %d..%d was restored, but records were acknowledged up to %d"
+                    .formatted(name, read.start(), read.end(), end()));
+        }
+        return checkRecords(read, new Coverage());
+    }
+
+    private Set<Long> checkRecords(ReadLog read, Coverage coverage) {
         Map<String, Long> seen = new HashMap<>();
         long next = read.start();
         for (ConsumerRecord<String, byte[]> one : read.records()) {

@@ -176,7 +176,7 @@ class LifecycleIT {
                     seed -> System.nanoTime() - startNanos < DURATION.toNanos() && failures.size() < MAX_FAILURES,
                     seed -> seed + 1);
         }
-        seeds.forEach(seed -> runSeed(seed, generator.apply(seed)));
+        seeds.forEach(seed -> runSeed(seed, BackupSteps.addTo(generator.apply(seed))));
         System.out.printf("%d histories failed; histories with each event: %s%n", failures.size(), coverage);
         if (!failures.isEmpty()) {
             fail(String.join("\n\n", failures));

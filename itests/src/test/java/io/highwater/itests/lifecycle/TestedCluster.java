@@ -1,10 +1,12 @@
 package io.highwater.itests.lifecycle;
 
+import io.highwater.itests.backup.BackupCommands;
 import io.highwater.testkit.HighwaterTestCluster;
 import io.highwater.testkit.PartitionCondition;
 import io.highwater.testkit.PartitionState;
 import io.highwater.testkit.TestBroker;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +32,8 @@ final class TestedCluster implements AutoCloseable {
             Topic.SHARE_GROUP_STATE_TOPIC_NAME,
             TieredTopics.METADATA_TOPIC);
 
+    private final Path directory;
+    private final BackupCommands backups;
     private final Map<String, String> settings;
     private final Coverage coverage;
     private final Logins logins;
@@ -48,6 +52,9 @@ final class TestedCluster implements AutoCloseable {
 
     /** @param directory for the brokers' data; the caller deletes it */
     TestedCluster(Path directory, int brokers, Map<String, String> settings, Coverage coverage) throws IOException {
+        this.directory = directory;
+        this.backups = new BackupCommands(
+                Map.of("highwater.backup.store", "file:" + Files.createDirectory(directory.resolve("backups"))));
         this.settings = settings;
         this.coverage = coverage;
         this.logins = new Logins(settings);
@@ -59,6 +66,8 @@ final class TestedCluster implements AutoCloseable {
         if (settings.containsKey(TieredTopics.BROKER_SWITCH)) {
             builder.config("highwater.tiered.store", store.setting());
         }
+        backups.store().forEach(builder::config);
+        builder.config("highwater.backup.keep", "2");
         logins.brokerSettings().forEach(builder::config);
         for (int id = 1; id <= brokers; id++) {
             builder.config(id, "log.dirs", disks.setting(id));
@@ -85,6 +94,14 @@ final class TestedCluster implements AutoCloseable {
     long expirationMs(String setting) {
         String value = settings.get(setting);
         return value == null ? Long.MAX_VALUE : Long.parseLong(value);
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    BackupCommands backups() {
+        return backups;
     }
 
     Coverage coverage() {
