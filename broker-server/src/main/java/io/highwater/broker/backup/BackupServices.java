@@ -2,9 +2,12 @@ package io.highwater.broker.backup;
 
 import io.highwater.broker.backup.store.BackupId;
 import io.highwater.broker.config.LiveConfig;
+import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.controlplane.ControlPlane;
+import io.highwater.coordination.history.Phrases;
 import io.highwater.coordination.txn.TransactionCoordination;
+import java.util.List;
 
 /** The parts of a broker that a backup uses. */
 public record BackupServices(
@@ -13,6 +16,18 @@ public record BackupServices(
         ControlPlane controlPlane,
         Partitions partitions,
         TransactionCoordination transactions) {
+
+    /** One while the cluster's restore is not finished. Its disks would fill otherwise, and nothing would say why. */
+    public List<Condition> conditions() {
+        String backup = config.current().getString("highwater.restored.from");
+        return backup == null
+                ? List.of()
+                : List.of(Condition.trouble(
+                        "RESTORE_UNFINISHED",
+                        "its restore",
+                        "restored topics have neither retention nor tiering yet",
+                        "When you have checked them, run: highwater restore " + Phrases.cut(backup) + " --finish"));
+    }
 
     int nodeId() {
         return config.current().nodeId();

@@ -152,6 +152,7 @@ final class BackupSession {
                 }
             }
             case METADATA -> {
+                leftBytes = cut.sizeBytes();
                 return isFirst ? first.putMetadata(prefix(step), cut.timeMs()) : Answer.DONE;
             }
             case UPLOAD -> {

@@ -71,9 +71,8 @@ record FirstBrokerSteps(BackupServices services, BackupStore store, List<Integer
             throw new TryAgainException("the store has got the backup " + newest + " meanwhile");
         }
         BackupCatalog catalog = store.readJson(storedCatalog, BackupCatalog.class);
-        List<BackupCatalog.Topic> topics = catalog.topics().stream()
-                .filter(topic -> topic.isBackedUp() && !topic.isGroupState())
-                .toList();
+        List<BackupCatalog.Topic> topics =
+                catalog.topics().stream().filter(topic -> !topic.isInternal()).toList();
         Set<Integer> allBrokers = new TreeSet<>(brokers);
         catalog.topics().forEach(topic -> topic.partitions().forEach(each -> allBrokers.addAll(each.replicas())));
         Manifest manifest = new Manifest(
@@ -91,7 +90,9 @@ record FirstBrokerSteps(BackupServices services, BackupStore store, List<Integer
                 all.indexes());
         store.putManifest(manifest);
         Backups.LOG.info("The backup {} is complete", id);
-        return new Answer(true, Results.uploaded(0), 0, manifest, expire(progress));
+        List<String> warnings = new ArrayList<>(expire(progress));
+        services.conditions().forEach(condition -> warnings.add(condition.text() + ". " + condition.remedy()));
+        return new Answer(true, Results.uploaded(0), 0, manifest, warnings);
     }
 
     private long storedBytes(List<Extent> indexes) throws IOException {

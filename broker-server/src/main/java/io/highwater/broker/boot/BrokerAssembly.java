@@ -314,8 +314,10 @@ final class BrokerAssembly {
         balanceApi = balancer.api();
         steps.done("commands for the balancer", balanceApi::close);
         node.metrics().add(moves);
-        backups = new Backups(
-                new BackupServices(node.identity().clusterId(), config, controlPlane, partitions, transactions));
+        BackupServices forBackups =
+                new BackupServices(node.identity().clusterId(), config, controlPlane, partitions, transactions);
+        status.conditions().add(forBackups::conditions);
+        backups = new Backups(forBackups);
         steps.done("backups", backups::close);
         backups.addTo(node.metrics());
         router = router(batchWorkers);

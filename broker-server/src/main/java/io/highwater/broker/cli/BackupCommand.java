@@ -89,7 +89,6 @@ record BackupCommand(BackupConsole console) implements Command {
         List<String> lines = new ArrayList<>();
         int exitCode = 0;
         for (BackupId id : store.backups()) {
-            console.progress("reading " + id);
             try {
                 Manifest manifest = store.manifest(id);
                 backups.add(BackupConsole.fieldsOf(manifest));
@@ -99,6 +98,7 @@ record BackupCommand(BackupConsole console) implements Command {
                 lines.add(id + "  cannot be used: " + Reason.of(e));
                 exitCode = 1;
             }
+            console.progress(backups.size() + " backups are read");
         }
         console.result(Map.of("backups", backups), lines.isEmpty() ? List.of("There is no complete backup.") : lines);
         return exitCode;

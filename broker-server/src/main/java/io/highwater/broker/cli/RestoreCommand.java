@@ -71,7 +71,7 @@ record RestoreCommand(BackupConsole console) implements Command {
         checkNode(config, cluster, catalog);
         NodeSettings node = Node.settings(config);
         NodeRestore restore = new NodeRestore(store, manifest, cluster, config, node);
-        RestoreReport report = new RestoreReport(console, manifest, cluster, config);
+        RestoreReport report = new RestoreReport(console, manifest, catalog, cluster, config);
         report.plan(restore);
         restore.check(arguments.voters());
         if (!arguments.has(Option.DRY_RUN)) {
@@ -115,7 +115,7 @@ record RestoreCommand(BackupConsole console) implements Command {
         }
         connection.checkAddresses(cluster);
         try (Admin admin = connection.admin()) {
-            RestoreFinish.Result result = RestoreFinish.run(admin, catalog, console);
+            RestoreFinish.Result result = RestoreFinish.run(admin, manifest.id(), catalog, console);
             List<String> lines = new ArrayList<>(result.faults());
             lines.add("Topics that have got settings back: "
                     + result.changedTopics().size());

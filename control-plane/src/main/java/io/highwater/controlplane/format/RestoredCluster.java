@@ -7,12 +7,16 @@ import org.apache.kafka.common.Uuid;
 /**
  * How the metadata of a restored cluster differ from those of its backup. All its controllers must get the same.
  *
+ * @param backup its id
  * @param offset of the last metadata record that the backup has seen
  * @param topics those that come back
  */
-public record RestoredCluster(String clusterId, long offset, List<Integer> brokers, List<Topic> topics) {
+public record RestoredCluster(String clusterId, String backup, long offset, List<Integer> brokers, List<Topic> topics) {
     /** The brokers count as registered with this epoch, and as stopped cleanly since. */
     public static final long BROKER_EPOCH = 0;
+
+    /** A setting of all brokers that names the backup, until the topics have their own retention again. */
+    public static final String UNFINISHED_SETTING = "highwater.restored.from";
 
     /** A topic with its partitions, by index. */
     public record Topic(String name, Uuid id, Map<String, String> settings, List<Partition> partitions) {}

@@ -50,7 +50,8 @@ final class RestoredRecords implements Consumer<ApiMessageAndVersion> {
             Topic topic = topicsById.get(old.topicId());
             if (topic != null) {
                 out.accept(record);
-                new TreeMap<>(topic.settings()).forEach((name, value) -> set(topic, name, value));
+                new TreeMap<>(topic.settings())
+                        .forEach((name, value) -> set(ConfigResource.Type.TOPIC, topic.name(), name, value));
             }
         } else if (message instanceof PartitionRecord old) {
             Topic topic = topicsById.get(old.topicId());
@@ -72,7 +73,10 @@ final class RestoredRecords implements Consumer<ApiMessageAndVersion> {
         }
         return switch (ConfigResource.Type.forId(config.resourceType())) {
             case TOPIC -> false;
-            case BROKER -> config.resourceName().isEmpty() && !config.name().startsWith(MoveSettings.STORED);
+            case BROKER ->
+                config.resourceName().isEmpty()
+                        && !config.name().startsWith(MoveSettings.STORED)
+                        && !config.name().equals(RestoredCluster.UNFINISHED_SETTING);
             default -> true;
         };
     }
@@ -92,12 +96,13 @@ final class RestoredRecords implements Consumer<ApiMessageAndVersion> {
             out.accept(new ApiMessageAndVersion(broker, version));
         }
         hasBrokers = true;
+        set(ConfigResource.Type.BROKER, "", RestoredCluster.UNFINISHED_SETTING, cluster.backup());
     }
 
-    private void set(Topic topic, String name, String value) {
+    private void set(ConfigResource.Type type, String owner, String name, String value) {
         ConfigRecord config = new ConfigRecord()
-                .setResourceType(ConfigResource.Type.TOPIC.id())
-                .setResourceName(topic.name())
+                .setResourceType(type.id())
+                .setResourceName(owner)
                 .setName(name)
                 .setValue(value);
         out.accept(new ApiMessageAndVersion(config, (short) 0));

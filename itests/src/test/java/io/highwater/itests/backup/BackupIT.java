@@ -196,6 +196,28 @@ class BackupIT {
     }
 
     @Test
+    void aRestoreThatIsNotFinishedIsNamedUntilItIs() throws Exception {
+        String earlier;
+        JsonObject backup;
+        try (HighwaterTestCluster cluster = cluster(1).start()) {
+            earlier = backUp(cluster).getString("id");
+            backup = backUp(cluster);
+        }
+        String finish = "highwater restore " + backup.getString("id") + " --finish";
+        try (RestoredNodes nodes = restored(backup)) {
+            assertThat(tryBackup(nodes.servers()).err()).contains(finish);
+            String file = nodes.node(1).settingsFile().toString();
+            assertThat(CommandRun.of("restore", earlier, "--finish", "-c", file, "--bootstrap-server", nodes.servers())
+                            .out())
+                    .contains("restored from another backup");
+
+            nodes.finish(backup.getString("id"));
+
+            await().until(() -> !tryBackup(nodes.servers()).err().contains(finish));
+        }
+    }
+
+    @Test
     void aDirectoryThatIsNoLongerMountedIsNotMadeAnew() throws Exception {
         try (HighwaterTestCluster cluster = cluster(1).start()) {
             backUp(cluster);

@@ -163,6 +163,7 @@ class RestoreIT {
                     .containsExactly("new"));
             assertThat(Clients.readValues(nodes.servers(), "old")).hasSize(1);
 
+            assertThat(setting(admin, ALL_BROKERS, "highwater.restored.from")).isEqualTo(id);
             nodes.finish(id);
 
             await().until(() -> offset(admin, new TopicPartition("old", 0), OffsetSpec.earliest()) == 1);
@@ -403,6 +404,7 @@ class RestoreIT {
             node.addSettings(SETTINGS);
             node.addSettings(
                     "log.retention.ms=1800000",
+                    "transaction.state.log.replication.factor=3",
                     "share.coordinator.state.topic.num.partitions=3",
                     "group.share.min.heartbeat.interval.ms=200",
                     "group.share.heartbeat.interval.ms=200");

@@ -176,7 +176,7 @@ public final class NodeRestore {
                 + "; restore on more brokers, or fewer topics");
     }
 
-    /** A partition that no index has was created during the cut. */
+    /** A partition that no index has begins empty: it is for transactions, or was created during the cut. */
     private void findReplicas() throws IOException {
         Map<String, RestoredCluster.Topic> topics = new HashMap<>();
         cluster.topics().forEach(topic -> topics.put(topic.id().toString(), topic));

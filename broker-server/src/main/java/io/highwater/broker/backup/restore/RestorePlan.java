@@ -54,7 +54,7 @@ public final class RestorePlan {
     /** Throws an {@link IllegalArgumentException} with the reason if the backup does not allow it. */
     public static RestoredCluster of(Manifest manifest, BackupCatalog catalog, Request request) {
         Set<String> unknown = new TreeSet<>(request.topics());
-        catalog.topics().stream().filter(Topic::isBackedUp).map(Topic::name).forEach(unknown::remove);
+        catalog.topics().stream().map(Topic::name).forEach(unknown::remove);
         if (!unknown.isEmpty()) {
             throw new IllegalArgumentException("the backup " + manifest.id() + " has no topic " + Phrases.list(unknown)
                     + "; an earlier one may have it");
@@ -67,10 +67,9 @@ public final class RestorePlan {
         RestorePlan plan =
                 new RestorePlan(request.brokers().isEmpty() ? manifest.brokers() : List.copyOf(request.brokers()));
         List<Topic> topics = catalog.topics().stream()
-                .filter(topic -> topic.isBackedUp()
-                        && (request.topics().isEmpty()
-                                || topic.isGroupState()
-                                || request.topics().contains(topic.name())))
+                .filter(topic -> request.topics().isEmpty()
+                        || topic.isInternal()
+                        || request.topics().contains(topic.name()))
                 .toList();
         topics.stream()
                 .flatMap(topic -> topic.partitions().stream())
@@ -78,6 +77,7 @@ public final class RestorePlan {
         String clusterId = request.clusterId();
         return new RestoredCluster(
                 clusterId == null ? idOf(manifest.id() + plan.brokers + request.topics()) : clusterId,
+                manifest.id(),
                 catalog.metadataOffset(),
                 plan.brokers,
                 topics.stream().map(plan::restored).toList());
@@ -87,7 +87,7 @@ public final class RestorePlan {
     public static List<String> suspendedRetention(Topic topic) {
         boolean onlyCompacts =
                 TopicConfig.CLEANUP_POLICY_COMPACT.equals(topic.settings().get(TopicConfig.CLEANUP_POLICY_CONFIG));
-        return topic.isBackedUp() && !topic.isGroupState() && !onlyCompacts
+        return !topic.isInternal() && !onlyCompacts
                 ? List.of(TopicConfig.RETENTION_MS_CONFIG, TopicConfig.RETENTION_BYTES_CONFIG)
                 : List.of();
     }

@@ -15,14 +15,14 @@ public record BackupCatalog(
 
     /** A topic, with its own settings and its partitions by index. */
     public record Topic(String name, String id, Map<String, String> settings, List<Partition> partitions) {
+        /** Whether a coordinator keeps its state there. */
+        public boolean isInternal() {
+            return org.apache.kafka.common.internals.Topic.isInternal(name);
+        }
+
         /** Whether its records are in a backup. Those of the coordinator of transactions would not fit the other logs. */
         public boolean isBackedUp() {
             return !name.equals(org.apache.kafka.common.internals.Topic.TRANSACTION_STATE_TOPIC_NAME);
-        }
-
-        /** Whether it has the committed offsets of groups. */
-        public boolean isGroupState() {
-            return isBackedUp() && org.apache.kafka.common.internals.Topic.isInternal(name);
         }
     }
 

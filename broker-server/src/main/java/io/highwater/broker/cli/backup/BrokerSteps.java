@@ -37,6 +37,12 @@ final class BrokerSteps implements AutoCloseable {
     private final String clusterId;
     private final List<Link> links = new ArrayList<>();
 
+    /** After a signal, the next backup need not wait until the brokers give up. */
+    private final Thread onSignal = Threads.create("highwater-backup-end", this::end);
+
+    /** Guarded by this. */
+    private boolean hasEnded;
+
     /** A broker has refused a step, or does not answer. */
     static final class Refusal extends Exception {
         private static final long serialVersionUID = 1L;
@@ -64,6 +70,7 @@ final class BrokerSteps implements AutoCloseable {
                         broker,
                         connection.brokers("highwater-backup"),
                         Executors.newSingleThreadExecutor(Threads.named("highwater-backup-steps")))));
+        Runtime.getRuntime().addShutdownHook(onSignal);
     }
 
     /**
@@ -84,9 +91,7 @@ final class BrokerSteps implements AutoCloseable {
     }
 
     private List<Answer> ask(BackupStep step) throws Refusal, InterruptedException {
-        List<Future<Answer>> asked = links.stream()
-                .map(link -> link.thread.submit(() -> send(link, step)))
-                .toList();
+        List<Future<Answer>> asked = begin(step);
         List<Answer> answers = new ArrayList<>();
         Refusal refusal = null;
         for (var answer : asked) {
@@ -103,9 +108,31 @@ final class BrokerSteps implements AutoCloseable {
         return answers;
     }
 
-    /** A broker that does not get this ends the attempt by itself. */
+    private synchronized List<Future<Answer>> begin(BackupStep step) throws Refusal {
+        if (hasEnded) {
+            throw new Refusal("it was stopped by a signal", false);
+        }
+        return links.stream()
+                .map(link -> link.thread.submit(() -> send(link, step)))
+                .toList();
+    }
+
     @Override
     public void close() {
+        end();
+        try {
+            var unused = Runtime.getRuntime().removeShutdownHook(onSignal);
+        } catch (IllegalStateException signalled) {
+            // The hook has nothing left to do.
+        }
+    }
+
+    /** A broker that does not get this ends the attempt by itself. */
+    private synchronized void end() {
+        if (hasEnded) {
+            return;
+        }
+        hasEnded = true;
         for (Link link : links) {
             link.thread.execute(() -> {
                 try (BrokerConnections connection = link.connection) {

@@ -4,6 +4,7 @@ import io.highwater.broker.backup.restore.RestorePlan;
 import io.highwater.broker.backup.store.BackupCatalog;
 import io.highwater.broker.backup.store.BackupCatalog.Topic;
 import io.highwater.broker.boot.Reason;
+import io.highwater.controlplane.format.RestoredCluster;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -31,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 public final class RestoreFinish {
     private static final int TOPICS_AT_ONCE = 500;
 
+    private static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
+
     private final Admin admin;
     private final Set<String> changed = new TreeSet<>();
     private final List<String> faults = new ArrayList<>();
@@ -43,20 +46,26 @@ public final class RestoreFinish {
     public record Result(List<String> changedTopics, List<String> faults) {}
 
     /** Does it, for the topics of the catalog that the cluster has. */
-    public static Result run(Admin admin, BackupCatalog catalog, BackupConsole console)
+    public static Result run(Admin admin, String id, BackupCatalog catalog, BackupConsole console)
             throws ExecutionException, InterruptedException {
+        ConfigEntry mark = Objects.requireNonNull(
+                        admin.describeConfigs(List.of(ALL_BROKERS)).all().get().get(ALL_BROKERS))
+                .get(RestoredCluster.UNFINISHED_SETTING);
+        if (mark != null && !id.equals(mark.value())) {
+            return new Result(
+                    List.of(), List.of("This cluster was restored from another backup, " + mark.value() + "."));
+        }
         Set<String> ids = admin.listTopics().listings().get().stream()
                 .map(listing -> listing.topicId().toString())
                 .collect(Collectors.toSet());
         List<Topic> topics = catalog.topics().stream()
                 .filter(topic -> ids.contains(topic.id()))
                 .toList();
-        if (topics.isEmpty()) {
+        if (topics.isEmpty() && mark == null) {
             return new Result(List.of(), List.of("This cluster has no topic of that backup."));
         }
         RestoreFinish finish = new RestoreFinish(admin);
         for (int from = 0; from < topics.size(); from += TOPICS_AT_ONCE) {
-            console.progress(from + " of " + topics.size() + " topics");
             List<Topic> some = topics.subList(from, Math.min(topics.size(), from + TOPICS_AT_ONCE));
             Map<ConfigResource, Config> present = admin.describeConfigs(
                             some.stream().map(RestoreFinish::resourceOf).toList())
@@ -65,6 +74,14 @@ public final class RestoreFinish {
             // Apart, because a cluster without a tiered store refuses the second.
             finish.change("retention", some, topic -> retentionOf(topic, present));
             finish.change("tiering", some, topic -> tieringOf(topic, present));
+            console.progress(from + some.size() + " of " + topics.size() + " topics are done");
+        }
+        if (finish.faults.isEmpty()) {
+            AlterConfigOp unmark = new AlterConfigOp(
+                    new ConfigEntry(RestoredCluster.UNFINISHED_SETTING, null), AlterConfigOp.OpType.DELETE);
+            admin.incrementalAlterConfigs(Map.of(ALL_BROKERS, List.of(unmark)))
+                    .all()
+                    .get();
         }
         return new Result(List.copyOf(finish.changed), finish.faults);
     }

@@ -2,6 +2,7 @@ package io.highwater.broker.cli.backup;
 
 import io.highwater.broker.backup.restore.NodeRestore;
 import io.highwater.broker.backup.restore.RestorePlan;
+import io.highwater.broker.backup.store.BackupCatalog;
 import io.highwater.broker.backup.store.Manifest;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.time.Clock;
@@ -11,11 +12,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.internals.Topic;
 
 /** Says before a restore what comes back and what does not, and afterwards what is left to do. */
-public record RestoreReport(BackupConsole console, Manifest manifest, RestoredCluster cluster, BrokerConfig config) {
+public record RestoreReport(
+        BackupConsole console, Manifest manifest, BackupCatalog catalog, RestoredCluster cluster, BrokerConfig config) {
     private static final int MAX_LISTED_TOPICS = 50;
 
     /** Before anything is written. */
@@ -44,8 +47,15 @@ public record RestoreReport(BackupConsole console, Manifest manifest, RestoredCl
                                 manifest.topics(),
                                 String.join(", ", topics.subList(0, Math.min(topics.size(), MAX_LISTED_TOPICS))),
                                 topics.size() > MAX_LISTED_TOPICS ? " and more; --json lists all" : ""),
-                "Node %d gets %d replicas with %s."
+                "Node %d gets %d logs with %s, those of groups included."
                         .formatted(config.nodeId(), node.replicaCount(), Phrases.size(node.sizeBytes()))));
+        if (topics.size() < manifest.topics()) {
+            catalog.topics().stream()
+                    .filter(topic -> topics.contains(topic.name()))
+                    .limit(MAX_LISTED_TOPICS)
+                    .forEach(topic -> lines.add("%s had %d partitions, and the settings %s."
+                            .formatted(topic.name(), topic.partitions().size(), new TreeMap<>(topic.settings()))));
+        }
         lines.addAll(notes);
         console.result(Map.of("plan", fields), lines);
     }
@@ -72,6 +82,11 @@ public record RestoreReport(BackupConsole console, Manifest manifest, RestoredCl
         notes.add(
                 "Later records are missing, and their offsets will be used again. Open and prepared transactions are"
                         + " aborted. ACLs and users that were deleted since exist again. Per-broker dynamic configs are not restored.");
+        for (String name : List.of("default.replication.factor", "min.insync.replicas")) {
+            if (config.getInt(name) > cluster.brokers().size()) {
+                notes.add(name + "=" + config.getInt(name) + " asks for more brokers than there will be: lower it.");
+            }
+        }
         long ageMinutes = TimeUnit.MILLISECONDS.toMinutes(Clock.SYSTEM.wallMs() - manifest.timeMs());
         long keptMinutes = config.getInt("offsets.retention.minutes");
         if (config.isBroker() && ageMinutes > Math.min(keptMinutes / 2, TimeUnit.DAYS.toMinutes(1))) {

@@ -169,7 +169,7 @@ final class NodeFindings {
                 add(condition, holds || (!isBroker && condition.keepsFromServing()), there + effect);
             }
             case "DISK_FULL", "DIRECTORY_OFFLINE" -> add(condition, hasReplica(node), there);
-            case "STATE_TOPIC_MISSING" -> add(condition, true, condition.text());
+            case "STATE_TOPIC_MISSING", "RESTORE_UNFINISHED" -> add(condition, true, condition.text());
             default -> {
                 if (!NAMED_OTHERWISE.contains(condition.cause())) {
                     add(
