@@ -12,7 +12,6 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.utils.Utils;
 
 /**
  * A first backup without a rate limit, its restore, and {@code cp} with {@code sync} take turns. Before each, its source
@@ -104,7 +103,7 @@ public final class BackupSpeedLoad implements MeasuredLoad {
         Files.createDirectory(target);
         double seconds =
                 node.time(List.of("bash", "-c", copy, node.data().toString(), target.toString()), command -> {});
-        checkAndDeleteTarget();
+        checkAndEmptyTarget();
         return seconds;
     }
 
@@ -123,7 +122,7 @@ public final class BackupSpeedLoad implements MeasuredLoad {
     private double restore() throws Exception {
         cache(cluster.store(), "*");
         double seconds = node.time(node.restoreCommand(target), this::noteMemoryOfRestore);
-        checkAndDeleteTarget();
+        checkAndEmptyTarget();
         return seconds;
     }
 
@@ -145,9 +144,11 @@ public final class BackupSpeedLoad implements MeasuredLoad {
         node.time(List.of("bash", "-c", read, directory.toString(), names), command -> {});
     }
 
-    private void checkAndDeleteTarget() throws IOException {
+    /** The files stay, without their bytes: after many deletions, ext4 can search long for each new inode. */
+    private void checkAndEmptyTarget() throws Exception {
         MeasuredLoad.expect(
                 "bytes in " + target, BackedUpTopics.logBytes(node.data()), BackedUpTopics.logBytes(target));
-        Utils.delete(target.toFile());
+        String empty = "find \"$0\" -type f -exec truncate -s 0 {} + && mv \"$0\" \"$(mktemp -d \"$0.XXXXXX\")\"";
+        node.time(List.of("bash", "-c", empty, target.toString()), command -> {});
     }
 }

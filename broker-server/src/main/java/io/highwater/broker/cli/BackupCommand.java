@@ -47,7 +47,7 @@ record BackupCommand(BackupConsole console) implements Command {
     }
 
     static BackupStore storeOf(BrokerConfig config) throws IOException {
-        BackupStore store = BackupStore.open(config, NodeRestore.THREADS, null);
+        BackupStore store = BackupStore.open(config, NodeRestore.MAX_THREADS, null);
         if (store == null) {
             throw new IOException("no store is named: give -c FILE with " + BackupStore.SETTING);
         }

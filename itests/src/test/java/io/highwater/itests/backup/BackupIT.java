@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -150,6 +151,41 @@ class BackupIT {
             set(cluster, new ConfigResource(ConfigResource.Type.BROKER, ""), RATE, "0");
 
             assertRestored(backup.result(), before);
+        }
+    }
+
+    @Test
+    void warnsOfTieredRecordsThatAreDeletedBeforeTheirTurn() throws Exception {
+        try (HighwaterTestCluster cluster = cluster(1)
+                .config(RATE, "1")
+                .config("highwater.tiered.store", "file:" + root.resolve("tiered"))
+                .config("rlmm.config.remote.log.metadata.topic.num.partitions", "1")
+                .config("remote.log.manager.task.interval.ms", "100")
+                .start()) {
+            TopicPartition tiered = new TopicPartition("tiered", 0);
+            cluster.createTopic(
+                    "tiered",
+                    1,
+                    1,
+                    Map.of("remote.storage.enable", "true", "local.retention.bytes", "1", "segment.bytes", "1048576"));
+            fill(cluster, "orders", 10);
+            fill(cluster, "tiered", 35);
+            Admin admin = Clients.admin(cluster);
+            await().until(() -> admin.listOffsets(Map.of(tiered, OffsetSpec.earliestLocal()))
+                            .partitionResult(tiered)
+                            .get()
+                            .offset()
+                    == 30);
+            Background<CommandRun> backup = new Background<>(() -> tryBackup(cluster.bootstrapServers()));
+            awaitCut();
+
+            admin.deleteRecords(Map.of(tiered, RecordsToDelete.beforeOffset(15)))
+                    .all()
+                    .get();
+            set(cluster, new ConfigResource(ConfigResource.Type.BROKER, ""), RATE, "0");
+
+            assertThat(backup.result().err()).contains("these logs start later: tiered-0 at 15");
+            assertRestored(resultOf(backup.result()), seen(cluster, "tiered"));
         }
     }
 

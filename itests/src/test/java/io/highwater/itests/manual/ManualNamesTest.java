@@ -36,6 +36,8 @@ class ManualNamesTest {
             List.of(("aws.access.key.id aws.secret.access.key aws.secret.session.token"
                             + " s3.api.call.timeout s3.path.style.access.enabled s3.sse.kms.key.id s3.storage.class key.prefix"
                             + " rsm.config.storage.aws.access.key.id rsm.config.storage.aws.secret.access.key"
+                            + " highwater.backup.config.storage.aws.access.key.id"
+                            + " highwater.backup.config.storage.aws.secret.access.key"
                             + " rsm.config.address rlmm.config.remote.log.metadata.topic.replication.factor super.users"
                             + " allow.everyone.if.no.acl.found metrics.jmx.include kafka.metrics.reporters kafka.bootstrap.servers message.format.version"
                             + " message.downconversion.enable message.timestamp.difference.max.ms")

@@ -50,8 +50,11 @@ import org.jspecify.annotations.Nullable;
  * stop. For one thread, which starts more.
  */
 public final class NodeRestore {
-    /** Logs that are written at once. Each may need a buffer of {@link BackupStore#OBJECT_BYTES}. */
-    public static final int THREADS = 8;
+    /** Small logs are written so many at once, because they mostly wait for syncs, which the disk can then share. */
+    public static final int MAX_THREADS = 64;
+
+    /** Each thread needs a buffer for the largest piece. */
+    private static final int MAX_BUFFER_BYTES = 8 * BackupStore.OBJECT_BYTES;
 
     private final BackupStore store;
     private final Manifest manifest;
@@ -59,7 +62,7 @@ public final class NodeRestore {
     private final BrokerConfig config;
     private final NodeSettings node;
     private final List<Replica> replicas = new ArrayList<>();
-    private final OpenSegments openSegments = new OpenSegments(4 * THREADS);
+    private final OpenSegments openSegments = new OpenSegments(4 * MAX_THREADS);
     private final AtomicLong writtenBytes = new AtomicLong();
     private final AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
 
@@ -201,8 +204,10 @@ public final class NodeRestore {
             throws IOException, InterruptedException {
         Map<LogDirectory, List<Replica>> placed = place(directories);
         Map<TopicPartition, Long> ends = new ConcurrentHashMap<>();
-        ThreadLocal<ByteBuffer> buffers = ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(largestPiece()));
-        ExecutorService pool = Executors.newFixedThreadPool(THREADS, Threads.numbered("highwater-restore"));
+        int bufferBytes = largestPiece();
+        int threads = Math.min(MAX_THREADS, MAX_BUFFER_BYTES / Math.max(1, bufferBytes));
+        ThreadLocal<ByteBuffer> buffers = ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(bufferBytes));
+        ExecutorService pool = Executors.newFixedThreadPool(threads, Threads.numbered("highwater-restore"));
         placed.forEach((directory, its) -> its.forEach(replica -> pool.execute(() -> {
             try {
                 if (failure.get() == null) {

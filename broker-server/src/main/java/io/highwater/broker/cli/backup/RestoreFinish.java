@@ -51,9 +51,9 @@ public final class RestoreFinish {
         ConfigEntry mark = Objects.requireNonNull(
                         admin.describeConfigs(List.of(ALL_BROKERS)).all().get().get(ALL_BROKERS))
                 .get(RestoredCluster.UNFINISHED_SETTING);
-        if (mark != null && !id.equals(mark.value())) {
-            return new Result(
-                    List.of(), List.of("This cluster was restored from another backup, " + mark.value() + "."));
+        String origin = mark == null ? null : mark.value(); // Kafka hides the value
+        if (origin != null && !origin.equals(id)) {
+            return new Result(List.of(), List.of("This cluster was restored from another backup, " + origin + "."));
         }
         Set<String> ids = admin.listTopics().listings().get().stream()
                 .map(listing -> listing.topicId().toString())
@@ -76,7 +76,7 @@ public final class RestoreFinish {
             finish.change("tiering", some, topic -> tieringOf(topic, present));
             console.progress(from + some.size() + " of " + topics.size() + " topics are done");
         }
-        if (finish.faults.isEmpty()) {
+        if (finish.faults.isEmpty() && origin != null) {
             AlterConfigOp unmark = new AlterConfigOp(
                     new ConfigEntry(RestoredCluster.UNFINISHED_SETTING, null), AlterConfigOp.OpType.DELETE);
             admin.incrementalAlterConfigs(Map.of(ALL_BROKERS, List.of(unmark)))

@@ -1,0 +1,47 @@
+package io.highwater.broker.backup.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.highwater.broker.config.BrokerConfig;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BackupStoreTest {
+    private static final Extent FILE = new Extent("", 0, 0, 0);
+
+    @TempDir
+    Path root;
+
+    @Test
+    void aLaterFormatIsRefusedAndStopsAnExpiry() throws IOException {
+        try (BackupStore store = open(Map.of(BackupStore.SETTING, "file:" + root))) {
+            for (int version : List.of(Manifest.VERSION, Manifest.VERSION + 1)) {
+                String id = new BackupId(version, "00000000").toString();
+                store.putManifest(new Manifest(version, id, "c", 0, List.of(), 0, 0, 0, 0, FILE, FILE, List.of()));
+            }
+
+            assertThatThrownBy(() -> BackupExpiry.run(store, "00000000", 1, false, line -> {}))
+                    .hasMessageContaining("has format version 2, and this release reads up to 1");
+            assertThat(store.backups()).hasSize(2);
+        }
+    }
+
+    @Test
+    void wrongSettingsAreNamedAsThoseOfBackups() {
+        assertThatThrownBy(() -> open(Map.of(BackupStore.SETTING, "/backups")))
+                .hasMessage("Invalid address of highwater.backup.store: it must be file:/path or s3://bucket/prefix");
+        assertThatThrownBy(() -> open(Map.of(
+                        BackupStore.SETTING, "s3://bucket", "highwater.backup.config.storage.aws.access.key.id", "k")))
+                .hasMessageContaining("highwater.backup.config.storage.aws.secret.access.key");
+    }
+
+    private static BackupStore open(Map<String, String> settings) throws IOException {
+        return Objects.requireNonNull(BackupStore.open(BrokerConfig.load(null, settings), 1, null));
+    }
+}
