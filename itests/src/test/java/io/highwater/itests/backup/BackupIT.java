@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -33,6 +34,8 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -78,6 +81,53 @@ class BackupIT {
             assertThat(last.getLong("uploadedBytes")).isEqualTo(lost);
             commands().expire(1);
             assertRestored(last, seen(cluster, "orders"));
+        }
+    }
+
+    @Test
+    void deletedRecordsDoNotReturnWithAReusedPiece() throws Exception {
+        try (HighwaterTestCluster cluster = cluster(1).start()) {
+            fill(cluster, "orders", 10);
+            backUp(cluster);
+            Clients.admin(cluster)
+                    .deleteRecords(Map.of(new TopicPartition("orders", 0), RecordsToDelete.beforeOffset(7)))
+                    .all()
+                    .get();
+
+            JsonObject backup = backUp(cluster);
+
+            assertThat(backup.getLong("uploadedBytes")).isZero();
+            assertRestored(backup, seen(cluster, "orders"));
+        }
+    }
+
+    @Test
+    void noGroupIsAheadOfItsRecords() throws Exception {
+        TopicPartition orders = new TopicPartition("orders", 0);
+        try (HighwaterTestCluster cluster = cluster(1).start();
+                KafkaConsumer<String, String> consumer =
+                        Clients.consumer(cluster.bootstrapServers(), Map.of("group.id", "readers"));
+                HeldRequests betweenNotes = cluster.requests("DESCRIBE_CONFIGS")
+                        .fromClient("highwater-backup")
+                        .nth(4)
+                        .hold()) {
+            fill(cluster, "orders", 1);
+            consumer.commitSync(Map.of(orders, new OffsetAndMetadata(1)));
+            Background<JsonObject> backup = new Background<>(() -> backUp(cluster));
+            betweenNotes.await(1);
+            fill(cluster, "orders", 1);
+            consumer.commitSync(Map.of(orders, new OffsetAndMetadata(2)));
+            betweenNotes.releaseAll();
+
+            try (RestoredNodes nodes = restored(backup.result());
+                    KafkaConsumer<String, String> again =
+                            Clients.consumer(nodes.servers(), Map.of("group.id", "readers"))) {
+                assertThat(again.committed(Set.of(orders)).values())
+                        .extracting(OffsetAndMetadata::offset)
+                        .allMatch(offset ->
+                                offset <= again.endOffsets(Set.of(orders)).getOrDefault(orders, 0L))
+                        .hasSize(1);
+            }
         }
     }
 

@@ -185,6 +185,9 @@ class RestoreIT {
                             .getJsonObject("plan")
                             .getJsonArray("topics"))
                     .containsExactly("plain", "remote");
+            assertThat(CommandRun.of(with(restore, "--dry-run").toArray(String[]::new))
+                            .out())
+                    .contains("remote had 1 partitions, and the settings {local.retention.ms=1,");
             assertThat(directory.resolve("a")).doesNotExist();
 
             resultOf(BackupCommands.run(restore));

@@ -22,7 +22,7 @@ public record RestoreReport(
     private static final int MAX_LISTED_TOPICS = 50;
 
     /** Before anything is written. */
-    public void plan(NodeRestore node) {
+    public void plan(RestorePlan.Request request, NodeRestore node) {
         List<String> topics = cluster.topics().stream()
                 .map(RestoredCluster.Topic::name)
                 .filter(name -> !Topic.isInternal(name))
@@ -49,7 +49,7 @@ public record RestoreReport(
                                 topics.size() > MAX_LISTED_TOPICS ? " and more; --json lists all" : ""),
                 "Node %d gets %d logs with %s, those of groups included."
                         .formatted(config.nodeId(), node.replicaCount(), Phrases.size(node.sizeBytes()))));
-        if (topics.size() < manifest.topics()) {
+        if (!request.topics().isEmpty()) {
             catalog.topics().stream()
                     .filter(topic -> topics.contains(topic.name()))
                     .limit(MAX_LISTED_TOPICS)
