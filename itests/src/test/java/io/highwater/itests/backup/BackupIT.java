@@ -7,11 +7,13 @@ import static org.apache.kafka.common.IsolationLevel.READ_COMMITTED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.backup.BackupStep.Kind;
 import io.highwater.broker.cli.CommandRun;
 import io.highwater.itests.rig.Background;
 import io.highwater.itests.rig.Clients;
 import io.highwater.testkit.HeldRequests;
 import io.highwater.testkit.HighwaterTestCluster;
+import io.highwater.testkit.TestBroker;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,6 +35,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -107,17 +110,14 @@ class BackupIT {
         try (HighwaterTestCluster cluster = cluster(1).start();
                 KafkaConsumer<String, String> consumer =
                         Clients.consumer(cluster.bootstrapServers(), Map.of("group.id", "readers"));
-                HeldRequests betweenNotes = cluster.requests("DESCRIBE_CONFIGS")
-                        .fromClient("highwater-backup")
-                        .nth(4)
-                        .hold()) {
+                HeldRequests betweenNotes = holdSteps(cluster.broker(1))) {
             fill(cluster, "orders", 1);
             consumer.commitSync(Map.of(orders, new OffsetAndMetadata(1)));
             Background<JsonObject> backup = new Background<>(() -> backUp(cluster));
-            betweenNotes.await(1);
+            passUntil(Kind.NOTE_LOGS, betweenNotes);
             fill(cluster, "orders", 1);
             consumer.commitSync(Map.of(orders, new OffsetAndMetadata(2)));
-            betweenNotes.releaseAll();
+            goOn(betweenNotes);
 
             try (RestoredNodes nodes = restored(backup.result());
                     KafkaConsumer<String, String> again =
@@ -329,21 +329,23 @@ class BackupIT {
                 markers.await(1);
 
                 assertThat(errorOf(tryBackup(cluster.bootstrapServers(), "--wait", "0")))
-                        .contains("the commit of teller has not reached all its partitions");
+                        .contains("its coordinator of transactions is not ready");
             }
             transfer(producer);
+            await().until(() -> Clients.admin(cluster)
+                            .describeTransactions(List.of("teller"))
+                            .description("teller")
+                            .get()
+                            .state()
+                    == TransactionState.COMPLETE_COMMIT);
 
             // The commit waits for the hold, which ends by itself. Then the cut may have half of it.
-            try (HeldRequests note = cluster.broker(2)
-                    .requests("DESCRIBE_CONFIGS")
-                    .fromClient("highwater-backup")
-                    .nth(4)
-                    .hold()) {
+            try (HeldRequests note = holdSteps(cluster.broker(2))) {
                 Background<CommandRun> slow =
                         new Background<>(() -> tryBackup(cluster.bootstrapServers(), "--wait", "0"));
-                note.await(1);
+                passUntil(Kind.NOTE_LOGS, note);
                 transfer(producer);
-                note.releaseAll();
+                goOn(note);
 
                 assertThat(errorOf(slow.result())).contains("the cut took longer than the 800 ms");
             }
@@ -355,16 +357,12 @@ class BackupIT {
     @Test
     void aLeaderThatIsReplacedDuringTheCutIsNotBelieved() throws Exception {
         try (HighwaterTestCluster cluster = cluster(3).start();
-                HeldRequests metadata = cluster.broker(1)
-                        .requests("DESCRIBE_CONFIGS")
-                        .fromClient("highwater-backup")
-                        .nth(6)
-                        .hold()) {
+                HeldRequests metadata = holdSteps(cluster.broker(1))) {
             Background<CommandRun> backup = new Background<>(() -> tryBackup(cluster.bootstrapServers()));
-            metadata.await(1);
+            passUntil(Kind.METADATA, metadata);
             cluster.moveLeader("orders", 0);
             fill(cluster, "orders", 1);
-            metadata.releaseAll();
+            goOn(metadata);
 
             assertThat(backup.result().err()).contains("Trying again", "orders-0 has just got this leader");
             assertRestored(resultOf(backup.result()), seen(cluster, "orders"));
@@ -394,6 +392,7 @@ class BackupIT {
 
     @Test
     void needsAlterOnTheClusterAndAStoreInTheSettingsFile() throws Exception {
+        Set<Thread> earlier = Thread.getAllStackTraces().keySet();
         try (HighwaterTestCluster cluster = HighwaterTestCluster.builder()
                 .brokers(1)
                 .config("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
@@ -401,6 +400,7 @@ class BackupIT {
                 .start()) {
             assertThat(errorOf(tryBackup(cluster.bootstrapServers()))).contains("has no highwater.backup.store");
             assertThat(Thread.getAllStackTraces().keySet())
+                    .filteredOn(thread -> !earlier.contains(thread))
                     .noneMatch(thread -> thread.getName().matches("highwater-backup(-store.*|-age|-watch)?"));
 
             ResourcePattern all = new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL);
@@ -493,6 +493,24 @@ class BackupIT {
             }
         }
         return files;
+    }
+
+    private static HeldRequests holdSteps(TestBroker broker) {
+        return broker.requests("DESCRIBE_CONFIGS")
+                .fromClient("highwater-backup")
+                .hold();
+    }
+
+    /** A slow step is asked several times, so steps cannot be counted. */
+    @SuppressWarnings("deprecation")
+    private static void passUntil(Kind step, HeldRequests held) {
+        for (held.await(1); !held.bodies().get(0).toString().contains(step.name()); held.await(1)) {
+            held.release();
+        }
+    }
+
+    private static void goOn(HeldRequests held) {
+        held.close();
     }
 
     private void awaitCut() {
