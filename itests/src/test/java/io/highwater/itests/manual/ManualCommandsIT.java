@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -25,10 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 class ManualCommandsIT {
     private static final String DATA = "/var/lib/highwater/data";
 
+    private static final String BACKUP_ID = "20261229T231500Z-1a2b3c4d";
     private static final String CLUSTER = "--bootstrap-server node1:9092";
 
-    /** This needs a dynamic quorum. */
-    private static final String NOT_RUN = "Add or remove a controller";
+    /** The first needs a dynamic quorum, and the second a bucket. */
+    private static final Set<String> NOT_RUN = Set.of("Add or remove a controller", "Get a deleted topic back");
 
     @TempDir
     Path home;
@@ -117,15 +119,26 @@ class ManualCommandsIT {
         awaitHealthy("highwater why " + CLUSTER);
         onNode(1, next("A disk is full"));
 
+        String backup = onNode(1, next("Back up")).replaceAll("(?s).*The backup (\\S+) is complete.*", "$1");
+        assertThat(onNode(1, next("List, verify and expire"))).contains(backup + " is whole");
         List.of(1, 2, 3).forEach(this::stop);
-        onNode(1, next("Back up and restore"));
+        String restore = next("Restore a cluster").replace(BACKUP_ID, backup);
+        for (int id = 1; id <= 3; id++) {
+            onNode(id, "rm -r " + DATA + "\n" + restore);
+            nodes.put(id, terminal.start(machine(id), "highwater start -c server.properties"));
+        }
+        nodes.values().forEach(node -> node.awaitLine("serves after"));
+        assertThat(onNode(1, next("Restore a cluster").replace(BACKUP_ID, backup)))
+                .contains("settings back: 1");
+
+        List.of(1, 2, 3).forEach(this::stop);
+        onNode(1, next("Copy a stopped cluster"));
         assertThat(blocks).isEmpty();
     }
 
     private void read(ManualPage page) {
         page.blocks().stream()
-                .filter(block ->
-                        block.language().equals("bash") && !block.section().equals(NOT_RUN))
+                .filter(block -> block.language().equals("bash") && !NOT_RUN.contains(block.section()))
                 .forEach(blocks::add);
     }
 
@@ -144,6 +157,7 @@ class ManualCommandsIT {
         Files.writeString(
                 directory.resolve("server.properties"),
                 own.replace(DATA, directory.resolve("data").toString())
+                        + "\nhighwater.backup.store=file:" + home.resolve("backups")
                         + "\nhighwater.balance.disk.max.percent=100\n"); // however full this machine is
         return directory;
     }
