@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * listeners for clients, {@link BrokerLifecycle#readyToUnfence}. And back: {@link
  * BrokerLifecycle#beginControlledShutdown}, {@link #leaveQuorum}, close the CONTROLLER listener, {@link #close}.
  *
- * <p>All methods but {@code start}, {@code leaveQuorum} and {@code close} may be called from any thread and return at
+ * <p>All methods but {@code start}, {@code leaveQuorum}, {@code awaitCurrentImage} and {@code close}
+ * may be called from any thread and return at
  * once. Stages complete on threads of the control plane: a callback must be short or hop.
  */
 public interface ControlPlane extends AutoCloseable {
@@ -145,7 +146,7 @@ public interface ControlPlane extends AutoCloseable {
     CompletionStage<ApiMessage> ask(ApiMessage request);
 
     /**
-     * An image with all that the active controller has committed by now. Unlike the other methods, it blocks.
+     * An image with all that the active controller has committed by now. Blocks.
      *
      * @throws IOException if no controller says how much that is, or this node does not get there within the time
      */

@@ -147,8 +147,8 @@ public final class RequestRouter {
             Class<Q> bodyType,
             AccessRule<Q> rule,
             ApiHandler<Q> handler,
-            Predicate<Q> isDiverted,
-            @Nullable Route<Q> diversion) {
+            Predicate<Q> isForOther,
+            @Nullable Route<Q> other) {
         Route(Class<Q> bodyType, AccessRule<Q> rule, ApiHandler<Q> handler) {
             this(bodyType, rule, handler, body -> false, null);
         }
@@ -160,8 +160,8 @@ public final class RequestRouter {
 
         Future<@Nullable ApiMessage> handle(ApiRequest request) {
             Q body = bodyType.cast(request.body());
-            if (diversion != null && isDiverted.test(body)) {
-                return diversion.handle(request);
+            if (other != null && isForOther.test(body)) {
+                return other.handle(request);
             }
             Rejection rejection = rule.check(request, body);
             return rejection == null ? handleAllowed(request, body) : reject(rejection, request, body);

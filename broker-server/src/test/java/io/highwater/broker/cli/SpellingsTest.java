@@ -134,6 +134,16 @@ class SpellingsTest {
         stop                                   | there is no command stop (see highwater --help)
         --json                                 | a command is missing
         why --bootstrap-servers=a:1            | unknown option --bootstrap-servers; did you mean --bootstrap-server?
+        backup s3://bucket                          | name its store
+        backup -c f                          | backup does not take --config
+        backup list --bootstrap-server h:1                          | it reads the store
+        backup list x                          | does not take x
+        backup verify latest                          | latest is no id
+        backup expire                          | needs --keep
+        backup expire --keep 0                          | from 1 on
+        restore --broker-ids x                          | takes node ids
+        restore --finish --topics a                          | do not go together
+        restore --bootstrap-server h:1                          | only --finish takes
         doctor --json                          | it is for verify, why, drain, balance, can-stop, backup, restore (see highwater doctor --help)
         drain 1 --dry-run=false                | --dry-run takes no value
         why group --url http://a:1             | why takes nothing, group NAME or topic NAME

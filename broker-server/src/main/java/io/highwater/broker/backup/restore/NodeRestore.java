@@ -112,7 +112,7 @@ public final class NodeRestore {
     }
 
     /**
-     * Does it.
+     * Formats the directories, and writes the metadata and the logs.
      *
      * @param progress gets the bytes that are written, about once a second
      */

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * of each exception names the object. Any thread.
  */
 public final class BackupStore implements AutoCloseable {
-    /** Names it. */
+    /** The setting with its address. */
     public static final String SETTING = "highwater.backup.store";
 
     /** The usual size of an object with batches. One that has a single batch may be larger. */

@@ -48,7 +48,7 @@ public final class BackupRun {
             long beganMs = Clock.SYSTEM.monotonicMs();
             try {
                 return attempt(attempt == 1 ? known : describeAgain(known));
-            } catch (BrokerSteps.Refusal e) {
+            } catch (BackupAttempt.Refusal e) {
                 long nowMs = Clock.SYSTEM.monotonicMs();
                 if (attempt == 1 || nowMs - beganMs > waitMs) {
                     giveUpAtMs = nowMs + waitMs;
@@ -64,23 +64,23 @@ public final class BackupRun {
         }
     }
 
-    private Cluster describeAgain(Cluster before) throws BrokerSteps.Refusal, InterruptedException {
+    private Cluster describeAgain(Cluster before) throws BackupAttempt.Refusal, InterruptedException {
         try {
             Cluster now = connection.describe(before.brokers());
             if (!now.id().equals(before.id())) {
-                throw new BrokerSteps.Refusal("now cluster " + now.id() + " answers", false);
+                throw new BackupAttempt.Refusal("now cluster " + now.id() + " answers", false);
             }
             known = now;
             return now;
         } catch (StartRefusedException e) {
-            throw new BrokerSteps.Refusal(Reason.of(e), true);
+            throw new BackupAttempt.Refusal(Reason.of(e), true);
         }
     }
 
-    private Manifest attempt(Cluster cluster) throws BrokerSteps.Refusal, InterruptedException {
+    private Manifest attempt(Cluster cluster) throws BackupAttempt.Refusal, InterruptedException {
         Results results = Results.uploaded(uploadedBytes);
         List<Answer> answers = List.of();
-        try (BrokerSteps brokers = new BrokerSteps(connection, cluster)) {
+        try (BackupAttempt brokers = new BackupAttempt(connection, cluster)) {
             for (Kind kind : EnumSet.range(Kind.OPEN, Kind.FINISH)) {
                 Results before = results;
                 answers = brokers.take(kind, before, soFar -> onProgress(kind, before, soFar));

@@ -45,7 +45,7 @@ public final class RestoreFinish {
     /** The faults are one sentence for each change that the cluster has refused. */
     public record Result(List<String> changedTopics, List<String> faults) {}
 
-    /** Does it, for the topics of the catalog that the cluster has. */
+    /** Changes the settings of the topics of the catalog that the cluster has. */
     public static Result run(Admin admin, String id, BackupCatalog catalog, BackupConsole console)
             throws ExecutionException, InterruptedException {
         ConfigEntry mark = Objects.requireNonNull(

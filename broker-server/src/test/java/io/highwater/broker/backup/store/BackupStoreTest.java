@@ -41,6 +41,17 @@ class BackupStoreTest {
                 .hasMessageContaining("highwater.backup.config.storage.aws.secret.access.key");
     }
 
+    @Test
+    void optionsWithoutEffectAreNamed() throws IOException {
+        String key = "highwater.backup.config.storage.s3.storage.class";
+        Map<String, String> settings = Map.of(BackupStore.SETTING, "file:" + root, key, "STANDARD", key + "s", "x");
+
+        assertThat(BrokerConfig.load(null, settings).warnings())
+                .contains(
+                        key + " is ignored; highwater.backup.store names no bucket",
+                        key + "s is ignored; the backup store has no such setting, did you mean " + key + "?");
+    }
+
     private static BackupStore open(Map<String, String> settings) throws IOException {
         return Objects.requireNonNull(BackupStore.open(BrokerConfig.load(null, settings), 1, null));
     }

@@ -32,7 +32,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 
 /** Sends the steps of one attempt to all brokers at once. Closing it ends the attempt there. */
-final class BrokerSteps implements AutoCloseable {
+final class BackupAttempt implements AutoCloseable {
     private final String attemptId = UUID.randomUUID().toString().substring(0, 8);
     private final String clusterId;
     private final List<Link> links = new ArrayList<>();
@@ -62,7 +62,7 @@ final class BrokerSteps implements AutoCloseable {
     /** Only its thread uses the connection. */
     private record Link(Node broker, BrokerConnections connection, ExecutorService thread) {}
 
-    BrokerSteps(ClusterConnection connection, Cluster cluster) {
+    BackupAttempt(ClusterConnection connection, Cluster cluster) {
         clusterId = cluster.id();
         cluster.brokers().stream()
                 .sorted(Comparator.comparingInt(Node::id))
