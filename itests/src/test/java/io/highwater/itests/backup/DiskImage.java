@@ -31,6 +31,11 @@ record DiskImage(List<Path> roots, SortedSet<Path> folders, SortedMap<Path, Byte
         return image;
     }
 
+    /** Gives up its own copy of each file that the other has too. An open index has 10 MiB. */
+    void shareFilesWith(DiskImage other) {
+        other.files.forEach((file, bytes) -> files.replace(file, bytes, bytes));
+    }
+
     boolean isEmpty() {
         return paths().allMatch(roots::contains);
     }

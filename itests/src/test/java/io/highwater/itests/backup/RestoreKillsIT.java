@@ -57,6 +57,7 @@ class RestoreKillsIT {
             while (command.step()) {
                 DiskImage image = DiskImage.of(disks);
                 if (!image.isEmpty() && !halves.contains(image)) {
+                    halves.forEach(image::shareFilesWith);
                     halves.add(image);
                 }
             }
@@ -76,6 +77,7 @@ class RestoreKillsIT {
 
     @AfterAll
     static void stop() {
+        halves.clear();
         restored.close();
         site.close();
     }
