@@ -59,7 +59,7 @@ final class FollowerAppend {
             if (first < state.logEndOffset) {
                 truncation.startAt(first, nowMs);
             }
-            if (fetched.sizeBytes() <= state.settings.segment().bytes()) {
+            if (fetched.sizeBytes() <= state.settings.segment().bytes() && last - first <= Integer.MAX_VALUE) {
                 append(fetched.bytes(), first, last, fetched.maxTimestampMs());
             } else {
                 appendOneByOne(fetched.bytes());
@@ -85,7 +85,7 @@ final class FollowerAppend {
 
     private void append(ByteBuffer bytes, long first, long last, long maxTimestampMs) throws IOException {
         Segment segment = writer.segmentFor(
-                new PlannedWrite(first, last, bytes.remaining(), maxTimestampMs, fetched.aborts(), nowMs));
+                PlannedWrite.of(new FetchedRecords(bytes, first, last, maxTimestampMs, fetched.aborts(), null), nowMs));
         segment.append(bytes);
         for (MutableRecordBatch batch : MemoryRecords.readableRecords(bytes).batches()) {
             if (batch.magic() >= RecordBatch.MAGIC_VALUE_V2) {
@@ -96,7 +96,7 @@ final class FollowerAppend {
         writer.publish(last + 1);
     }
 
-    /** Appends more than one segment can hold. The segments end where they are full, not where the leader's end. */
+    /** Appends more bytes or offsets than one segment can hold. The segments end where they are full. */
     private void appendOneByOne(ByteBuffer bytes) throws IOException {
         int position = 0;
         for (MutableRecordBatch batch : MemoryRecords.readableRecords(bytes).batches()) {

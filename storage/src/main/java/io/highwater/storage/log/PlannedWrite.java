@@ -1,6 +1,8 @@
 package io.highwater.storage.log;
 
 import io.highwater.storage.producer.TransactionMarker;
+import io.highwater.storage.segment.BatchHeader;
+import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * What an append demands of the active segment.
@@ -22,8 +24,10 @@ record PlannedWrite(long firstOffset, long lastOffset, int sizeBytes, long maxTi
     }
 
     static PlannedWrite of(FetchedRecords fetched, long nowMs) {
+        // An old batch tells only its last offset, and a new segment must not begin above its first.
+        boolean isOld = fetched.sizeBytes() > 0 && BatchHeader.magic(fetched.bytes(), 0) < RecordBatch.MAGIC_VALUE_V2;
         return new PlannedWrite(
-                fetched.firstOffset(),
+                isOld ? Math.max(0, fetched.lastOffset() - Integer.MAX_VALUE) : fetched.firstOffset(),
                 fetched.lastOffset(),
                 fetched.sizeBytes(),
                 fetched.maxTimestampMs(),

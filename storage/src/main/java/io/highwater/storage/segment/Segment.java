@@ -307,7 +307,11 @@ public final class Segment {
             return;
         }
         try {
-            handles.keepOpen();
+            if (handles.hasRoom()) {
+                handles.keepOpen();
+            } else {
+                handles.forgetNames(); // a backup leases all segments of a log, and tries again if a read fails
+            }
         } catch (IOException e) {
             handles.forgetNames();
             log.warn("Cannot keep {} open for its readers: {}", path(), e.toString());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.storage.dir.FileTree;
+import io.highwater.storage.segment.OpenSegments;
 import io.highwater.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -62,6 +63,25 @@ class LogSnapshotTest {
             snapshot.releaseBelow(12);
             assertThat(snapshot.kept().bytes()).isZero();
         }
+    }
+
+    @Test
+    void aLogThatIsClosedKeepsNoMoreSegmentsOpenThanTheLimit() throws IOException {
+        OpenSegments open = new OpenSegments(4);
+        LogFixture fixture = new LogFixture(root);
+        fixture.openSegments = open;
+        PartitionLog log = fixture.openClean();
+        for (int segment = 0; segment < 20; segment++) {
+            log.roll(LogFixture.NOW);
+            fixture.append(log, 0, "a");
+        }
+        try (LogSnapshot snapshot = log.snapshot(20)) {
+            log.abandon();
+
+            assertThat(open.count()).isLessThanOrEqualTo(4);
+            assertThatThrownBy(() -> read(snapshot, 0, 20, 4096)).isInstanceOf(IOException.class);
+        }
+        assertThat(open.count()).isZero();
     }
 
     @Test
