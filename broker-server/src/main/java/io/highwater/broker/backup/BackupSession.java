@@ -7,6 +7,7 @@ import io.highwater.broker.backup.store.BackupId;
 import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.Extent;
 import io.highwater.broker.backup.store.LogIndex;
+import io.highwater.broker.limits.memory.HeapBound;
 import io.highwater.broker.time.Clock;
 import io.highwater.coordination.history.Phrases;
 import java.io.IOException;
@@ -73,6 +74,13 @@ final class BackupSession {
     /** Whether it has ended, and holds nothing any more. */
     boolean isOver() {
         return over.isDone();
+    }
+
+    String whyNotOver() {
+        String reason = whyEnded;
+        return reason == null
+                ? "another backup is running"
+                : "it still waits for a disk or the store, after its last backup has ended: " + reason;
     }
 
     CompletableFuture<Void> whenOver() {
@@ -175,12 +183,16 @@ final class BackupSession {
                     + " has just stored; all brokers need the same store: " + e.getMessage());
         }
         List<LeaderSnapshot> logs = cut.confirm(catalog);
-        UploadPace pace = new UploadPace(services.config(), this::checkNotEnded, uploadedBytes);
+        UploadPace pace = new UploadPace(
+                () -> services.config().current().getLong("highwater.backup.bytes.per.second"),
+                HeapBound.BACKUP.bytes(),
+                this::checkNotEnded,
+                uploadedBytes);
         SnapshotBatches batches = new SnapshotBatches(pace);
         Map<String, List<LogIndex.Piece>> reusable =
                 new ReusablePieces(store, batches, pace).find(services.tag(), logs);
         Extent index;
-        try (ObjectWriter objects = new ObjectWriter(store, prefix(step) + "." + services.nodeId())) {
+        try (ObjectWriter objects = new ObjectWriter(store, prefix(step) + "." + services.nodeId(), pace)) {
             index = new LogUpload(objects, batches, pace).run(logs, reusable);
         }
         List<String> shortened = logs.stream()

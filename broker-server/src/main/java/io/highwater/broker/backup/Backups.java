@@ -144,7 +144,7 @@ public final class Backups {
                 throw new TryAgainException("it has restarted, or has given up this backup");
             }
             if (present != null && !present.isOver()) {
-                throw new TryAgainException("another backup is running");
+                throw new TryAgainException(present.whyNotOver());
             }
             LOG.info("{} begins a backup", request.caller());
             present = new BackupSession(step, services, store, worker, watch);

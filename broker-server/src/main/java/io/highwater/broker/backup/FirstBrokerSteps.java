@@ -10,6 +10,8 @@ import io.highwater.broker.backup.store.Extent;
 import io.highwater.broker.backup.store.LogIndex;
 import io.highwater.broker.backup.store.Manifest;
 import io.highwater.broker.backup.store.ObjectNames;
+import io.highwater.broker.backup.store.ProtectiveSettings;
+import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
@@ -53,8 +55,9 @@ record FirstBrokerSteps(BackupServices services, BackupStore store, List<Integer
         } catch (IOException e) {
             throw new TryAgainException("its metadata may be old: " + e.getMessage());
         }
+        BrokerConfig config = services.config().current();
         BackupCatalog catalog = new BackupCatalog(
-                timeMs, image.offset(), services.config().current().tieredStore(), topicsOf(image));
+                timeMs, image.offset(), config.tieredStore(), ProtectiveSettings.of(config), topicsOf(image));
         Extent metadata = store.putCompressed(prefix + ".metadata", image::writeRecords);
         return Answer.done(new Results(null, metadata, store.putJson(prefix + ".catalog", catalog), List.of(), 0));
     }

@@ -59,7 +59,6 @@ final class LogUpload {
                 nextObject(log, pieces);
             }
             long pieceFrom = offset;
-            int position = objects.position();
             int lastHeaderCrc;
             do {
                 pace.beforeUpload(read.remaining());
@@ -69,7 +68,7 @@ final class LogUpload {
                 log.records().releaseBelow(offset);
                 read = batches.read(log, offset, to);
             } while (read.hasRemaining() && objects.hasRoom(read.remaining()));
-            pieces.add(new Piece(pieceFrom, offset, lastHeaderCrc, objects.since(position)));
+            pieces.add(new Piece(pieceFrom, offset, lastHeaderCrc, objects.takeExtent()));
         }
     }
 

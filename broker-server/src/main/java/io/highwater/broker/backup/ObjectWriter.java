@@ -4,11 +4,13 @@ import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.Extent;
 import io.highwater.broker.backup.store.LogIndex;
 import io.highwater.broker.backup.store.ObjectNames;
+import io.highwater.broker.backup.store.StoreCalls;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.zip.CRC32C;
 
 /** Packs batches into objects, and uploads a few of these at once. For the worker. */
 final class ObjectWriter implements AutoCloseable {
@@ -19,16 +21,20 @@ final class ObjectWriter implements AutoCloseable {
 
     private final BackupStore store;
     private final String prefix;
+    private final UploadPace pace;
     private final Deque<Upload> uploads = new ArrayDeque<>();
     private byte[] buffer = NONE;
+    private final CRC32C checksum = new CRC32C();
+    private int extentStart;
     private int size;
     private int number;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Upload(BackupStore.Call<Boolean> call, byte[] buffer) {}
+    private record Upload(StoreCalls.Call<Boolean> call, byte[] buffer) {}
 
     /** @param prefix of the objects' names */
-    ObjectWriter(BackupStore store, String prefix) {
+    ObjectWriter(BackupStore store, String prefix, UploadPace pace) {
+        this.pace = pace;
         this.store = store;
         this.prefix = prefix;
     }
@@ -38,33 +44,34 @@ final class ObjectWriter implements AutoCloseable {
         return size == 0 || bytes <= BackupStore.OBJECT_BYTES - size;
     }
 
-    /** Where the next bytes go. */
-    int position() {
-        return size;
-    }
-
     void append(ByteBuffer bytes) {
         int needed = size + bytes.remaining();
         if (needed > buffer.length) {
             buffer = Arrays.copyOf(buffer, Math.max(needed, Math.min(BackupStore.OBJECT_BYTES, 4 * needed)));
         }
         bytes.get(bytes.position(), buffer, size, bytes.remaining());
+        checksum.update(buffer, size, needed - size);
         size = needed;
     }
 
-    /** What has been appended since a position of the present object. */
-    Extent since(int position) {
-        int length = size - position;
-        return new Extent(name(), position, length, Extent.checksum(ByteBuffer.wrap(buffer, position, length)));
+    /** What has been appended since the last call. To be called before {@link #nextObject}. */
+    Extent takeExtent() {
+        Extent extent = new Extent(name(), extentStart, size - extentStart, (int) checksum.getValue());
+        extentStart = size;
+        checksum.reset();
+        return extent;
     }
 
     /** Begins to upload the present object. */
     void nextObject() throws IOException {
         if (size > 0) {
             byte[] free = uploads.size() < UPLOADS ? NONE : awaitOldest();
-            uploads.add(new Upload(store.beginPut(name(), buffer, size), buffer));
+            byte[] full = buffer;
+            int length = size;
+            uploads.add(new Upload(store.beginPut(name(), () -> pace.paced(full, length), length), full));
             buffer = free;
             size = 0;
+            extentStart = 0;
             number++;
         }
     }

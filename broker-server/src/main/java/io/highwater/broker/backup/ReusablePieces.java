@@ -37,6 +37,9 @@ final class ReusablePieces {
 
     private static final int SMALL_BYTES = 256 << 10;
 
+    /** The same while pieces have half of their heap, which frequent backups of long-kept logs lead to. */
+    private static final int CROWDED_SMALL_BYTES = BackupStore.OBJECT_BYTES / 2;
+
     private final BackupStore store;
     private final SnapshotBatches batches;
     private final UploadPace pace;
@@ -85,12 +88,13 @@ final class ReusablePieces {
             });
         }
 
+        boolean isCrowded = pace.hasManyPieces();
         Map<String, List<Piece>> found = new HashMap<>();
         for (LeaderSnapshot log : logs) {
             NavigableMap<Long, Piece> chosen = new TreeMap<>();
             choose(log, unfinished.remove(log.key()), chosen);
             choose(log, complete.remove(log.key()), chosen);
-            List<Piece> pieces = withoutRunsOfSmall(chosen.values());
+            List<Piece> pieces = withoutRunsOfSmall(chosen.values(), isCrowded);
             found.put(log.key(), pieces);
             long storedBelow = log.records().startOffset();
             for (Piece piece : pieces) {
@@ -176,12 +180,12 @@ final class ReusablePieces {
                 && (int) checksum.getValue() == piece.bytes().crc32c();
     }
 
-    private static List<Piece> withoutRunsOfSmall(Collection<Piece> pieces) {
+    static List<Piece> withoutRunsOfSmall(Collection<Piece> pieces, boolean isCrowded) {
         List<Piece> kept = new ArrayList<>();
         int small = 0;
         for (Piece piece : pieces) {
             kept.add(piece);
-            small = piece.bytes().size() < SMALL_BYTES ? small + 1 : 0;
+            small = piece.bytes().size() < (isCrowded ? CROWDED_SMALL_BYTES : SMALL_BYTES) ? small + 1 : 0;
             if (small == MAX_SMALL_PIECES) {
                 kept.subList(kept.size() - small, kept.size()).clear();
                 small = 0;

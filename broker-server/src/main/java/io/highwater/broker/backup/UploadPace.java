@@ -1,14 +1,14 @@
 package io.highwater.broker.backup;
 
 import io.highwater.broker.backup.store.BackupStore;
-import io.highwater.broker.config.LiveConfig;
-import io.highwater.broker.limits.memory.HeapBound;
 import io.highwater.coordination.history.Phrases;
 import io.highwater.tiering.access.ByteQuota;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 
 /** Keeps an upload within its rate and its share of the heap, and ends it when its session has ended. For the worker. */
 final class UploadPace {
@@ -18,7 +18,8 @@ final class UploadPace {
     private static final long BUFFER_BYTES = (ObjectWriter.UPLOADS + 1L) * BackupStore.OBJECT_BYTES;
     private static final long PIECE_BYTES = 200;
 
-    private final LiveConfig config;
+    private final LongSupplier bytesPerSecond;
+    private final long maxHeapBytes;
     private final Session session;
     private final AtomicLong uploadedBytes;
     private final ByteQuota quota;
@@ -28,11 +29,13 @@ final class UploadPace {
         void checkNotEnded() throws TryAgainException;
     }
 
-    UploadPace(LiveConfig config, Session session, AtomicLong uploadedBytes) {
-        this.config = config;
+    /** @param bytesPerSecond 0 for no limit */
+    UploadPace(LongSupplier bytesPerSecond, long maxHeapBytes, Session session, AtomicLong uploadedBytes) {
+        this.bytesPerSecond = bytesPerSecond;
+        this.maxHeapBytes = maxHeapBytes;
         this.session = session;
         this.uploadedBytes = uploadedBytes;
-        this.quota = new ByteQuota(this::bytesPerSecond, System::nanoTime);
+        this.quota = new ByteQuota(bytesPerSecond, System::nanoTime);
     }
 
     void checkNotEnded() throws TryAgainException {
@@ -51,21 +54,27 @@ final class UploadPace {
     /** So many more are kept in memory. */
     void onPieces(int count) throws IOException {
         pieces += count;
-        if (BUFFER_BYTES + pieces * PIECE_BYTES > HeapBound.BACKUP.bytes()) {
-            throw new IOException("its heap is too small: a backup may take " + Phrases.size(HeapBound.BACKUP.bytes())
+        if (BUFFER_BYTES + pieces * PIECE_BYTES > maxHeapBytes) {
+            throw new IOException("its heap is too small: a backup may take " + Phrases.size(maxHeapBytes)
                     + " of it, and needs more for its buffers and " + pieces + " or more pieces of logs");
         }
     }
 
+    /** Whether the pieces take over half of the heap that they may have. */
+    boolean hasManyPieces() {
+        return 2 * pieces * PIECE_BYTES > maxHeapBytes - BUFFER_BYTES;
+    }
+
+    /** The first bytes of an array, for the store. Any thread. */
+    InputStream paced(byte[] bytes, int length) {
+        return new PausingStream(bytes, length, bytesPerSecond.getAsLong());
+    }
+
     private void use(int bytes) throws TryAgainException {
         checkNotEnded();
-        while (bytesPerSecond() > 0 && !quota.tryUse(bytes)) {
+        while (bytesPerSecond.getAsLong() > 0 && !quota.tryUse(bytes)) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
             checkNotEnded();
         }
-    }
-
-    private long bytesPerSecond() {
-        return config.current().getLong("highwater.backup.bytes.per.second");
     }
 }

@@ -111,8 +111,9 @@ record BackupCommand(BackupConsole console) implements Command {
         lines.add(
                 result.faults().isEmpty()
                         ? "The backup " + id + " is whole: " + Phrases.size(result.bytes()) + " read."
-                        : "The backup " + id + " is not whole. Delete the altered objects, and the next backup uploads"
-                                + " their records again.");
+                        : "The backup " + id
+                                + " is not whole. Move the altered objects out of the store, and the next backup"
+                                + " uploads those of their records that the cluster still has.");
         console.result(result, lines);
         return result.faults().isEmpty() ? 0 : 1;
     }

@@ -7,6 +7,7 @@ import io.highwater.broker.cli.CommandRun;
 import io.highwater.itests.backup.MemoryBucket.Reaction;
 import io.highwater.itests.backup.MemoryBucket.Request;
 import io.highwater.itests.rig.Background;
+import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.Program;
 import io.highwater.itests.rig.ShortLivedJvm;
 import io.highwater.testkit.HeldRequests;
@@ -146,6 +147,25 @@ class BackupKillsIT {
             site.shop.awaitCommitAndCompaction();
             site.bucket.heal();
             site.backUp();
+        }
+    }
+
+    @Test
+    void aRestoreOutlastsAReadThatFails() throws Exception {
+        try (BackedUpShop site = new BackedUpShop(directory, 1, Map.of());
+                RestoredNodes restored = site.newNode()) {
+            String id = site.commands.ids().get(0);
+            AtomicInteger reads = new AtomicInteger();
+            site.bucket.follow(request ->
+                    request.key().endsWith(".log") && reads.incrementAndGet() == 1 ? Reaction.FULL : Reaction.SERVE);
+
+            CommandRun run = BackupCommands.run(restored.restoreCommand(id, restored.node(1)));
+
+            assertThat(run.err()).contains("Trying again", "QuotaExceeded");
+            BackupCommands.resultOf(run);
+            restored.startHighwater();
+            assertThat(Clients.readCommittedValues(restored.servers(), Shop.ORDERS))
+                    .isEqualTo(site.shop.orders());
         }
     }
 

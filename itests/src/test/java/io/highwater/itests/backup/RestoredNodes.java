@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.StopRequest;
+import io.highwater.broker.cli.CommandRun;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.itests.rig.Background;
 import io.highwater.itests.rig.NodeProcess;
@@ -74,8 +75,12 @@ public final class RestoredNodes extends ProcessCluster {
 
     /** Puts the settings back that the restore has changed. */
     void finish(String id) {
-        BackupCommands.resultOf(BackupCommands.run(List.of(
-                "restore", id, "--finish", "-c", node(1).settingsFile().toString(), "--bootstrap-server", servers())));
+        BackupCommands.resultOf(tryFinish(id));
+    }
+
+    CommandRun tryFinish(String id) {
+        return BackupCommands.run(List.of(
+                "restore", id, "--finish", "-c", node(1).settingsFile().toString(), "--bootstrap-server", servers()));
     }
 
     /** Returns when all nodes serve. */

@@ -10,12 +10,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The command kcat, which is librdkafka. */
-final class Kcat {
+public final class Kcat {
     private static final Pattern LIBRDKAFKA = Pattern.compile("librdkafka (\\d+)\\.(\\d+)\\.(\\d+)");
 
     private Kcat() {}
 
-    static boolean isInstalled() {
+    public static boolean isInstalled() {
         try {
             return !run("", List.of("-V")).isEmpty();
         } catch (UncheckedIOException e) {
@@ -53,7 +53,8 @@ final class Kcat {
         return all;
     }
 
-    private static String run(String input, List<String> arguments) {
+    /** Returns what is printed. */
+    public static String run(String input, List<String> arguments) {
         List<String> command = new ArrayList<>(List.of("kcat"));
         command.addAll(arguments);
         try {

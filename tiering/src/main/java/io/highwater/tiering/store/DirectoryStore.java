@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -19,6 +20,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -63,10 +65,13 @@ final class DirectoryStore implements ObjectStore {
     }
 
     @Override
-    public void put(String key, byte[] bytes, int length) throws IOException {
+    public void put(String key, Supplier<InputStream> content, int length) throws IOException {
         write(key, target -> {
-            for (int at = 0; at < length; ) {
-                at += target.write(ByteBuffer.wrap(bytes, at, Math.min(length - at, MAX_WRITE_BYTES)));
+            InputStream source = content.get();
+            OutputStream out = Channels.newOutputStream(target);
+            byte[] chunk = new byte[Math.min(length + 1, MAX_WRITE_BYTES)];
+            for (int count = source.read(chunk); count >= 0; count = source.read(chunk)) {
+                out.write(chunk, 0, count);
             }
         });
     }

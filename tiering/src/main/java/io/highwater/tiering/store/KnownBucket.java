@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 
@@ -47,9 +48,9 @@ final class KnownBucket implements ObjectStore {
     }
 
     @Override
-    public void put(String key, byte[] bytes, int length) throws IOException {
+    public void put(String key, Supplier<InputStream> content, int length) throws IOException {
         check();
-        bucket.put(key, bytes, length);
+        bucket.put(key, content, length);
     }
 
     @Override

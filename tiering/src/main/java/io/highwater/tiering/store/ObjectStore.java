@@ -1,5 +1,6 @@
 package io.highwater.tiering.store;
 
+import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Objects by key; the parts of a key are separated by slashes. For any number of threads. The message of every
@@ -19,11 +21,11 @@ public interface ObjectStore extends Closeable {
 
     /** As {@link #put(String, Path)}. */
     default void put(String key, byte[] bytes) throws IOException {
-        put(key, bytes, bytes.length);
+        put(key, () -> new ByteArrayInputStream(bytes), bytes.length);
     }
 
-    /** The same for the first {@code length} bytes. */
-    void put(String key, byte[] bytes, int length) throws IOException;
+    /** The same for a stream of that length, which is asked for once or several times, and need not be closed. */
+    void put(String key, Supplier<InputStream> content, int length) throws IOException;
 
     /**
      * Reads {@code length} bytes, at least one. It is an error if the object ends before.

@@ -2,7 +2,6 @@ package io.highwater.tiering.store;
 
 import io.highwater.tiering.access.BufferFiller;
 import io.highwater.tiering.store.StoreAddress.Bucket;
-import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,6 +14,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
@@ -123,12 +123,12 @@ final class S3Store implements ObjectStore {
     @Override
     public void put(String key, Path file) throws IOException {
         // This provider closes the stream of an earlier attempt.
-        put(key, RequestBody.fromFile(file).contentStreamProvider(), Files.size(file));
+        upload(key, RequestBody.fromFile(file).contentStreamProvider(), Files.size(file));
     }
 
     @Override
-    public void put(String key, byte[] bytes, int length) throws IOException {
-        put(key, () -> new ByteArrayInputStream(bytes, 0, length), length);
+    public void put(String key, Supplier<InputStream> content, int length) throws IOException {
+        upload(key, content::get, length);
     }
 
     @Override
@@ -215,7 +215,7 @@ final class S3Store implements ObjectStore {
         return built;
     }
 
-    private void put(String key, ContentStreamProvider content, long size) throws IOException {
+    private void upload(String key, ContentStreamProvider content, long size) throws IOException {
         PutObjectRequest request = PutObjectRequest.builder()
                 .bucket(bucket.name())
                 .key(bucket.prefix() + key)

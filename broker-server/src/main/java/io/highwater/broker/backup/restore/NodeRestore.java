@@ -1,5 +1,6 @@
 package io.highwater.broker.backup.restore;
 
+import io.highwater.broker.backup.store.AlteredObjectException;
 import io.highwater.broker.backup.store.BackupId;
 import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.Extent;
@@ -21,6 +22,7 @@ import io.highwater.storage.dir.FileTree;
 import io.highwater.storage.dir.LogDirectory;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.segment.OpenSegments;
+import io.highwater.tiering.store.MissingObjectException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -40,6 +42,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -56,7 +60,11 @@ public final class NodeRestore {
     /** Each thread needs a buffer for the largest piece. */
     private static final int MAX_BUFFER_BYTES = 8 * BackupStore.OBJECT_BYTES;
 
+    /** Before each new attempt to read a piece. A restore that fails has to begin anew. */
+    private static final List<Integer> PAUSES_SECONDS = List.of(1, 4, 16);
+
     private final BackupStore store;
+    private final Consumer<String> warnings;
     private final Manifest manifest;
     private final RestoredCluster cluster;
     private final BrokerConfig config;
@@ -69,11 +77,21 @@ public final class NodeRestore {
     private record Replica(
             TopicPartition name, Uuid topicId, LogSettings settings, int leaderEpoch, LogIndex.Log stored) {}
 
-    /** Reads the indexes, and changes nothing. */
+    /**
+     * Reads the indexes, and changes nothing.
+     *
+     * @param warnings called by several threads
+     */
     public NodeRestore(
-            BackupStore store, Manifest manifest, RestoredCluster cluster, BrokerConfig config, NodeSettings node)
+            BackupStore store,
+            Manifest manifest,
+            RestoredCluster cluster,
+            BrokerConfig config,
+            NodeSettings node,
+            Consumer<String> warnings)
             throws IOException {
         this.store = store;
+        this.warnings = warnings;
         this.manifest = manifest;
         this.cluster = cluster;
         this.config = config;
@@ -211,7 +229,7 @@ public final class NodeRestore {
         placed.forEach((directory, its) -> its.forEach(replica -> pool.execute(() -> {
             try {
                 if (failure.get() == null) {
-                    ends.put(replica.name, write(directory, replica, buffers.get()));
+                    ends.put(replica.name, write(directory, replica, buffers));
                 }
             } catch (IOException | RuntimeException | OutOfMemoryError e) {
                 String reason = e instanceof IOException ? e.getMessage() : e.toString();
@@ -262,7 +280,7 @@ public final class NodeRestore {
     }
 
     /** Returns the end offset. */
-    private long write(LogDirectory directory, Replica replica, ByteBuffer buffer) throws IOException {
+    private long write(LogDirectory directory, Replica replica, ThreadLocal<ByteBuffer> buffers) throws IOException {
         directory.requireOwnName(replica.name);
         Path path = directory.createPartitionDirectory(replica.name, replica.topicId);
         RestoredLog log = new RestoredLog(path, replica.name, replica.settings, replica.stored, openSegments);
@@ -271,13 +289,28 @@ public final class NodeRestore {
                 if (failure.get() != null) {
                     throw new IOException("another log has failed");
                 }
-                log.append(store.read(piece.bytes(), buffer));
+                log.append(read(piece.bytes(), buffers));
                 writtenBytes.addAndGet(piece.bytes().size());
             }
             return log.finish(replica.leaderEpoch - 1, manifest.timeMs());
         } finally {
             log.abandon();
         }
+    }
+
+    private ByteBuffer read(Extent piece, ThreadLocal<ByteBuffer> buffers) throws IOException {
+        for (int seconds : PAUSES_SECONDS) {
+            try {
+                return store.read(piece, buffers.get());
+            } catch (AlteredObjectException | MissingObjectException e) {
+                throw e;
+            } catch (IOException e) {
+                warnings.accept("Trying again: " + e.getMessage());
+                buffers.remove(); // a read that hangs may still fill it
+                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(seconds));
+            }
+        }
+        return store.read(piece, buffers.get());
     }
 
     private static void checkpoint(LogDirectory directory, List<Replica> its, Map<TopicPartition, Long> allEnds)

@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param tieredStore the address of the cluster's; null if it has none, or a plug-in
  */
 public record BackupCatalog(
-        long timeMs, long metadataOffset, @Nullable String tieredStore, List<Topic> topics) {
+        long timeMs,
+        long metadataOffset,
+        @Nullable String tieredStore,
+        ProtectiveSettings fileSettings,
+        List<Topic> topics) {
 
     /** A topic, with its own settings and its partitions by index. */
     public record Topic(String name, String id, Map<String, String> settings, List<Partition> partitions) {

@@ -64,7 +64,7 @@ public final class BackupExpiry {
     }
 
     private static void delete(BackupStore store, ObjectNames names, Progress progress) throws IOException {
-        Deque<BackupStore.Call<Boolean>> running = new ArrayDeque<>();
+        Deque<StoreCalls.Call<Boolean>> running = new ArrayDeque<>();
         int left = names.size();
         for (String name : names.all()) {
             progress.accept(left-- + " objects are still to be deleted");

@@ -5,9 +5,8 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.highwater.broker.backup.store.StoreCalls.Call;
 import io.highwater.broker.config.BrokerConfig;
-import io.highwater.broker.thread.Threads;
-import io.highwater.broker.time.Clock;
 import io.highwater.tiering.store.ObjectStore;
 import io.highwater.tiering.store.ObjectStores;
 import java.io.BufferedInputStream;
@@ -17,29 +16,21 @@ import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.apache.kafka.common.config.ConfigException;
@@ -60,15 +51,14 @@ public final class BackupStore implements AutoCloseable {
     private static final int MAX_INDEX_BYTES = 256 << 20;
 
     /** For a directory, which gives no error if its server is gone. A bucket has a limit of its own. */
-    private static final long MAX_CALL_SECONDS = 60;
+    private static final Duration MAX_CALL = Duration.ofSeconds(60);
 
     private static final JsonMapper JSON = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();
 
     private final ObjectStore objects;
-    private final ThreadPoolExecutor calls;
-    private volatile long answeredAtMs = Clock.SYSTEM.monotonicMs();
+    private final StoreCalls calls;
 
     /** Gets the logs of an index, one after the other. */
     @FunctionalInterface
@@ -86,14 +76,7 @@ public final class BackupStore implements AutoCloseable {
 
     private BackupStore(ObjectStore objects, int threads) {
         this.objects = objects;
-        calls = new ThreadPoolExecutor(
-                threads,
-                threads,
-                10,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(), // a caller waits for its calls, and takes them back if they are late
-                Threads.numbered("highwater-backup-store"));
-        calls.allowCoreThreadTimeOut(true);
+        calls = new StoreCalls(objects, threads, MAX_CALL);
     }
 
     /**
@@ -128,7 +111,7 @@ public final class BackupStore implements AutoCloseable {
     public void create() throws IOException {
         byte[] text = "Backups of Highwater, with all records and credentials. See: highwater backup --help\n"
                 .getBytes(StandardCharsets.UTF_8);
-        var unused = put("README", text, text.length).await();
+        put("README", text);
     }
 
     /** The complete backups of all clusters, oldest first. */
@@ -160,12 +143,12 @@ public final class BackupStore implements AutoCloseable {
 
     /** When a call has last ended, or a listing has gone on; by the monotonic clock. */
     public long answeredAtMs() {
-        return answeredAtMs;
+        return calls.answeredAtMs();
     }
 
     /** The names of objects whose uploads have left something, of all clusters. */
     List<String> unfinishedUploads() throws IOException {
-        return new Call<>(MANIFESTS, objects::unfinishedUploads).await();
+        return calls.begin(MANIFESTS, objects::unfinishedUploads).await();
     }
 
     /** Fails also if it has a later format. */
@@ -185,8 +168,7 @@ public final class BackupStore implements AutoCloseable {
 
     /** Makes a backup complete. */
     public void putManifest(Manifest manifest) throws IOException {
-        byte[] bytes = compressed(json(manifest));
-        var unused = put(MANIFESTS + "/" + manifest.id(), bytes, bytes.length).await();
+        put(MANIFESTS + "/" + manifest.id(), compressed(json(manifest)));
     }
 
     /** Stores a value as compressed JSON. */
@@ -197,13 +179,13 @@ public final class BackupStore implements AutoCloseable {
     /** Stores compressed content. */
     public Extent putCompressed(String name, Content content) throws IOException {
         byte[] bytes = compressed(content);
-        var unused = beginPut(name, bytes, bytes.length).await();
+        put(keyOf(name), bytes);
         return new Extent(name, 0, bytes.length, Extent.checksum(ByteBuffer.wrap(bytes)));
     }
 
-    /** Begins to store the first bytes of an array, which must not change until the call has ended. */
-    public Call<Boolean> beginPut(String name, byte[] bytes, int length) {
-        return put(keyOf(name), bytes, length);
+    /** Begins to store a stream of that length, which may be asked for several times. */
+    public Call<Boolean> beginPut(String name, Supplier<InputStream> content, int length) {
+        return act(keyOf(name), () -> objects.put(keyOf(name), content, length));
     }
 
     /** Reads what {@link #putJson} has stored. */
@@ -282,56 +264,8 @@ public final class BackupStore implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        calls.shutdownNow().forEach(waiting -> ((Future<?>) waiting).cancel(false));
+        calls.close();
         objects.close();
-    }
-
-    /** A call to the store, on another thread. Only that thread is ever interrupted. */
-    public final class Call<T> {
-        private final String key;
-        private final FutureTask<T> result;
-
-        private Call(String key, Callable<T> work) {
-            this.key = key;
-            this.result = new FutureTask<>(work);
-            calls.execute(result);
-        }
-
-        /** Waits for its end. */
-        public T await() throws IOException {
-            return await(() -> 0);
-        }
-
-        /** It does not count as hung while that number grows. */
-        private T await(LongSupplier progress) throws IOException {
-            long before = progress.getAsLong();
-            try {
-                T value = objects.endsHungCalls() ? result.get() : result.get(MAX_CALL_SECONDS, TimeUnit.SECONDS);
-                answeredAtMs = Clock.SYSTEM.monotonicMs();
-                return value;
-            } catch (ExecutionException e) {
-                throw e.getCause() instanceof IOException failure
-                        ? failure
-                        : new IOException("cannot use " + objects.locationOf(key) + ": " + e.getCause(), e);
-            } catch (TimeoutException e) {
-                if (progress.getAsLong() > before) {
-                    return await(progress);
-                }
-                cancel();
-                throw new IOException("the store hangs: no answer about " + objects.locationOf(key) + " in "
-                        + MAX_CALL_SECONDS + " s");
-            } catch (InterruptedException e) {
-                cancel();
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException("interrupted at " + objects.locationOf(key));
-            }
-        }
-
-        /** Gives it up. It may still take effect. */
-        public void cancel() {
-            result.cancel(true);
-            calls.remove(result);
-        }
     }
 
     private interface Action {
@@ -339,18 +273,18 @@ public final class BackupStore implements AutoCloseable {
     }
 
     private Call<Boolean> act(String key, Action action) {
-        return new Call<>(key, () -> {
+        return calls.begin(key, () -> {
             action.run();
             return true;
         });
     }
 
-    private Call<Boolean> put(String key, byte[] bytes, int length) {
-        return act(key, () -> objects.put(key, bytes, length));
+    private void put(String key, byte[] bytes) throws IOException {
+        var unused = act(key, () -> objects.put(key, bytes)).await();
     }
 
     private byte[] whole(String key) throws IOException {
-        return new Call<>(key, () -> objects.getAll(key, MAX_INDEX_BYTES)).await();
+        return calls.begin(key, () -> objects.getAll(key, MAX_INDEX_BYTES)).await();
     }
 
     private void list(String folder, Consumer<String> onName) throws IOException {
@@ -360,7 +294,7 @@ public final class BackupStore implements AutoCloseable {
                 () -> objects.list(folder, key -> {
                     onName.accept(key.substring(folder.length() + 1));
                     names.incrementAndGet();
-                    answeredAtMs = Clock.SYSTEM.monotonicMs();
+                    calls.onAnswer();
                 }));
         var unused = call.await(names::get);
     }

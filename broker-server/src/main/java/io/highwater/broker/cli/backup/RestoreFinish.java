@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives restored topics their own retention and tiering back. It leaves alone a setting that was changed since the
- * restore, and a topic that was created anew. It can be repeated.
+ * restore, and a topic that was created anew. It can be repeated until all is done, and then changes nothing.
  */
 public final class RestoreFinish {
     private static final int TOPICS_AT_ONCE = 500;
@@ -61,8 +61,10 @@ public final class RestoreFinish {
         List<Topic> topics = catalog.topics().stream()
                 .filter(topic -> ids.contains(topic.id()))
                 .toList();
-        if (topics.isEmpty() && mark == null) {
-            return new Result(List.of(), List.of("This cluster has no topic of that backup."));
+        if (mark == null) {
+            console.note("This cluster has no unfinished restore, so nothing is changed.");
+            return new Result(
+                    List.of(), topics.isEmpty() ? List.of("This cluster has no topic of that backup.") : List.of());
         }
         RestoreFinish finish = new RestoreFinish(admin);
         for (int from = 0; from < topics.size(); from += TOPICS_AT_ONCE) {

@@ -71,6 +71,7 @@ public record RestoreReport(
                     + (request.topics().isEmpty() ? "" : " --topics " + BackupConsole.withCommas(request.topics()))
                     + (request.clusterId() == null ? "" : " -t " + request.clusterId()));
         }
+        lines.addAll(missingSettings());
         lines.add("Start all nodes, look at the topics, and restart the clients.");
         lines.add("Retention and tiering stay off until: highwater restore " + manifest.id()
                 + " --finish -c FILE --bootstrap-server HOST:PORT");
@@ -95,6 +96,15 @@ public record RestoreReport(
                             + " To keep them all, set offsets.retention.minutes=" + (ageMinutes + keptMinutes)
                             + " until the consumers run.");
         }
+        notes.addAll(missingSettings());
         return notes;
+    }
+
+    private List<String> missingSettings() {
+        List<String> missing = new ArrayList<>(catalog.fileSettings().missingAuthorizer(config));
+        if (config.isBroker()) {
+            missing.addAll(catalog.fileSettings().missingRetention(config));
+        }
+        return missing;
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.highwater.broker.backup.store.BackupCatalog;
 import io.highwater.broker.backup.store.Extent;
 import io.highwater.broker.backup.store.Manifest;
+import io.highwater.broker.backup.store.ProtectiveSettings;
 import io.highwater.controlplane.format.RestoredCluster;
 import java.util.Collections;
 import java.util.HashMap;
@@ -82,7 +83,7 @@ class RestorePlanTest {
         BackupCatalog.Topic orders = new BackupCatalog.Topic("orders", new Uuid(1, 1).toString(), Map.of(), partitions);
         return RestorePlan.of(
                 MANIFEST,
-                new BackupCatalog(0, 0, null, List.of(orders)),
+                new BackupCatalog(0, 0, null, new ProtectiveSettings(Map.of()), List.of(orders)),
                 new RestorePlan.Request(new TreeSet<>(brokers), new TreeSet<>(topics), id));
     }
 }

@@ -1,0 +1,66 @@
+package io.highwater.broker.backup.store;
+
+import io.highwater.broker.config.BrokerConfig;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.config.TopicConfig;
+
+/**
+ * The settings in a broker's file that keep records longer than the defaults would, or enforce ACLs. A backup has no
+ * files, so it notes these, and a restore names those that the new file lacks.
+ */
+public record ProtectiveSettings(Map<String, String> values) {
+    private static final String AUTHORIZER = "authorizer.class.name";
+    private static final String POLICY = "log.cleanup.policy";
+    private static final String RETENTION = "log.retention.ms";
+    private static final List<String> RETENTIONS = List.of(RETENTION, "log.retention.minutes", "log.retention.hours");
+    private static final long DEFAULT_RETENTION_MS = TimeUnit.DAYS.toMillis(7);
+
+    /** Those of a broker of the original. */
+    public static ProtectiveSettings of(BrokerConfig config) {
+        Map<String, String> defaults = config.topicConfig(Map.of());
+        String policy = defaults.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE);
+        long retentionMs = Long.parseLong(defaults.getOrDefault(TopicConfig.RETENTION_MS_CONFIG, "0"));
+        String authorizer = config.fromFile().getOrDefault(AUTHORIZER, "");
+        Map<String, String> values = new TreeMap<>();
+        if (!policy.contains(TopicConfig.CLEANUP_POLICY_DELETE)) {
+            values.put(POLICY, policy);
+        }
+        if (retentionMs < 0 || retentionMs > DEFAULT_RETENTION_MS) {
+            values.put(RETENTION, Long.toString(Math.max(-1, retentionMs)));
+        }
+        if (!authorizer.isBlank()) {
+            values.put(AUTHORIZER, authorizer);
+        }
+        values.keySet().removeIf(name -> !isIn(config, name));
+        return new ProtectiveSettings(values);
+    }
+
+    /** A sentence for each setting without which a broker with this file would delete restored records. */
+    public List<String> missingRetention(BrokerConfig config) {
+        return missing(
+                config,
+                List.of(POLICY, RETENTION),
+                "so --finish would let records expire that the original kept. Set it on all brokers, also if the"
+                        + " default is meant.");
+    }
+
+    /** A sentence if the restored ACLs would have no effect on a node with this file. */
+    public List<String> missingAuthorizer(BrokerConfig config) {
+        return missing(config, List.of(AUTHORIZER), "so no ACL is enforced.");
+    }
+
+    private List<String> missing(BrokerConfig config, List<String> names, String effect) {
+        return names.stream()
+                .filter(name -> values.containsKey(name) && !isIn(config, name))
+                .map(name -> "The original's settings file had %s=%s. This one lacks it, %s"
+                        .formatted(name, values.get(name), effect))
+                .toList();
+    }
+
+    private static boolean isIn(BrokerConfig config, String name) {
+        return (name.equals(RETENTION) ? RETENTIONS : List.of(name)).stream().anyMatch(config.fromFile()::containsKey);
+    }
+}
