@@ -81,7 +81,7 @@ final class LogLifecycle {
     static void abandon(LogState state, SegmentsToDelete segmentsToDelete) {
         if (!state.closed) {
             state.closed = true;
-            state.segments.all().forEach(Segment::close);
+            state.segments.all().forEach(state.hasSnapshot ? Segment::closeWithinLimit : Segment::close);
             segmentsToDelete.close();
         }
     }

@@ -19,7 +19,8 @@ import org.apache.kafka.common.errors.CorruptRecordException;
 
 /**
  * The records of a log below an offset, as they were at one moment. It leases their segments, so retention, compaction
- * and the deletion of the log go on and change nothing here. For one thread, without the partition's lock.
+ * and the deletion of the log go on. Only if the log is closed with more segments than can be open do reads fail. A log
+ * has one at a time. For one thread, without the partition's lock.
  */
 public final class LogSnapshot implements AutoCloseable {
     private final LogState state;
@@ -40,6 +41,7 @@ public final class LogSnapshot implements AutoCloseable {
 
     LogSnapshot(LogState state, long endOffset) {
         this.state = state;
+        state.hasSnapshot = true;
         this.endOffset = endOffset;
         this.startOffset = Math.min(state.logStartOffset, endOffset);
         this.localStartOffset = Math.min(state.localStartOffset, endOffset);
@@ -144,6 +146,7 @@ public final class LogSnapshot implements AutoCloseable {
     @Override
     public void close() {
         releaseBelow(endOffset);
+        state.hasSnapshot = false;
     }
 
     /** A lease does not protect against a truncation, which removes committed records after an unclean election. */

@@ -60,6 +60,9 @@ final class LogState {
     /** Whether the log was closed and refuses everything. */
     volatile boolean closed;
 
+    /** Whether a {@link LogSnapshot} may have leased all segments. */
+    volatile boolean hasSnapshot;
+
     /** Set when the disk failed in the middle of a change: memory and disk may differ until the log is recovered. */
     volatile @Nullable IOException broken;
 

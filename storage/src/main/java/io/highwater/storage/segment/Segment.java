@@ -307,16 +307,22 @@ public final class Segment {
             return;
         }
         try {
-            if (handles.hasRoom()) {
-                handles.keepOpen();
-            } else {
-                handles.forgetNames(); // a backup leases all segments of a log, and tries again if a read fails
-            }
+            handles.keepOpen();
         } catch (IOException e) {
             handles.forgetNames();
             log.warn("Cannot keep {} open for its readers: {}", path(), e.toString());
         }
         afterRelease(leases.releaseAsOwner());
+    }
+
+    /** As {@link #close}, but its readers fail if it would exceed the limit of open segments. */
+    public void closeWithinLimit() {
+        if (leases.hasNoReaders() || handles.hasRoom()) {
+            close();
+        } else {
+            handles.giveUp();
+            afterRelease(leases.releaseAsOwner());
+        }
     }
 
     /**

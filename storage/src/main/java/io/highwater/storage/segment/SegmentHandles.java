@@ -25,7 +25,7 @@ final class SegmentHandles {
     private boolean hasSecondChance;
 
     /** Null once it is done. It runs under the lock of {@link #indexes}. */
-    private volatile @Nullable IndexCheck check;
+    private volatile @Nullable Action check;
 
     SegmentHandles(LogFile logFile, SegmentIndexes indexes, OpenSegments cache) {
         this.logFile = logFile;
@@ -92,7 +92,7 @@ final class SegmentHandles {
     }
 
     void beforeFirstUse(IndexCheck indexCheck) {
-        check = indexCheck;
+        check = indexCheck::run;
     }
 
     boolean isOpen() {
@@ -149,6 +149,14 @@ final class SegmentHandles {
         logFile.forgetName();
     }
 
+    /** From now on each use fails, and opens nothing. */
+    void giveUp() {
+        logFile.forgetName();
+        check = () -> {
+            throw new IOException(logFile.path() + " was closed, because too many segments are open");
+        };
+    }
+
     /** Whether it was used since the last call. */
     synchronized boolean takeSecondChance() {
         boolean had = hasSecondChance;
@@ -183,7 +191,7 @@ final class SegmentHandles {
             return;
         }
         synchronized (indexes) {
-            IndexCheck due = check;
+            Action due = check;
             if (due != null) {
                 due.run();
                 check = null;

@@ -79,7 +79,7 @@ class LogSnapshotTest {
             log.abandon();
 
             assertThat(open.count()).isLessThanOrEqualTo(4);
-            assertThatThrownBy(() -> read(snapshot, 0, 20, 4096)).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> read(snapshot, 0, 20, 4096)).hasMessageContaining("too many segments are open");
         }
         assertThat(open.count()).isZero();
     }
