@@ -151,6 +151,25 @@ class BackupKillsIT {
     }
 
     @Test
+    void aSignalEndsTheBackupAndTheNextSaysWhatTheBrokerStillWaitsFor() throws Exception {
+        try (BackedUpShop site = new BackedUpShop(
+                directory, 1, Map.of("highwater.backup.config.storage.s3.api.call.timeout", "600000"))) {
+            CompletableFuture<Request> hung = disturb(site.bucket, 2, Reaction.HANG);
+            Process command = startBackup(site, directory.resolve("backup.log"));
+            try {
+                Awaitility.await().until(hung::isDone);
+            } finally {
+                command.destroy();
+                command.waitFor();
+            }
+
+            assertThat(BackupCommands.errorOf(BackupCommands.tryBackup(site.servers(), "--wait", "0")))
+                    .contains("still waits for a disk or the store", "its command has ended it");
+            site.shop.awaitCommitAndCompaction();
+        }
+    }
+
+    @Test
     void aRestoreOutlastsAReadThatFails() throws Exception {
         try (BackedUpShop site = new BackedUpShop(directory, 1, Map.of());
                 RestoredNodes restored = site.newNode()) {
@@ -209,15 +228,7 @@ class BackupKillsIT {
         try (HeldRequests held =
                 site.cluster.broker(1).requests(STEP).fromClients().nth(step).hold()) {
             Path output = directory.resolve("backup.log");
-            Process command = new ProcessBuilder(ShortLivedJvm.command(
-                            Program.HIGHWATER.classPath(),
-                            HighwaterMain.class.getName(),
-                            "backup",
-                            "--bootstrap-server",
-                            site.servers()))
-                    .redirectErrorStream(true)
-                    .redirectOutput(output.toFile())
-                    .start();
+            Process command = startBackup(site, output);
             try {
                 Awaitility.await().until(() -> held.count() > 0 || !command.isAlive());
             } finally {
@@ -228,6 +239,18 @@ class BackupKillsIT {
             }
             return held.count() > 0;
         }
+    }
+
+    private static Process startBackup(BackedUpShop site, Path output) throws IOException {
+        return new ProcessBuilder(ShortLivedJvm.command(
+                        Program.HIGHWATER.classPath(),
+                        HighwaterMain.class.getName(),
+                        "backup",
+                        "--bootstrap-server",
+                        site.servers()))
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
     }
 
     private static void assertGoesOn(Background<String> backup, BackedUpShop site) throws Exception {
