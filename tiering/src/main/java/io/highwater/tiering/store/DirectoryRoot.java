@@ -72,7 +72,7 @@ final class DirectoryRoot {
             }
             if (!hasTopics()) {
                 throw new IOException("the store " + path
-                        + " is missing or has no objects: it may be mistyped, or not mounted. If it is new on purpose, create "
+                        + " is missing or has no objects: it may not be mounted, or is mistyped. If it is new on purpose, create "
                         + uploads());
             }
             create();
