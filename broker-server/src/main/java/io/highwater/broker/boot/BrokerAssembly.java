@@ -487,7 +487,7 @@ final class BrokerAssembly {
                         verifier,
                         () -> config.current().getBoolean("transaction.partition.verification.enable")),
                 health::answer);
-        TransactionApis.addTo(routes, transactions, markers, controlPlane::image);
+        TransactionApis.addTo(routes, transactions, markers, controlPlane::image, this.stateTopics.groups()::create);
         routes.handle(ApiKeys.FETCH, FetchRequestData.class, new FetchAccess(), fetchHandler());
         PartitionAdmission admission = new PartitionAdmission(limits.limit(), controlPlane::image, config);
         List<StateTopicSettings> stateTopics = new ArrayList<>(List.of(

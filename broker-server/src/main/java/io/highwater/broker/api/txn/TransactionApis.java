@@ -40,12 +40,14 @@ public final class TransactionApis {
      *
      * @param image the newest
      * @param markers writes to the partitions led here
+     * @param createOffsetsTopic does not wait
      */
     public static void addTo(
             RequestRouter.Builder router,
             TransactionCoordination transactions,
             MarkerWriter markers,
-            Supplier<ClusterImage> image) {
+            Supplier<ClusterImage> image,
+            Runnable createOffsetsTopic) {
         PartitionsPerRequest named = new PartitionsPerRequest(image);
         router.handle(
                         ApiKeys.ADD_PARTITIONS_TO_TXN,
@@ -58,7 +60,7 @@ public final class TransactionApis {
                         AddOffsetsToTxnRequestData.class,
                         mayWrite(AddOffsetsToTxnRequestData::transactionalId)
                                 .and(AccessRule.group(AclOperation.READ, AddOffsetsToTxnRequestData::groupId)),
-                        addOffsets(transactions, image))
+                        addOffsets(transactions, image, createOffsetsTopic))
                 .handle(
                         ApiKeys.END_TXN,
                         EndTxnRequestData.class,
@@ -100,10 +102,11 @@ public final class TransactionApis {
     }
 
     private static ApiHandler<AddOffsetsToTxnRequestData> addOffsets(
-            TransactionCoordination transactions, Supplier<ClusterImage> image) {
+            TransactionCoordination transactions, Supplier<ClusterImage> image, Runnable createOffsetsTopic) {
         return (request, body) -> {
             var topic = image.get().topic(Topic.GROUP_METADATA_TOPIC_NAME);
             if (topic == null) {
+                createOffsetsTopic.run(); // the client looks for the group's coordinator only after this request
                 return Future.succeededFuture(
                         new AddOffsetsToTxnResponseData().setErrorCode(Errors.COORDINATOR_NOT_AVAILABLE.code()));
             }
