@@ -26,7 +26,8 @@ public record BackupServices(
                         "RESTORE_UNFINISHED",
                         "its restore",
                         "restored topics have neither retention nor tiering yet",
-                        "When you have checked them, run: highwater restore " + Phrases.cut(backup) + " --finish"));
+                        "When you have checked them, run: highwater restore " + Phrases.cut(backup)
+                                + " --finish -c FILE --bootstrap-server HOST:PORT"));
     }
 
     int nodeId() {

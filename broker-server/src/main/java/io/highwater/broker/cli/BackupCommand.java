@@ -65,7 +65,7 @@ record BackupCommand(BackupConsole console) implements Command {
             return id;
         }
         if (all.isEmpty()) {
-            throw new IOException("the store has no complete backup");
+            throw new IOException("there is no complete backup in " + store.manifestsLocation());
         }
         if (all.stream().map(BackupId::tag).distinct().count() > 1) {
             throw new IOException(
@@ -98,9 +98,11 @@ record BackupCommand(BackupConsole console) implements Command {
                 lines.add(id + "  cannot be used: " + Reason.of(e));
                 exitCode = 1;
             }
-            console.progress(backups.size() + " backups are read");
+            console.progress("backups read: " + backups.size());
         }
-        console.result(Map.of("backups", backups), lines.isEmpty() ? List.of("There is no complete backup.") : lines);
+        console.result(
+                Map.of("backups", backups),
+                lines.isEmpty() ? List.of("There is no complete backup in " + store.manifestsLocation() + ".") : lines);
         return exitCode;
     }
 

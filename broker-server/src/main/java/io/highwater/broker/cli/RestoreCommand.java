@@ -43,7 +43,7 @@ record RestoreCommand(BackupConsole console) implements Command {
                         store.manifest(BackupCommand.choose(store, operands.isEmpty() ? null : operands.get(0)));
                 BackupCatalog catalog = store.readJson(manifest.catalog(), BackupCatalog.class);
                 return arguments.has(Option.FINISH)
-                        ? finish(arguments, config, manifest, catalog)
+                        ? finish(arguments, manifest, catalog)
                         : restore(arguments, config, store, manifest, catalog);
             }
         } catch (IOException
@@ -104,7 +104,7 @@ record RestoreCommand(BackupConsole console) implements Command {
         }
     }
 
-    private int finish(Arguments arguments, BrokerConfig config, Manifest manifest, BackupCatalog catalog)
+    private int finish(Arguments arguments, Manifest manifest, BackupCatalog catalog)
             throws WrongUsageException, IOException, InterruptedException {
         ClusterConnection connection = arguments.cluster(BalanceCommandLine.DEFAULT_SERVER);
         ClusterConnection.Cluster cluster = connection.describe(List.of());
@@ -112,10 +112,6 @@ record RestoreCommand(BackupConsole console) implements Command {
         if (cluster.id().equals(manifest.clusterId())) {
             throw new IOException("this cluster has made the backup " + manifest.id()
                     + ": name the restored cluster, and the backup that it comes from");
-        }
-        List<String> missing = catalog.fileSettings().missingRetention(config);
-        if (!missing.isEmpty()) {
-            throw new IOException("nothing is changed; -c must name a broker's file. " + String.join(" ", missing));
         }
         connection.checkAddresses(cluster);
         try (Admin admin = connection.admin()) {

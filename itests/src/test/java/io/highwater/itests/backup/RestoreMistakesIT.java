@@ -1,6 +1,5 @@
 package io.highwater.itests.backup;
 
-import static io.highwater.itests.backup.BackupCommands.errorOf;
 import static io.highwater.itests.backup.BackupCommands.resultOf;
 import static io.highwater.itests.backup.BackupCommands.tryBackup;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -74,7 +73,7 @@ class RestoreMistakesIT extends WithBackupStore {
 
     @ParameterizedTest
     @CsvSource({
-        "log.retention.hours, -1, log.retention.ms=-1, log.retention.minutes=5",
+        "log.retention.hours, -1, log.retention.ms=-1, log.retention.hours=-1",
         "log.retention.minutes, 100000, log.retention.ms=6000000000, log.retention.hours=168",
         "log.cleanup.policy, compact, log.cleanup.policy=compact, log.cleanup.policy=delete"
     })
@@ -90,11 +89,35 @@ class RestoreMistakesIT extends WithBackupStore {
                     .contains(named);
             nodes.startHighwater();
 
-            assertThat(errorOf(nodes.tryFinish(id))).contains(named);
-
             nodes.node(1).addSettings(meant);
+
+            CommandRun refused = nodes.tryFinish(id);
+            assertThat(refused.exitCode()).isOne();
+            assertThat(refused.out()).contains(named, "with a restart", "\"changedTopics\":[]");
+
+            nodes.killHighwater();
+            nodes.startHighwater();
             assertThat(resultOf(nodes.tryFinish(id)).getJsonArray("changedTopics"))
                     .containsExactly("orders");
+        }
+    }
+
+    @Test
+    void aDynamicDefaultServesInPlaceOfTheFile() throws Exception {
+        JsonObject backup;
+        try (HighwaterTestCluster cluster =
+                cluster(1).config("log.retention.hours", "-1").start()) {
+            backup = backUp(cluster);
+        }
+        try (RestoredNodes nodes = restored(backup)) {
+            ConfigResource all = new ConfigResource(ConfigResource.Type.BROKER, "");
+            AlterConfigOp keep = new AlterConfigOp(new ConfigEntry("log.retention.ms", "-1"), AlterConfigOp.OpType.SET);
+            nodes.admin()
+                    .incrementalAlterConfigs(Map.of(all, List.of(keep)))
+                    .all()
+                    .get();
+
+            await().until(() -> nodes.tryFinish(backup.getString("id")).exitCode() == 0);
         }
     }
 

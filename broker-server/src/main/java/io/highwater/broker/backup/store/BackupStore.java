@@ -257,6 +257,11 @@ public final class BackupStore implements AutoCloseable {
         return act(keyOf(name), () -> objects.delete(keyOf(name)));
     }
 
+    /** Where the complete backups are, for messages. */
+    public String manifestsLocation() {
+        return objects.locationOf(MANIFESTS);
+    }
+
     /** The address of an object, for messages. */
     public String locationOf(String name) {
         return objects.locationOf(keyOf(name));

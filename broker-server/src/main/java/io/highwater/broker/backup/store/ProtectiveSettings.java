@@ -3,6 +3,7 @@ package io.highwater.broker.backup.store;
 import io.highwater.broker.config.BrokerConfig;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.config.TopicConfig;
@@ -34,33 +35,33 @@ public record ProtectiveSettings(Map<String, String> values) {
         if (!authorizer.isBlank()) {
             values.put(AUTHORIZER, authorizer);
         }
-        values.keySet().removeIf(name -> !isIn(config, name));
+        values.keySet().removeIf(name -> !isIn(config.fromFile().keySet(), name));
         return new ProtectiveSettings(values);
     }
 
-    /** A sentence for each setting without which a broker with this file would delete restored records. */
-    public List<String> missingRetention(BrokerConfig config) {
-        return missing(
-                config,
-                List.of(POLICY, RETENTION),
-                "so --finish would let records expire that the original kept. Set it on all brokers, also if the"
-                        + " default is meant.");
+    /**
+     * A sentence for each setting without which a broker would delete restored records.
+     *
+     * @param given the names of the settings that it has
+     */
+    public List<String> missingRetention(Set<String> given) {
+        return missing(given, List.of(POLICY, RETENTION), "records that the original kept would expire");
     }
 
-    /** A sentence if the restored ACLs would have no effect on a node with this file. */
-    public List<String> missingAuthorizer(BrokerConfig config) {
-        return missing(config, List.of(AUTHORIZER), "so no ACL is enforced.");
+    /** A sentence if the restored ACLs would have no effect on a node with only these settings. */
+    public List<String> missingAuthorizer(Set<String> given) {
+        return missing(given, List.of(AUTHORIZER), "no ACL is enforced");
     }
 
-    private List<String> missing(BrokerConfig config, List<String> names, String effect) {
+    private List<String> missing(Set<String> given, List<String> names, String effect) {
         return names.stream()
-                .filter(name -> values.containsKey(name) && !isIn(config, name))
-                .map(name -> "The original's settings file had %s=%s. This one lacks it, %s"
+                .filter(name -> values.containsKey(name) && !isIn(given, name))
+                .map(name -> "The original's file gave it %s=%s. Without a value for that, %s."
                         .formatted(name, values.get(name), effect))
                 .toList();
     }
 
-    private static boolean isIn(BrokerConfig config, String name) {
-        return (name.equals(RETENTION) ? RETENTIONS : List.of(name)).stream().anyMatch(config.fromFile()::containsKey);
+    private static boolean isIn(Set<String> given, String name) {
+        return (name.equals(RETENTION) ? RETENTIONS : List.of(name)).stream().anyMatch(given::contains);
     }
 }

@@ -66,6 +66,10 @@ public final class RestoreFinish {
             return new Result(
                     List.of(), topics.isEmpty() ? List.of("This cluster has no topic of that backup.") : List.of());
         }
+        List<String> missing = missingRetention(admin, catalog);
+        if (!missing.isEmpty()) {
+            return new Result(List.of(), missing);
+        }
         RestoreFinish finish = new RestoreFinish(admin);
         for (int from = 0; from < topics.size(); from += TOPICS_AT_ONCE) {
             List<Topic> some = topics.subList(from, Math.min(topics.size(), from + TOPICS_AT_ONCE));
@@ -86,6 +90,28 @@ public final class RestoreFinish {
                     .get();
         }
         return new Result(List.copyOf(finish.changed), finish.faults);
+    }
+
+    /** Asks the running brokers, because a changed file has no effect before a restart. */
+    private static List<String> missingRetention(Admin admin, BackupCatalog catalog)
+            throws ExecutionException, InterruptedException {
+        List<ConfigResource> brokers = admin.describeCluster().nodes().get().stream()
+                .map(node -> new ConfigResource(ConfigResource.Type.BROKER, node.idString()))
+                .toList();
+        List<String> faults = new ArrayList<>();
+        admin.describeConfigs(brokers).all().get().forEach((broker, config) -> {
+            Set<String> given = config.entries().stream()
+                    .filter(entry -> !entry.isDefault() && entry.value() != null)
+                    .map(ConfigEntry::name)
+                    .collect(Collectors.toSet());
+            catalog.fileSettings()
+                    .missingRetention(given)
+                    .forEach(
+                            sentence -> faults.add(
+                                    "Broker " + broker.name() + " runs without a setting. " + sentence
+                                            + " Give it the value that you want, with kafka-configs, or in its file and with a restart."));
+        });
+        return faults;
     }
 
     private static List<String> retentionOf(Topic topic, Map<ConfigResource, Config> present) {

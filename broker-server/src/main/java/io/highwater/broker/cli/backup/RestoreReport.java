@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.internals.Topic;
@@ -73,8 +74,8 @@ public record RestoreReport(
         }
         lines.addAll(missingSettings());
         lines.add("Start all nodes, look at the topics, and restart the clients.");
-        lines.add("Retention and tiering stay off until: highwater restore " + manifest.id()
-                + " --finish -c FILE --bootstrap-server HOST:PORT");
+        lines.add("Retention and tiering are off. If this cluster is to stay, switch them on: highwater restore "
+                + manifest.id() + " --finish -c FILE --bootstrap-server HOST:PORT");
         console.result(Map.of("id", manifest.id(), "clusterId", cluster.clusterId(), "nodeId", config.nodeId()), lines);
     }
 
@@ -83,8 +84,12 @@ public record RestoreReport(
         notes.add(
                 "Later records are missing, and their offsets will be used again. Open and prepared transactions are"
                         + " aborted. ACLs and users that were deleted since exist again. Per-broker dynamic configs are not restored.");
-        for (String name : List.of("default.replication.factor", "min.insync.replicas")) {
-            if (config.getInt(name) > cluster.brokers().size()) {
+        if (cluster.brokers().size() < manifest.brokers().size()) {
+            notes.add("A cluster-wide min.insync.replicas, which most clusters have, comes back and overrides the file."
+                    + " Lower it with kafka-configs if there are too few brokers for it.");
+        }
+        for (String name : List.of("default.replication.factor", "offsets.topic.replication.factor")) {
+            if (config.isBroker() && config.getInt(name) > cluster.brokers().size()) {
                 notes.add(name + "=" + config.getInt(name) + " asks for more brokers than there will be: lower it.");
             }
         }
@@ -101,10 +106,12 @@ public record RestoreReport(
     }
 
     private List<String> missingSettings() {
-        List<String> missing = new ArrayList<>(catalog.fileSettings().missingAuthorizer(config));
+        Set<String> given = config.fromFile().keySet();
+        List<String> missing = new ArrayList<>(catalog.fileSettings().missingAuthorizer(given));
         if (config.isBroker()) {
-            missing.addAll(catalog.fileSettings().missingRetention(config));
+            missing.addAll(catalog.fileSettings().missingRetention(given));
         }
+        missing.replaceAll(sentence -> "This node's file lacks a setting. " + sentence);
         return missing;
     }
 }
