@@ -37,8 +37,7 @@ final class ConfigValidation implements ConfigurationValidator {
                 .filter(synonym -> given.containsKey(synonym.name()))
                 .findFirst()
                 .ifPresent(synonym -> defaults.put(name, synonym.converter().apply(given.get(synonym.name())))));
-        // A broker may say "never" with any negative time. A topic may say it with -1 ms for retention, and not for
-        // flushes.
+        // A broker may say "never" with any negative time; a topic only with retention.ms=-1.
         defaults.computeIfPresent(
                 TopicConfig.RETENTION_MS_CONFIG, (name, ms) -> ms.trim().startsWith("-") ? "-1" : ms);
         defaults.computeIfPresent(TopicConfig.FLUSH_MS_CONFIG, (name, ms) -> ms.startsWith("-") ? null : ms);

@@ -56,7 +56,7 @@ public record ProtectiveSettings(Map<String, String> values) {
     private List<String> missing(Set<String> given, List<String> names, String effect) {
         return names.stream()
                 .filter(name -> values.containsKey(name) && !isIn(given, name))
-                .map(name -> "The original's file gave it %s=%s. Without a value for that, %s."
+                .map(name -> "The original had %s=%s from its file. Without a value for that, %s."
                         .formatted(name, values.get(name), effect))
                 .toList();
     }
