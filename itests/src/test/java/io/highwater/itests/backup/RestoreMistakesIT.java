@@ -15,10 +15,18 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,6 +126,38 @@ class RestoreMistakesIT extends WithBackupStore {
                     .get();
 
             await().until(() -> nodes.tryFinish(backup.getString("id")).exitCode() == 0);
+        }
+    }
+
+    @Test
+    void aTopicThatIsHiddenFromTheLoginKeepsTheRestoreUnfinished() throws Exception {
+        String id;
+        try (HighwaterTestCluster cluster = cluster(1).topic("deleted", 1).start()) {
+            id = backUp(cluster).getString("id");
+        }
+        AclBinding hidden = new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, "orders", PatternType.LITERAL),
+                new AccessControlEntry("User:*", "*", AclOperation.DESCRIBE, AclPermissionType.DENY));
+        try (RestoredNodes nodes = newNode()) {
+            nodes.node(1)
+                    .addSettings(
+                            "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                            "allow.everyone.if.no.acl.found=true");
+            nodes.restore(id);
+            nodes.startHighwater();
+            Admin admin = nodes.admin();
+            admin.deleteTopics(List.of("deleted")).all().get();
+            admin.createAcls(List.of(hidden)).all().get();
+            await().until(() -> admin.listTopics().names().get().isEmpty());
+
+            CommandRun refused = nodes.tryFinish(id);
+            assertThat(refused.exitCode()).isOne();
+            assertThat(refused.out()).contains("orders", "needs Describe").doesNotContain("deleted");
+
+            admin.deleteAcls(List.of(hidden.toFilter())).all().get();
+            await().until(() -> admin.listTopics().names().get().contains("orders"));
+            assertThat(resultOf(nodes.tryFinish(id)).getJsonArray("changedTopics"))
+                    .containsExactly("orders");
         }
     }
 

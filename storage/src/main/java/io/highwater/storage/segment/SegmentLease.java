@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The only way to a segment's files for work beside the log's owner: reads, flushes, compactions, copies. Until
- * {@link #close} it works even if the segment is deleted or replaced, so it has no path. For one thread. Hot.
+ * {@link #close} it works even if the segment is deleted or replaced, so it has no path; {@link Segment#closeWithinLimit}
+ * is the exception. For one thread. Hot.
  */
 public final class SegmentLease implements AutoCloseable {
     private final Segment segment;

@@ -22,6 +22,8 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +73,10 @@ public final class RestoreFinish {
             return new Result(List.of(), missing);
         }
         RestoreFinish finish = new RestoreFinish(admin);
+        finish.findHidden(catalog.topics().stream()
+                .filter(topic -> !topic.isInternal() && !ids.contains(topic.id()))
+                .map(Topic::name)
+                .toList());
         for (int from = 0; from < topics.size(); from += TOPICS_AT_ONCE) {
             List<Topic> some = topics.subList(from, Math.min(topics.size(), from + TOPICS_AT_ONCE));
             Map<ConfigResource, Config> present = admin.describeConfigs(
@@ -90,6 +96,24 @@ public final class RestoreFinish {
                     .get();
         }
         return new Result(List.copyOf(finish.changed), finish.faults);
+    }
+
+    /** The list of topics leaves out those that the login may not see, as if they were deleted. */
+    private void findHidden(List<String> unlisted) throws ExecutionException, InterruptedException {
+        for (int from = 0; from < unlisted.size(); from += TOPICS_AT_ONCE) {
+            List<String> some = unlisted.subList(from, Math.min(unlisted.size(), from + TOPICS_AT_ONCE));
+            for (var each : admin.describeTopics(some).topicNameValues().entrySet()) {
+                try {
+                    each.getValue().get();
+                } catch (ExecutionException e) {
+                    if (e.getCause() instanceof TopicAuthorizationException) {
+                        faults.add(each.getKey() + " is hidden from this login, which needs Describe on it.");
+                    } else if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
+                        throw e;
+                    }
+                }
+            }
+        }
     }
 
     /** Asks the running brokers, because a changed file has no effect before a restart. */
