@@ -5,14 +5,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A loopback port of a broker that stays the same. It is reserved while the broker does not listen on it, so that no
- * other program gets it. One thread at a time.
+ * A loopback port of a broker that stays the same. It is reserved, so that no other cluster picks it: all the time on
+ * Linux, and on other systems while the broker does not run. One thread at a time.
  *
  * <p>It is below the ports that operating systems give to outgoing connections: one of these could take it in the moment
  * when a broker stops or starts.
@@ -22,6 +23,7 @@ final class ReservedPort implements AutoCloseable {
     private static final int HIGHEST = 32_767;
     private static final int MAX_PORT = 65_535;
     private static final int ATTEMPTS = 100;
+    private static final boolean CAN_LISTEN_WHILE_RESERVED = canListenWhileReserved();
 
     private final InetSocketAddress address;
     private @Nullable Socket holder;
@@ -69,11 +71,11 @@ final class ReservedPort implements AutoCloseable {
         return address.getPort();
     }
 
-    /** Ends the reservation, so that the broker can listen on the port. */
+    /** Lets the broker listen on the port. The reservation ends only if the system demands that. */
     void release() {
-        if (holder != null) {
-            close(holder);
-            holder = null;
+        close();
+        if (CAN_LISTEN_WHILE_RESERVED) {
+            reserve(); // this time with reuse, which a listener needs
         }
     }
 
@@ -86,7 +88,20 @@ final class ReservedPort implements AutoCloseable {
 
     @Override
     public void close() {
-        release();
+        if (holder != null) {
+            close(holder);
+            holder = null;
+        }
+    }
+
+    private static boolean canListenWhileReserved() {
+        try (Socket reservation = bind(address(0), true);
+                ServerSocket listener = new ServerSocket()) {
+            listener.bind(reservation.getLocalSocketAddress());
+            return true;
+        } catch (IOException | UncheckedIOException refused) {
+            return false;
+        }
     }
 
     /** @param reused whether the port is free although there are ended connections, or other reservations of this kind */

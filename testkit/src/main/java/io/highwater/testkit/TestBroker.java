@@ -188,7 +188,7 @@ public final class TestBroker {
                 network.clock().schedule(stopRequest::bySignal, atMost.toMillis(), TimeUnit.MILLISECONDS);
         isEnding = false;
         network.relays().onUp(id);
-        listeners.release();
+        listeners.release(settings);
         try {
             BrokerConfig config = config();
             if (diskIsNew) {

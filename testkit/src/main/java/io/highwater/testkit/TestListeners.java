@@ -142,10 +142,7 @@ final class TestListeners implements AutoCloseable {
     /** The broker's settings with those of its listeners. */
     Map<String, String> in(Map<String, String> settings) {
         Map<String, String> result = new HashMap<>(settings);
-        boolean isController = settings.getOrDefault("process.roles", "").contains("controller");
-        List<Listener> used = all.stream()
-                .filter(each -> (hasInner() || !each.equals(inner)) && (isController || !each.equals(controller)))
-                .toList();
+        List<Listener> used = usedWith(settings);
         result.put(LISTENERS, used.stream().map(Listener::toString).collect(Collectors.joining(",")));
         if (hasInner() || given.containsKey(LISTENERS) || given.containsKey(PROTOCOLS)) {
             result.put(
@@ -175,9 +172,16 @@ final class TestListeners implements AutoCloseable {
         return result;
     }
 
-    /** Lets the broker listen on the ports. */
-    void release() {
-        all.stream().filter(each -> hasInner() || !each.name.equals(INNER)).forEach(each -> each.port.release());
+    private List<Listener> usedWith(Map<String, String> settings) {
+        boolean isController = settings.getOrDefault("process.roles", "").contains("controller");
+        return all.stream()
+                .filter(each -> (hasInner() || !each.equals(inner)) && (isController || !each.equals(controller)))
+                .toList();
+    }
+
+    /** Lets a broker with these settings listen on the ports that it needs. */
+    void release(Map<String, String> settings) {
+        usedWith(settings).forEach(each -> each.port.release());
     }
 
     /** Reserves the ports again, when the broker no longer listens on them. */

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class ReservedPortTest {
     @Test
@@ -35,6 +39,43 @@ class ReservedPortTest {
 
             port.release();
             listen(port.number()).close();
+        }
+    }
+
+    /** Other clusters look for free ports at any time, also in other JVMs. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aPortIsNotFreeBeforeOrAfterItsBrokerListens() throws IOException {
+        try (ReservedPort port = ReservedPort.free()) {
+            for (int start = 0; start < 2; start++) {
+                port.release();
+                assertThat(isFree(port.number())).as("before").isFalse();
+                listen(port.number()).close();
+                assertThat(isFree(port.number())).as("after").isFalse();
+                port.reserve();
+            }
+        }
+    }
+
+    /** A broker that is no controller listens on only one of its three ports. */
+    @Test
+    @HighwaterCluster
+    void noPortOfABrokerIsFreeWhetherItRunsOrNot(HighwaterTestCluster cluster) throws IOException {
+        TestBroker added = cluster.addBroker();
+        for (Runnable step : List.<Runnable>of(added::start, added::stop, added::start, added::kill)) {
+            step.run();
+            for (int port : added.listeners().ports()) {
+                assertThat(isFree(port)).as("port %d", port).isFalse();
+            }
+        }
+    }
+
+    private static boolean isFree(int port) throws IOException {
+        try (Socket socket = new Socket()) {
+            socket.bind(ReservedPort.address(port));
+            return true;
+        } catch (BindException e) {
+            return false;
         }
     }
 
