@@ -213,10 +213,10 @@ public final class SeaweedFs implements AutoCloseable {
         return true;
     }
 
-    /** Below the ports that the system gives to clients, so that none takes them while the server is stopped. */
+    /** Below the ports of clients, the test kit and test processes, so that none takes them while the server is down. */
     private static int findFreePorts(int count) {
         for (int attempt = 0; attempt < 100; attempt++) {
-            int first = ThreadLocalRandom.current().nextInt(30_000, 32_700);
+            int first = ThreadLocalRandom.current().nextInt(2_100, 4_900);
             try {
                 for (int port = first; port < first + count; port++) {
                     new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
