@@ -61,10 +61,11 @@ public interface BrokerLifecycle {
     /**
      * Asks the controller to move this broker's leaderships away.
      *
+     * @param noticeMs for at least this time after the move, clients still find this broker in the metadata
      * @return completes when the controller has done so, or at once if the broker never registered. The caller must
      *     limit the wait.
      */
-    CompletionStage<Void> beginControlledShutdown();
+    CompletionStage<Void> beginControlledShutdown(long noticeMs);
 
     /** The epoch of this registration, or -1 before it. */
     long brokerEpoch();

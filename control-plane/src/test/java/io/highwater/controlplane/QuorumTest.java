@@ -175,7 +175,7 @@ class QuorumTest {
                 .orElseThrow();
         int id = leaver.settings.nodeId();
 
-        TestNode.await(leaver.controlPlane.lifecycle().beginControlledShutdown());
+        TestNode.await(leaver.controlPlane.lifecycle().beginControlledShutdown(0));
 
         assertThat(leaver.controlPlane.lifecycle().state()).isEqualTo(BrokerLifecycle.State.SHUTTING_DOWN);
         await().untilAsserted(() -> assertThat(active().controlPlane.image().partition("orders", 0))

@@ -265,12 +265,12 @@ class SingleNodeTest {
     /** The heartbeat that unfences it is on its way, so the controller must hear that it stops. */
     @Test
     void aBrokerThatStopsWhileItIsBeingUnfencedGetsNoLeaderships() {
-        TestNode.await(node.controlPlane.lifecycle().beginControlledShutdown());
+        TestNode.await(node.controlPlane.lifecycle().beginControlledShutdown(0));
         node.close();
         node = TestNode.combined(1, directory).start().registered();
 
         var unused = node.controlPlane.lifecycle().readyToUnfence();
-        TestNode.await(node.controlPlane.lifecycle().beginControlledShutdown());
+        TestNode.await(node.controlPlane.lifecycle().beginControlledShutdown(0));
 
         assertThat(ask(topic("orders", 1)).topics().find("orders").errorCode())
                 .isEqualTo(Errors.INVALID_REPLICATION_FACTOR.code());
@@ -280,7 +280,7 @@ class SingleNodeTest {
     void everythingIsThereAgainAfterACleanRestart() {
         create("orders", 2);
         long epoch = node.controlPlane.lifecycle().brokerEpoch();
-        TestNode.await(node.controlPlane.lifecycle().beginControlledShutdown());
+        TestNode.await(node.controlPlane.lifecycle().beginControlledShutdown(0));
         node.close();
 
         node = TestNode.combined(1, directory).start().registered(epoch);

@@ -4,6 +4,7 @@ import io.highwater.broker.api.BrokerVersions;
 import io.highwater.broker.api.BrokerVersions.FeatureRange;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.configs.DynamicConfigListener;
+import io.highwater.broker.api.groups.StopNotice;
 import io.highwater.broker.cluster.fencing.ControllerWatch;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.InvalidSettingException;
@@ -409,7 +410,7 @@ public final class Broker {
         broker.healthWatch().start(listeners::turnClientsAway);
         readiness.setNotReady("the controller has not unfenced it yet");
         // This is undone first: while leaderships move to other brokers, the listeners still tell clients about it.
-        steps.done("leading partitions", () -> leave(node.controlPlane()), () -> {});
+        steps.done("leading partitions", () -> leave(node.controlPlane(), broker.stopNotice()), () -> {});
         waits.starting(() -> "the controller to unfence this broker", lifecycle.readyToUnfence());
         inside = new NodeInspection(node, broker::partition, broker::partitionsApplied, broker::setDiskFaults);
         readiness.addWait(
@@ -422,17 +423,18 @@ public final class Broker {
      * Waits until the controller has moved all leaderships, but not too long: if another broker has crashed, the
      * controller waits for the end of its session.
      */
-    private void leave(ControlPlane controlPlane) {
+    private void leave(ControlPlane controlPlane, StopNotice notice) {
         if (!config.getBoolean("controlled.shutdown.enable")) {
             return;
         }
         boolean alone = controlPlane.image().brokers().stream()
                 .allMatch(broker -> broker.id() == config.nodeId() || broker.fenced() || broker.inControlledShutdown());
+        long noticeMs = alone ? 0 : notice.durationMs();
         try {
             waits.stopping(
                     () -> "the controlled shutdown",
-                    controlPlane.lifecycle().beginControlledShutdown(),
-                    alone ? LEAVE_ALONE_WAIT_MS : LEAVE_WAIT_MS);
+                    controlPlane.lifecycle().beginControlledShutdown(noticeMs),
+                    alone ? LEAVE_ALONE_WAIT_MS : LEAVE_WAIT_MS + noticeMs);
         } catch (IOException e) {
             LOG.warn(
                     "stopping although the controller has not confirmed that all leaderships have moved: {}",

@@ -19,6 +19,7 @@ import io.highwater.broker.api.groups.GroupApi;
 import io.highwater.broker.api.groups.ShareGroupApis;
 import io.highwater.broker.api.groups.StateTopicCreation;
 import io.highwater.broker.api.groups.StateTopics;
+import io.highwater.broker.api.groups.StopNotice;
 import io.highwater.broker.api.groups.StreamsGroupApis;
 import io.highwater.broker.api.records.BatchWorkers;
 import io.highwater.broker.api.records.DescribeLogDirsHandler;
@@ -131,6 +132,7 @@ final class BrokerAssembly {
     private final TelemetryService telemetry;
     private final StateTopics stateTopics;
     private final CurrentMoves moves = new CurrentMoves();
+    private final StopNotice stopNotice = new StopNotice(Clock.SYSTEM);
     private final Balancer balancer;
     private final BalanceApi balanceApi;
     private final Backups backups;
@@ -379,6 +381,10 @@ final class BrokerAssembly {
         return partitions.loaded();
     }
 
+    StopNotice stopNotice() {
+        return stopNotice;
+    }
+
     HealthWatch healthWatch() {
         return healthWatch;
     }
@@ -520,7 +526,8 @@ final class BrokerAssembly {
                 limits.limit(),
                 controlPlane,
                 node.config().getList("group.coordinator.rebalance.protocols").contains("consumer"),
-                this.stateTopics);
+                this.stateTopics,
+                stopNotice);
         ShareGroupApis.addTo(routes, groups, limits.limit(), controlPlane::image);
         shares.addTo(routes);
         StreamsGroupApis.addTo(

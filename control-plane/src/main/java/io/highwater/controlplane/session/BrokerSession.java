@@ -70,6 +70,8 @@ public final class BrokerSession implements BrokerLifecycle {
     private boolean sendAgain;
     private int impatient;
     private int timer;
+    private long noticeMs;
+    private boolean isInNotice;
     private Errors lastError = Errors.NONE;
     private final Set<Uuid> failedDirectories = new HashSet<>();
     private final Set<Uuid> acknowledgedDirectories = new HashSet<>();
@@ -191,29 +193,30 @@ public final class BrokerSession implements BrokerLifecycle {
             sendAgain = true;
             return;
         }
-        if (brokerEpoch < 0 || state == State.SHUTTING_DOWN) {
+        if (brokerEpoch < 0 || isInNotice || state == State.SHUTTING_DOWN) {
             return;
         }
         timer++;
         inFlight = true;
         sendAgain = false;
-        Set<Uuid> toldFailed = Set.copyOf(failedDirectories);
         BrokerHeartbeatRequestData request = new BrokerHeartbeatRequestData()
                 .setBrokerId(brokerId)
                 .setBrokerEpoch(brokerEpoch)
                 .setCurrentMetadataOffset(image.get().offset())
                 .setWantFence(!ready || (fenceWanted && state == State.RUNNING))
                 .setWantShutDown(state == State.PENDING_CONTROLLED_SHUTDOWN)
-                .setOfflineLogDirs(new ArrayList<>(toldFailed));
+                .setOfflineLogDirs(new ArrayList<>(failedDirectories));
         request.unknownTaggedFields().addAll(attached);
         if (SupportedFeatures.knowsCordonedDirectories(image.get())) {
             request.setCordonedLogDirs(new ArrayList<>(cordonedDirectories));
         }
-        channel.ask(request, heartbeatIntervalMs)
-                .whenComplete((response, failure) -> executor.run(() -> onHeartbeat(response, failure, toldFailed)));
+        // If a slow response were given up, the next heartbeat would skip the notice.
+        channel.ask(request, heartbeatIntervalMs + noticeMs)
+                .whenComplete((response, failure) -> executor.run(() -> onHeartbeat(request, response, failure)));
     }
 
-    private void onHeartbeat(@Nullable AbstractResponse response, @Nullable Throwable failure, Set<Uuid> toldFailed) {
+    private void onHeartbeat(
+            BrokerHeartbeatRequestData request, @Nullable AbstractResponse response, @Nullable Throwable failure) {
         inFlight = false;
         if (response == null) {
             if (!(failure instanceof ControlPlaneException)) {
@@ -236,11 +239,25 @@ public final class BrokerSession implements BrokerLifecycle {
         }
         lastError = Errors.NONE;
         received = new Received(List.copyOf(answer.unknownTaggedFields()), System.nanoTime());
-        acknowledgedDirectories.addAll(toldFailed);
+        acknowledgedDirectories.addAll(request.offlineLogDirs());
         boolean wasFenced = fenced;
         fenced = answer.isFenced();
         boolean progressWanted = advance(answer, wasFenced);
-        scheduleNext(progressWanted);
+        if (request.wantShutDown() && noticeMs > 0) {
+            giveNotice();
+        } else {
+            scheduleNext(progressWanted);
+        }
+    }
+
+    /** The leaderships have moved. No heartbeat is sent for now, because the next one would get this broker fenced. */
+    private void giveNotice() {
+        isInNotice = true;
+        executor.after(noticeMs, () -> {
+            isInNotice = false;
+            noticeMs = 0;
+            heartbeat();
+        });
     }
 
     /** Handles a response. Returns whether the controller still has to react to something. */
@@ -354,7 +371,7 @@ public final class BrokerSession implements BrokerLifecycle {
     }
 
     @Override
-    public CompletionStage<Void> beginControlledShutdown() {
+    public CompletionStage<Void> beginControlledShutdown(long noticeMs) {
         executor.run(() -> {
             if (state == State.PENDING_CONTROLLED_SHUTDOWN || state == State.SHUTTING_DOWN) {
                 return;
@@ -362,6 +379,7 @@ public final class BrokerSession implements BrokerLifecycle {
             // The controller may have unfenced it although it has not heard of that yet.
             if (state == State.RUNNING || ready) {
                 state = State.PENDING_CONTROLLED_SHUTDOWN;
+                this.noticeMs = noticeMs;
                 impatient = 0;
                 heartbeat();
             } else {

@@ -64,7 +64,8 @@ public final class GroupApi {
             StateLimit limit,
             ControlPlane controlPlane,
             boolean consumerProtocolAllowed,
-            StateTopics stateTopics) {
+            StateTopics stateTopics,
+            StopNotice notice) {
         Supplier<ClusterImage> image = controlPlane::image;
         PartitionsPerRequest named = new PartitionsPerRequest(image);
         ConsumerProtocol protocol = new ConsumerProtocol(image, consumerProtocolAllowed);
@@ -108,7 +109,7 @@ public final class GroupApi {
                                 .and(AccessRule.all(body -> List.of(
                                         Access.toTransactions(AclOperation.WRITE, body.transactionalId()),
                                         Access.toGroup(AclOperation.READ, body.groupId())))),
-                        new TxnOffsetCommitHandler(groups, image, admission))
+                        new TxnOffsetCommitHandler(groups, image, admission, notice))
                 .handle(
                         ApiKeys.OFFSET_FETCH,
                         OffsetFetchRequestData.class,

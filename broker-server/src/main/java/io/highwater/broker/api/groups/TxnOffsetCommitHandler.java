@@ -27,11 +27,14 @@ final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitRequestD
     private final GroupCoordination groups;
     private final Supplier<ClusterImage> image;
     private final GroupAdmission admission;
+    private final StopNotice notice;
 
-    TxnOffsetCommitHandler(GroupCoordination groups, Supplier<ClusterImage> image, GroupAdmission admission) {
+    TxnOffsetCommitHandler(
+            GroupCoordination groups, Supplier<ClusterImage> image, GroupAdmission admission, StopNotice notice) {
         this.groups = groups;
         this.image = image;
         this.admission = admission;
+        this.notice = notice;
     }
 
     @Override
@@ -63,6 +66,7 @@ final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitRequestD
             return GroupApi.answer(refusals.build().data());
         }
         body.setTopics(known);
+        notice.onTxnOffsetCommit(request.version());
         return admission
                 .admit(
                         request,
