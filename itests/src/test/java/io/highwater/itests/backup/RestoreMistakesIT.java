@@ -118,14 +118,38 @@ class RestoreMistakesIT extends WithBackupStore {
             backup = backUp(cluster);
         }
         try (RestoredNodes nodes = restored(backup)) {
-            ConfigResource all = new ConfigResource(ConfigResource.Type.BROKER, "");
-            AlterConfigOp keep = new AlterConfigOp(new ConfigEntry("log.retention.ms", "-1"), AlterConfigOp.OpType.SET);
-            nodes.admin()
-                    .incrementalAlterConfigs(Map.of(all, List.of(keep)))
-                    .all()
-                    .get();
+            keepRecordsByDefault(nodes);
 
             await().until(() -> nodes.tryFinish(backup.getString("id")).exitCode() == 0);
+        }
+    }
+
+    /** It would lead again later, with whatever its file says. */
+    @ParameterizedTest
+    @CsvSource({"true, -1, 1", "false, -1, 1", "false, 168, 0"})
+    void aBrokerThatIsDownMayLackADefault(boolean hasRun, String hours, int exitCode) throws Exception {
+        String id;
+        try (HighwaterTestCluster cluster =
+                cluster(3).config("log.retention.hours", hours).start()) {
+            cluster.createTopic("spread", List.of(List.of(1, 2, 3)), Map.of());
+            id = backUp(cluster).getString("id");
+        }
+        try (RestoredNodes nodes =
+                new RestoredNodes(root.resolve("restored"), 3, RestoredNodes.Quorum.STATIC, commands())) {
+            nodes.restore(id);
+            List.of(1, 2).forEach(node -> nodes.node(node).addSettings("log.retention.hours=-1"));
+            nodes.startHighwater(hasRun ? List.of(1, 2, 3) : List.of(1, 2));
+            nodes.stopHighwater(3);
+            await().until(() -> nodes.admin().describeCluster().nodes().get().size() == 2);
+
+            CommandRun first = nodes.tryFinish(id);
+
+            assertThat(first.exitCode()).as("%s", first).isEqualTo(exitCode);
+            if (exitCode != 0) {
+                assertThat(first.out()).contains("Broker 3 is down", "\"changedTopics\":[]");
+                keepRecordsByDefault(nodes);
+                await().until(() -> nodes.tryFinish(id).exitCode() == 0);
+            }
         }
     }
 
@@ -212,6 +236,12 @@ class RestoreMistakesIT extends WithBackupStore {
                         .isNotEmptyFile();
             }
         }
+    }
+
+    private static void keepRecordsByDefault(RestoredNodes nodes) throws Exception {
+        ConfigResource all = new ConfigResource(ConfigResource.Type.BROKER, "");
+        AlterConfigOp keep = new AlterConfigOp(new ConfigEntry("log.retention.ms", "-1"), AlterConfigOp.OpType.SET);
+        nodes.admin().incrementalAlterConfigs(Map.of(all, List.of(keep))).all().get();
     }
 
     private static List<Integer> leadersOf(RestoredNodes nodes, String topic) throws Exception {

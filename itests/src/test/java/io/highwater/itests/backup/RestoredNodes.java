@@ -15,7 +15,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.Uuid;
 
@@ -27,7 +28,7 @@ public final class RestoredNodes extends ProcessCluster {
     }
 
     private final List<String> quorumOptions;
-    private final List<Broker> running = new CopyOnWriteArrayList<>();
+    private final Map<Integer, Broker> running = new ConcurrentHashMap<>();
 
     /** Writes the settings, and restores nothing. */
     public RestoredNodes(Path directory, int size, Quorum quorum, BackupCommands commands) {
@@ -85,16 +86,25 @@ public final class RestoredNodes extends ProcessCluster {
 
     /** Returns when all nodes serve. */
     public void startHighwater() throws ExecutionException, InterruptedException {
-        List<Background<Boolean>> starts = nodes().stream()
-                .map(node -> new Background<>(() -> startHere(node)))
+        startHighwater(nodes().stream().map(NodeProcess::id).toList());
+    }
+
+    void startHighwater(List<Integer> ids) throws ExecutionException, InterruptedException {
+        List<Background<Broker>> starts = ids.stream()
+                .map(id -> new Background<>(() -> startHere(node(id))))
                 .toList();
-        for (Background<Boolean> start : starts) {
+        for (Background<Broker> start : starts) {
             start.result();
         }
     }
 
+    /** Does nothing if the node does not run. */
+    void stopHighwater(int id) {
+        Optional.ofNullable(running.remove(id)).ifPresent(Broker::stop);
+    }
+
     void killHighwater() {
-        running.forEach(Broker::kill);
+        running.values().forEach(Broker::kill);
         running.clear();
     }
 
@@ -113,7 +123,9 @@ public final class RestoredNodes extends ProcessCluster {
         killHighwater();
     }
 
-    private boolean startHere(NodeProcess node) throws IOException {
-        return running.add(Broker.start(BrokerConfig.load(node.settingsFile(), Map.of()), "a test", new StopRequest()));
+    private Broker startHere(NodeProcess node) throws IOException {
+        Broker broker = Broker.start(BrokerConfig.load(node.settingsFile(), Map.of()), "a test", new StopRequest());
+        running.put(node.id(), broker);
+        return broker;
     }
 }

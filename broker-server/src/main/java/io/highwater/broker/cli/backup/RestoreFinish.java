@@ -3,6 +3,7 @@ package io.highwater.broker.cli.backup;
 import io.highwater.broker.backup.restore.RestorePlan;
 import io.highwater.broker.backup.store.BackupCatalog;
 import io.highwater.broker.backup.store.BackupCatalog.Topic;
+import io.highwater.broker.backup.store.ProtectiveSettings;
 import io.highwater.broker.boot.Reason;
 import io.highwater.controlplane.format.RestoredCluster;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
@@ -50,9 +52,9 @@ public final class RestoreFinish {
     /** Changes the settings of the topics of the catalog that the cluster has. */
     public static Result run(Admin admin, String id, BackupCatalog catalog, BackupConsole console)
             throws ExecutionException, InterruptedException {
-        ConfigEntry mark = Objects.requireNonNull(
-                        admin.describeConfigs(List.of(ALL_BROKERS)).all().get().get(ALL_BROKERS))
-                .get(RestoredCluster.UNFINISHED_SETTING);
+        Config defaults = Objects.requireNonNull(
+                admin.describeConfigs(List.of(ALL_BROKERS)).all().get().get(ALL_BROKERS));
+        ConfigEntry mark = defaults.get(RestoredCluster.UNFINISHED_SETTING);
         String origin = mark == null ? null : mark.value(); // Kafka hides the value
         if (origin != null && !origin.equals(id)) {
             return new Result(List.of(), List.of("This cluster was restored from another backup, " + origin + "."));
@@ -68,7 +70,7 @@ public final class RestoreFinish {
             return new Result(
                     List.of(), topics.isEmpty() ? List.of("This cluster has no topic of that backup.") : List.of());
         }
-        List<String> missing = missingRetention(admin, catalog);
+        List<String> missing = missingRetention(admin, defaults, catalog.fileSettings(), topics);
         if (!missing.isEmpty()) {
             return new Result(List.of(), missing);
         }
@@ -77,8 +79,8 @@ public final class RestoreFinish {
                 .filter(topic -> !topic.isInternal() && !ids.contains(topic.id()))
                 .map(Topic::name)
                 .toList());
-        for (int from = 0; from < topics.size(); from += TOPICS_AT_ONCE) {
-            List<Topic> some = topics.subList(from, Math.min(topics.size(), from + TOPICS_AT_ONCE));
+        int done = 0;
+        for (List<Topic> some : batchesOf(topics)) {
             Map<ConfigResource, Config> present = admin.describeConfigs(
                             some.stream().map(RestoreFinish::resourceOf).toList())
                     .all()
@@ -86,7 +88,8 @@ public final class RestoreFinish {
             // Apart, because a cluster without a tiered store refuses the second.
             finish.change("retention", some, topic -> retentionOf(topic, present));
             finish.change("tiering", some, topic -> tieringOf(topic, present));
-            console.progress(from + some.size() + " of " + topics.size() + " topics are done");
+            done += some.size();
+            console.progress(done + " of " + topics.size() + " topics are done");
         }
         if (finish.faults.isEmpty() && origin != null) {
             AlterConfigOp unmark = new AlterConfigOp(
@@ -100,8 +103,7 @@ public final class RestoreFinish {
 
     /** The list of topics leaves out those that the login may not see, as if they were deleted. */
     private void findHidden(List<String> unlisted) throws ExecutionException, InterruptedException {
-        for (int from = 0; from < unlisted.size(); from += TOPICS_AT_ONCE) {
-            List<String> some = unlisted.subList(from, Math.min(unlisted.size(), from + TOPICS_AT_ONCE));
+        for (List<String> some : batchesOf(unlisted)) {
             for (var each : admin.describeTopics(some).topicNameValues().entrySet()) {
                 try {
                     each.getValue().get();
@@ -116,26 +118,57 @@ public final class RestoreFinish {
         }
     }
 
-    /** Asks the running brokers, because a changed file has no effect before a restart. */
-    private static List<String> missingRetention(Admin admin, BackupCatalog catalog)
+    /**
+     * Asks the running brokers, because a changed file has no effect before a restart. Of one that is down, only the
+     * cluster's dynamic defaults are known.
+     */
+    private static List<String> missingRetention(
+            Admin admin, Config defaults, ProtectiveSettings original, List<Topic> topics)
             throws ExecutionException, InterruptedException {
-        List<ConfigResource> brokers = admin.describeCluster().nodes().get().stream()
-                .map(node -> new ConfigResource(ConfigResource.Type.BROKER, node.idString()))
-                .toList();
+        List<String> withoutDefault = original.missingRetention(givenIn(defaults));
+        if (withoutDefault.isEmpty()) {
+            return List.of();
+        }
         List<String> faults = new ArrayList<>();
-        admin.describeConfigs(brokers).all().get().forEach((broker, config) -> {
-            Set<String> given = config.entries().stream()
-                    .filter(entry -> !entry.isDefault() && entry.value() != null)
-                    .map(ConfigEntry::name)
-                    .collect(Collectors.toSet());
-            catalog.fileSettings()
-                    .missingRetention(given)
-                    .forEach(
-                            sentence -> faults.add(
-                                    "Broker " + broker.name() + " runs without a setting. " + sentence
-                                            + " Give it the value that you want, with kafka-configs, or in its file and with a restart."));
+        Set<Integer> down = brokersWithReplicas(admin, topics);
+        List<ConfigResource> running = new ArrayList<>();
+        for (Node broker : admin.describeCluster().nodes().get()) {
+            down.remove(broker.id());
+            running.add(new ConfigResource(ConfigResource.Type.BROKER, broker.idString()));
+        }
+        for (int broker : down) {
+            for (String sentence : withoutDefault) {
+                faults.add("Broker " + broker + " is down, and may lack a setting. " + sentence
+                        + " Start the broker, or give all brokers the value that you want, with kafka-configs.");
+            }
+        }
+        admin.describeConfigs(running).all().get().forEach((broker, config) -> {
+            for (String sentence : original.missingRetention(givenIn(config))) {
+                faults.add("Broker " + broker.name() + " runs without a setting. " + sentence
+                        + " Give it the value that you want, with kafka-configs, or in its file and with a restart.");
+            }
         });
         return faults;
+    }
+
+    /** No list of brokers has one that has not started since the restore. */
+    private static Set<Integer> brokersWithReplicas(Admin admin, List<Topic> topics)
+            throws ExecutionException, InterruptedException {
+        Set<Integer> brokers = new TreeSet<>();
+        for (List<String> some : batchesOf(topics.stream().map(Topic::name).toList())) {
+            admin.describeTopics(some).allTopicNames().get().values().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .flatMap(partition -> partition.replicas().stream())
+                    .forEach(replica -> brokers.add(replica.id()));
+        }
+        return brokers;
+    }
+
+    private static Set<String> givenIn(Config config) {
+        return config.entries().stream()
+                .filter(entry -> !entry.isDefault() && entry.value() != null)
+                .map(ConfigEntry::name)
+                .collect(Collectors.toSet());
     }
 
     private static List<String> retentionOf(Topic topic, Map<ConfigResource, Config> present) {
@@ -180,6 +213,14 @@ public final class RestoreFinish {
         ConfigEntry entry =
                 Objects.requireNonNull(present.get(resourceOf(topic))).get(name);
         return entry != null && entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG ? entry.value() : null;
+    }
+
+    private static <T> List<List<T>> batchesOf(List<T> topics) {
+        List<List<T>> batches = new ArrayList<>();
+        for (int from = 0; from < topics.size(); from += TOPICS_AT_ONCE) {
+            batches.add(topics.subList(from, Math.min(topics.size(), from + TOPICS_AT_ONCE)));
+        }
+        return batches;
     }
 
     private static ConfigResource resourceOf(Topic topic) {
