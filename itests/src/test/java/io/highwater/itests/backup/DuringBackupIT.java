@@ -10,11 +10,13 @@ import io.highwater.broker.backup.BackupStep.Kind;
 import io.highwater.broker.cli.CommandRun;
 import io.highwater.itests.rig.Background;
 import io.highwater.itests.rig.Clients;
+import io.highwater.itests.streams.SmallDisks;
 import io.highwater.testkit.HeldRequests;
 import io.highwater.testkit.HighwaterTestCluster;
 import io.highwater.testkit.TestBroker;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -145,6 +147,29 @@ class DuringBackupIT extends WithBackupStore {
 
             assertThat(errorOf(backup.result())).contains("deleted segments that were not uploaded yet");
             assertThat(backUp(cluster).getInteger("topics")).isOne();
+        }
+    }
+
+    @Test
+    void givesWayIfDeletedSegmentsTakeMoreThanIsFree() throws Exception {
+        try (SmallDisks disks = new SmallDisks()) {
+            Path disk = disks.mount(root.resolve("disk"), 256 << 20);
+            try (HighwaterTestCluster cluster = cluster(1)
+                    .config(RATE, "1")
+                    .config("log.segment.delete.delay.ms", "0")
+                    .config("log.dirs", disk.resolve("data").toString())
+                    .config("metadata.log.dir", root.resolve("metadata").toString())
+                    .start()) {
+                fill(cluster, "orders", 1_400);
+                Background<CommandRun> backup =
+                        new Background<>(() -> tryBackup(cluster.bootstrapServers(), "--wait", "0"));
+                awaitCut();
+
+                Clients.admin(cluster).deleteTopics(List.of("orders")).all().get();
+
+                assertThat(errorOf(backup.result())).contains("needs the room of deleted segments");
+                await().until(() -> disk.toFile().getUsableSpace() > 200 << 20);
+            }
         }
     }
 
