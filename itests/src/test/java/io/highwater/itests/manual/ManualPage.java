@@ -13,13 +13,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** One page of the manual. */
-record ManualPage(Path path, String text) {
+public record ManualPage(Path path, String text) {
     private static final Pattern PART = Pattern.compile("(?ms)^ *```(\\w*)\\n(.*?)^ *```$|^#+ ([^\\n]*)$");
 
     /** A block of code, and the heading above it. */
-    record Block(String section, String language, String text) {}
+    public record Block(String section, String language, String text) {}
 
-    static ManualPage of(String name) {
+    /** By its path from the project's root. */
+    public static ManualPage of(String name) {
         try {
             return new ManualPage(Path.of("..", name), Files.readString(Path.of("..", name)));
         } catch (IOException e) {
@@ -39,7 +40,8 @@ record ManualPage(Path path, String text) {
         }
     }
 
-    List<Block> blocks() {
+    /** In the order of the page. */
+    public List<Block> blocks() {
         List<Block> blocks = new ArrayList<>();
         String section = "";
         for (MatchResult part : PART.matcher(text).results().toList()) {
