@@ -12,7 +12,6 @@ import io.highwater.itests.security.Access.Result;
 import java.io.File;
 import java.io.OutputStream;
 import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -87,14 +86,17 @@ class SecurityMatrixIT {
 
     @Test
     void javaClients44() throws Exception {
-        assertThat(javaResults(KafkaReference.classPath())).containsExactlyInAnyOrderElementsOf(expectedOfJava());
+        assertJava(KafkaReference.classPath(), access -> true);
     }
 
     @Test
     void javaClients28() throws Exception {
         String old = Path.of(System.getProperty("highwater.oldClient"), "*").toString();
 
-        assertThat(javaResults(old)).containsExactlyInAnyOrderElementsOf(expectedOfJava());
+        // Their SASL calls Subject.getSubject, which throws since Java 23.
+        assertJava(
+                old,
+                access -> Runtime.version().feature() < 23 || access.mechanism().isEmpty());
     }
 
     @Test
@@ -132,10 +134,18 @@ class SecurityMatrixIT {
         });
     }
 
+    private static void assertJava(String classPath, Predicate<Access> which) throws Exception {
+        List<Access> tried = accesses.stream().filter(which).toList();
+
+        assertThat(javaResults(classPath, tried))
+                .isNotEmpty()
+                .containsExactlyInAnyOrderElementsOf(expectedOfJava(tried));
+    }
+
     /** The output of {@link AccessProgram}, with the version of kafka-clients on the class path. */
-    private static List<String> javaResults(String classPath) throws Exception {
+    private static List<String> javaResults(String classPath, List<Access> tried) throws Exception {
         Path settings = Files.createTempDirectory(directory, "accesses");
-        for (Access one : accesses) {
+        for (Access one : tried) {
             Properties properties = new Properties();
             properties.putAll(one.javaSettings());
             properties.put("bootstrap.servers", cluster.servers(one.listener()));
@@ -144,6 +154,7 @@ class SecurityMatrixIT {
                 properties.store(out, null);
             }
         }
+        Path output = Files.createTempFile(directory, "results", null);
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:+UseSerialGC",
@@ -153,10 +164,14 @@ class SecurityMatrixIT {
                         AccessProgram.class.getName(),
                         settings.toString())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .redirectOutput(output.toFile())
                 .start();
-        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
-                .lines()
-                .toList();
+        try {
+            process.waitFor(); // unlike a read, this ends with the test's timeout
+        } finally {
+            process.destroyForcibly();
+        }
+        return Files.readAllLines(output);
     }
 
     private static String ownClasses() throws URISyntaxException {
@@ -168,8 +183,8 @@ class SecurityMatrixIT {
                 .toString();
     }
 
-    private static List<String> expectedOfJava() {
-        return accesses.stream()
+    private static List<String> expectedOfJava(List<Access> tried) {
+        return tried.stream()
                 .map(access -> {
                     String result = switch (access.expected()) {
                         case ALLOWED -> AccessProgram.DONE;
