@@ -19,6 +19,8 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -27,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets clients go on that stay connected while a reset or a restore takes logs back, which no real cluster does. A
  * consumer's old position would make it skip new records. So a fetch from there is out of range, and a commit of it
- * succeeds, but stores no offset. Consumers are told apart by their client ids. Any thread.
+ * succeeds, but stores no offset. A leader never reports a truncation before it. Consumers are told apart by their
+ * client ids. Any thread.
  */
 final class ConnectedClients {
     private static final int NO_EPOCH = -1;
@@ -129,8 +132,29 @@ final class ConnectedClients {
             metadata.get().ifPresent(image -> clearLostOffsets(request.clientId(), commit, image));
             return handler.get().map(ConnectedClients::withoutUnknownTopics);
         }
+        if (request.body() instanceof OffsetForLeaderEpochRequestData) {
+            return handler.get().map(response -> withoutTruncation(request.clientId(), response));
+        }
         RestoredResponses responses = restored;
         return responses == null ? handler.get() : handler.get().map(responses::change);
+    }
+
+    /**
+     * The new log has the same leader epochs with other records. A consumer that learns of an earlier end of its epoch
+     * would go on from that end. This way it keeps its position, and its next fetch is refused.
+     */
+    private synchronized @Nullable ApiMessage withoutTruncation(String clientId, @Nullable ApiMessage response) {
+        if (response instanceof OffsetForLeaderEpochResponseData ends) {
+            for (OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult topic : ends.topics()) {
+                for (OffsetForLeaderEpochResponseData.EpochEndOffset one : topic.partitions()) {
+                    LostOffsets range = lost.get(new Reader(clientId, topic.topic(), one.partition()));
+                    if (range != null && one.endOffset() != NO_OFFSET) {
+                        one.setEndOffset(Math.max(one.endOffset(), range.last));
+                    }
+                }
+            }
+        }
+        return response;
     }
 
     /** Otherwise the consumer would return to its old position after a rebalance, or its successor would. */

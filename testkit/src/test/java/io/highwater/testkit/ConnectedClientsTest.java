@@ -20,7 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A producer, and each kind of consumer, polling or idle, stay connected while a test takes the cluster back. */
 class ConnectedClientsTest {
-    private static final int ROUNDS = 3;
+    /** The records of each round: then fewer than a consumer has read, as many, and more. */
+    private static final List<Integer> ROUNDS = List.of(3, 2, 2, 3);
+
     private static final String ORDERS = "orders";
 
     @Tag("long")
@@ -49,7 +51,7 @@ class ConnectedClientsTest {
         try (HighwaterTestCluster cluster = builder(1).topic(ORDERS, 1).start()) {
             inRounds(cluster, true, round -> cluster.reset());
 
-            assertThat(cluster.records(ORDERS)).extracting(TestRecord::offset).containsExactly(6L, 7L, 8L);
+            assertThat(cluster.records(ORDERS)).extracting(TestRecord::offset).containsExactly(7L, 8L, 9L);
         }
     }
 
@@ -63,7 +65,7 @@ class ConnectedClientsTest {
 
             inRounds(cluster, false, round -> {
                 cluster.restore(empty);
-                for (int moves = 0; brokers > 1 && round == 1 && moves < 3; moves++) {
+                for (int moves = 0; brokers > 1 && round == 2 && moves < 3; moves++) {
                     cluster.moveLeader(ORDERS, 0);
                 }
             });
@@ -118,16 +120,20 @@ class ConnectedClientsTest {
                 consumers.add(new ConnectedConsumer(cluster, ORDERS, kind, true));
                 consumers.add(new ConnectedConsumer(cluster, ORDERS, kind, false));
             }
-            for (int round = 0; round < ROUNDS; round++) {
+            for (int round = 0; round < ROUNDS.size(); round++) {
                 if (round > 0) {
                     takeBack.accept(round);
                 }
-                List<String> values = List.of(round + "a", round + "b", round + "c");
+                List<String> values =
+                        List.of(round + "a", round + "b", round + "c").subList(0, ROUNDS.get(round));
                 for (String value : values) {
                     producer.send(new ProducerRecord<>(ORDERS, value)).get();
                 }
+                if (round % 2 == 1 && cluster.brokers().size() > 1) {
+                    cluster.moveLeader(ORDERS, 0); // consumers ask a new leader where their epoch has ended
+                }
                 for (ConnectedConsumer consumer : consumers) {
-                    List<String> read = consumer.readUntil(values.get(2));
+                    List<String> read = consumer.readUntil(values.get(values.size() - 1));
                     if (onlyOnce) {
                         assertThat(read).as(consumer.toString()).isEqualTo(values);
                     } else {
