@@ -148,6 +148,11 @@ final class ClusterInspection {
                         + " that are controllers must run; a cluster needs three brokers to go on without one";
     }
 
+    /** Whether enough controllers run, but none of them is active yet. */
+    static boolean isElecting(List<TestBroker> brokers) {
+        return whyNoQuorum(brokers) == null && brokers.stream().noneMatch(ClusterInspection::isActiveController);
+    }
+
     static boolean isActiveController(TestBroker broker) {
         NodeInspection inside = broker.inside();
         return inside != null && inside.isActiveController();

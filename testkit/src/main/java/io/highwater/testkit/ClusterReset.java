@@ -33,13 +33,11 @@ final class ClusterReset {
     private final HighwaterTestCluster cluster;
     private final Admin admin;
     private final TestTopics topics;
-    private final ConnectedClients connected;
 
-    ClusterReset(HighwaterTestCluster cluster, Admin admin, TestTopics topics, ConnectedClients connected) {
+    ClusterReset(HighwaterTestCluster cluster, Admin admin, TestTopics topics) {
         this.cluster = cluster;
         this.admin = admin;
         this.topics = topics;
-        this.connected = connected;
     }
 
     /** @param declared the topics with which the cluster has started, with their numbers of partitions */
@@ -54,7 +52,6 @@ final class ClusterReset {
                 missing.add(topic);
             }
         }
-        connected.onDeleting(names, ClusterInspection.logs(cluster.brokers()));
         topics.delete(names);
         deleteGroups();
         deleteUsers();

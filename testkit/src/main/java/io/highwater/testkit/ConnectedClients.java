@@ -41,6 +41,9 @@ final class ConnectedClients {
     private final Map<Reader, LostOffsets> lost = new HashMap<>();
     private final Set<String> connections = new HashSet<>();
 
+    /** The topics that the kit has deleted, or that a restore has taken back. */
+    private final Set<Uuid> goneTopics = new HashSet<>();
+
     /** Null before the first restore. */
     private volatile @Nullable RestoredResponses restored;
 
@@ -73,14 +76,14 @@ final class ConnectedClients {
         this.metadata = metadata;
     }
 
-    /** A reset is about to delete these topics. */
-    synchronized void onDeleting(Set<String> topics, Map<TopicIdPartition, Log> logs) {
+    /** The kit is about to delete the topics of these logs. */
+    synchronized void onDeleting(Map<TopicIdPartition, Log> logs) {
+        logs.keySet().forEach(log -> goneTopics.add(log.topicId()));
         positions.forEach((reader, at) -> {
             Log log = logs.get(at.log);
-            if (log != null && topics.contains(reader.topic)) {
-                lost.put(
-                        reader,
-                        new LostOffsets(Math.max(1, at.offset), log.endOffset, at.log.topicId(), at.connection));
+            if (log != null) {
+                long last = Math.max(at.offset, log.endOffset); // it may still stand in an earlier topic of this name
+                lost.put(reader, new LostOffsets(Math.max(1, at.offset), last, at.log.topicId(), at.connection));
             }
         });
     }
@@ -91,6 +94,8 @@ final class ConnectedClients {
         stop.run();
         synchronized (this) {
             lost.putAll(undone);
+            from.keySet().forEach(log -> goneTopics.add(log.topicId()));
+            to.keySet().forEach(log -> goneTopics.remove(log.topicId()));
             restored = RestoredResponses.after(restored, from);
         }
     }
@@ -128,9 +133,9 @@ final class ConnectedClients {
         if (request.body() instanceof ListOffsetsRequestData list) {
             metadata.get().ifPresent(image -> onListOffsets(request.clientId(), list, image));
         }
-        if (request.body() instanceof OffsetCommitRequestData commit && hasLostOffsets(request.clientId())) {
+        if (request.body() instanceof OffsetCommitRequestData commit) {
             metadata.get().ifPresent(image -> clearLostOffsets(request.clientId(), commit, image));
-            return handler.get().map(ConnectedClients::withoutUnknownTopics);
+            return handler.get().map(this::withoutGoneTopics);
         }
         if (request.body() instanceof OffsetForLeaderEpochRequestData) {
             return handler.get().map(response -> withoutTruncation(request.clientId(), response));
@@ -174,9 +179,10 @@ final class ConnectedClients {
     }
 
     /** A consumer repeats its commit for a deleted topic until its rebalance times out. */
-    private static @Nullable ApiMessage withoutUnknownTopics(@Nullable ApiMessage response) {
+    private synchronized @Nullable ApiMessage withoutGoneTopics(@Nullable ApiMessage response) {
         if (response instanceof OffsetCommitResponseData commit) {
             commit.topics().stream()
+                    .filter(topic -> goneTopics.contains(topic.topicId()))
                     .flatMap(topic -> topic.partitions().stream())
                     .filter(one -> one.errorCode() == Errors.UNKNOWN_TOPIC_ID.code())
                     .forEach(one -> one.setErrorCode(Errors.NONE.code()));

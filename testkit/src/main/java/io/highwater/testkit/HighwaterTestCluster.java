@@ -63,7 +63,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
     private final TestNetwork network = new TestNetwork(connected);
     private final Events events = new Events();
     private final OwnClients own = new OwnClients(this::innerServers);
-    private final TestTopics topics = new TestTopics(this, own);
+    private final TestTopics topics = new TestTopics(this, own, connected);
     private final SharedClients clients = new SharedClients();
     private final List<NewTopic> declared;
     private final String host;
@@ -120,7 +120,8 @@ public final class HighwaterTestCluster implements AutoCloseable {
                     "the brokers have the ids 1, 2 and so on; leave the setting node.id out");
         }
         TestListeners listeners = new TestListeners(settings, host, port);
-        return new TestBroker(id, directory.resolve("broker-" + id), settings, listeners, network, events, registry);
+        return new TestBroker(
+                id, directory.resolve("broker-" + id), settings, listeners, network, events, registry, brokers);
     }
 
     /**
@@ -530,7 +531,8 @@ public final class HighwaterTestCluster implements AutoCloseable {
      * are not yet replicated, or has got other settings or partitions is deleted and created again.
      *
      * <p>A connected consumer of a deleted topic begins anew when the topic is back, as its {@code auto.offset.reset}
-     * says. It may bring the topic back itself, by automatic creation; {@code createTopic} replaces such an empty one.
+     * says; with {@code group.protocol=consumer} it can get a record twice. It may bring the topic back itself, by
+     * automatic creation; {@code createTopic} replaces such an empty one.
      *
      * @throws IllegalStateException if a broker is paused, or too many are stopped
      */
@@ -541,7 +543,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
                     "cannot reset the cluster while broker " + paused.id() + " is paused; call endFaults() first");
         });
         resets.incrementAndGet();
-        new ClusterReset(this, own.admin(), topics, connected).run(declared);
+        new ClusterReset(this, own.admin(), topics).run(declared);
     }
 
     /**

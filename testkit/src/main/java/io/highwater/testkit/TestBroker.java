@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
@@ -60,6 +61,9 @@ public final class TestBroker {
     /** Gets its meters; null if nobody asked for them. */
     private final @Nullable MeterRegistry registry;
 
+    /** Those of its cluster at any time, with itself. */
+    private final List<TestBroker> brokers;
+
     private final RequestFaults faults;
     private volatile @Nullable Broker running;
 
@@ -85,13 +89,15 @@ public final class TestBroker {
             TestListeners listeners,
             TestNetwork network,
             Events events,
-            @Nullable MeterRegistry registry) {
+            @Nullable MeterRegistry registry,
+            List<TestBroker> brokers) {
         this.id = id;
         this.directory = directory;
         this.settings = new HashMap<>(settings);
         this.network = network;
         this.events = events;
         this.registry = registry;
+        this.brokers = brokers;
         this.listeners = listeners;
         listeners.ports().forEach(port -> network.addPort(id, port));
         this.faults =
@@ -192,6 +198,9 @@ public final class TestBroker {
         try {
             BrokerConfig config = config();
             if (diskIsNew) {
+                if (isController()) {
+                    awaitElection(timeout, atMost);
+                }
                 Broker.format(config);
                 diskIsNew = false;
             }
@@ -224,6 +233,18 @@ public final class TestBroker {
             if (running == null) {
                 ended();
             }
+        }
+    }
+
+    /** An empty controller votes for any other, also for one that lacks committed metadata. */
+    private void awaitElection(Future<?> timeout, Duration atMost) {
+        String reason = "it has a new disk, and waits until the others have elected an active one";
+        Await.until(
+                () -> timeout.isDone() || !ClusterInspection.isElecting(brokers),
+                atMost.plus(Await.TIMEOUT),
+                () -> reason);
+        if (timeout.isDone()) {
+            throw new StartRefusedException(reason);
         }
     }
 

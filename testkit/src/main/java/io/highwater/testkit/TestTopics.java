@@ -3,25 +3,32 @@ package io.highwater.testkit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.TopicCollection;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Creates and deletes the topics of a cluster. One thread at a time. */
 final class TestTopics {
     private final HighwaterTestCluster cluster;
     private final OwnClients clients;
+    private final ConnectedClients connected;
 
     /** Deleted by a reset, and not created since. A connected client may have created them, only by asking for them. */
     private final Set<String> deleted = new HashSet<>();
 
-    TestTopics(HighwaterTestCluster cluster, OwnClients clients) {
+    TestTopics(HighwaterTestCluster cluster, OwnClients clients, ConnectedClients connected) {
         this.cluster = cluster;
         this.clients = clients;
+        this.connected = connected;
     }
 
     /** Returns when all have leaders. */
@@ -61,6 +68,7 @@ final class TestTopics {
     /** Returns when the controller has deleted them. */
     void delete(Set<String> names) {
         deleted.addAll(names);
+        connected.onDeleting(logsOf(names));
         clients.admin()
                 .deleteTopics(names)
                 .topicNameValues()
@@ -82,7 +90,7 @@ final class TestTopics {
             if (OwnClients.awaitUnless(result, what, TopicExistsException.class)) {
                 created.add(topic);
             } else if (deleted.contains(name) && isEmpty(name)) {
-                delete(Set.of(name));
+                deleteById(name);
             } else if (existing.contains(name) || deleted.contains(name)) {
                 OwnClients.await(result, what); // throws
             } else {
@@ -90,6 +98,24 @@ final class TestTopics {
             }
         }
         return created;
+    }
+
+    /** The controller may have a newer topic of this name than the brokers. That one stays until they know its id. */
+    private void deleteById(String name) {
+        Map<TopicIdPartition, ConnectedClients.Log> logs = logsOf(Set.of(name));
+        connected.onDeleting(logs);
+        List<Uuid> ids =
+                logs.keySet().stream().map(TopicIdPartition::topicId).distinct().toList();
+        OwnClients.awaitUnless(
+                clients.admin().deleteTopics(TopicCollection.ofTopicIds(ids)).all(),
+                "delete the topic " + name,
+                UnknownTopicIdException.class);
+    }
+
+    private Map<TopicIdPartition, ConnectedClients.Log> logsOf(Set<String> names) {
+        Map<TopicIdPartition, ConnectedClients.Log> logs = ClusterInspection.logs(cluster.brokers());
+        logs.keySet().removeIf(log -> !names.contains(log.topic()));
+        return logs;
     }
 
     private boolean isEmpty(String name) {

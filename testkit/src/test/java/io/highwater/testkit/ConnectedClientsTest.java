@@ -7,7 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -34,7 +38,8 @@ class ConnectedClientsTest {
                 .start()) {
             cluster.createTopic(ORDERS, 1, brokers);
 
-            inRounds(cluster, true, round -> {
+            // Such a member can read the new topic before it gives the old one up, which it may do without a commit.
+            inRounds(cluster, kind -> kind != ConnectedConsumer.Kind.CONSUMER, round -> {
                 if (round == 2) {
                     cluster.broker(1).restart();
                 }
@@ -49,7 +54,7 @@ class ConnectedClientsTest {
     @Test
     void aDeclaredTopicIsOnlyEmptied() throws Exception {
         try (HighwaterTestCluster cluster = builder(1).topic(ORDERS, 1).start()) {
-            inRounds(cluster, true, round -> cluster.reset());
+            inRounds(cluster, kind -> true, round -> cluster.reset());
 
             assertThat(cluster.records(ORDERS)).extracting(TestRecord::offset).containsExactly(7L, 8L, 9L);
         }
@@ -63,7 +68,7 @@ class ConnectedClientsTest {
         try (HighwaterTestCluster cluster = builder(brokers).topic(ORDERS, 1).start()) {
             ClusterSnapshot empty = cluster.snapshot();
 
-            inRounds(cluster, false, round -> {
+            inRounds(cluster, kind -> false, round -> {
                 cluster.restore(empty);
                 for (int moves = 0; brokers > 1 && round == 2 && moves < 3; moves++) {
                     cluster.moveLeader(ORDERS, 0);
@@ -103,6 +108,51 @@ class ConnectedClientsTest {
         }
     }
 
+    /** A member repeats a failed commit until its rebalance times out, and does not look for the topic's new id. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCommitFailsOnlyForATopicThatTheTestHasDeletedItself(boolean byTheKit) throws Exception {
+        try (HighwaterTestCluster cluster = builder(1).start();
+                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+                var consumer = new KafkaConsumer<>(
+                        Map.of(
+                                "bootstrap.servers",
+                                cluster.bootstrapServers(),
+                                "group.id",
+                                "shop",
+                                "group.protocol",
+                                "consumer",
+                                "enable.auto.commit",
+                                false,
+                                "allow.auto.create.topics",
+                                false),
+                        new StringDeserializer(),
+                        new StringDeserializer())) {
+            cluster.createTopic(ORDERS, 1);
+            cluster.reset();
+            admin.createTopics(List.of(new NewTopic(ORDERS, 1, (short) 1)))
+                    .all()
+                    .get();
+            TopicPartition partition = new TopicPartition(ORDERS, 0);
+            consumer.assign(List.of(partition));
+            Map<TopicPartition, OffsetAndMetadata> offsets =
+                    Map.of(partition, new OffsetAndMetadata(consumer.position(partition)));
+            consumer.commitSync(offsets);
+
+            if (byTheKit) {
+                cluster.createTopic(ORDERS, 1); // replaces it
+            } else {
+                admin.deleteTopics(List.of(ORDERS)).all().get();
+            }
+            cluster.awaitSameMetadata();
+
+            List<Boolean> succeeded = new ArrayList<>();
+            consumer.commitAsync(offsets, (same, failure) -> succeeded.add(failure == null));
+            consumer.commitSync(Map.of());
+            assertThat(succeeded).containsExactly(byTheKit);
+        }
+    }
+
     private static HighwaterTestCluster.Builder builder(int brokers) {
         return HighwaterTestCluster.builder()
                 .brokers(brokers)
@@ -111,8 +161,9 @@ class ConnectedClientsTest {
                 .config("group.consumer.heartbeat.interval.ms", "100");
     }
 
-    /** @param onlyOnce whether no record may come twice; a group that the cluster has forgotten begins anew */
-    private static void inRounds(HighwaterTestCluster cluster, boolean onlyOnce, IntConsumer takeBack)
+    /** @param onlyOnce the consumers that get no record twice; a group that the cluster has forgotten begins anew */
+    private static void inRounds(
+            HighwaterTestCluster cluster, Predicate<ConnectedConsumer.Kind> onlyOnce, IntConsumer takeBack)
             throws Exception {
         List<ConnectedConsumer> consumers = new ArrayList<>();
         try (KafkaProducer<String, String> producer = TestClients.producer(cluster, Map.of())) {
@@ -134,7 +185,7 @@ class ConnectedClientsTest {
                 }
                 for (ConnectedConsumer consumer : consumers) {
                     List<String> read = consumer.readUntil(values.get(values.size() - 1));
-                    if (onlyOnce) {
+                    if (onlyOnce.test(consumer.kind())) {
                         assertThat(read).as(consumer.toString()).isEqualTo(values);
                     } else {
                         assertThat(read).as(consumer.toString()).containsSequence(values);

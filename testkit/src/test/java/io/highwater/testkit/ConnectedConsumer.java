@@ -20,6 +20,7 @@ final class ConnectedConsumer implements AutoCloseable {
         ASSIGNED
     }
 
+    private final Kind kind;
     private final String name;
     private final KafkaConsumer<String, String> consumer;
     private final List<String> values = new CopyOnWriteArrayList<>();
@@ -30,6 +31,7 @@ final class ConnectedConsumer implements AutoCloseable {
     private volatile boolean isClosed;
 
     ConnectedConsumer(HighwaterTestCluster cluster, String topic, Kind kind, boolean alwaysPolls) {
+        this.kind = kind;
         this.name = kind + (alwaysPolls ? "-polling" : "-idle");
         this.alwaysPolls = alwaysPolls;
         Map<String, Object> settings = new HashMap<>(Map.of(
@@ -51,6 +53,10 @@ final class ConnectedConsumer implements AutoCloseable {
             consumer.subscribe(List.of(topic));
         }
         poller.start();
+    }
+
+    Kind kind() {
+        return kind;
     }
 
     /** All that it has read since the last call, once that has this value. */

@@ -5,7 +5,9 @@ import static io.highwater.testkit.PartitionCondition.highWatermark;
 import static io.highwater.testkit.PartitionCondition.inSyncReplicas;
 import static io.highwater.testkit.PartitionCondition.logEndOffset;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
@@ -208,16 +210,40 @@ class ReplicationTest {
         assertThat(cluster.await(topic, 0, fullyReplicated()).logEndOffset(3)).isEqualTo(10);
     }
 
-    /** The other controllers still name it as the leader of an epoch that it has forgotten. */
+    /** The one other controller cannot elect, and still names it as the leader of an epoch that it has forgotten. */
     @Test
     @Tag("long")
-    void theActiveControllerMayGetANewDisk() {
+    @HighwaterCluster(brokers = 3)
+    void theActiveControllerMayGetANewDisk(HighwaterTestCluster cluster) {
         TestBroker controller = cluster.controller();
+        cluster.broker(controller.id() % 3 + 1).kill();
+        cluster.createTopic(topic, List.of(List.of(controller.id())), Map.of()); // so the other one is not behind
 
         controller.kill();
         controller.wipe();
         controller.start();
 
+        assertThat(cluster.isFenced(controller.id())).isFalse();
+    }
+
+    /** With its vote, one that lacks committed metadata could win. */
+    @Test
+    @Tag("long")
+    @HighwaterCluster(brokers = 3)
+    void aControllerWithANewDiskLetsTheOthersElectFirst(HighwaterTestCluster cluster) {
+        TestBroker controller = cluster.controller();
+        int one = controller.id() % 3 + 1;
+        int other = one % 3 + 1;
+        cluster.cut(one, other);
+        cluster.cut(other, one);
+        controller.kill();
+        controller.wipe();
+
+        assertThatThrownBy(() -> controller.start(Duration.ofMillis(500))).hasMessageContaining("has a new disk");
+        assertThat(controller.directory()).doesNotExist();
+
+        cluster.heal();
+        controller.start();
         assertThat(cluster.isFenced(controller.id())).isFalse();
     }
 
