@@ -77,16 +77,19 @@ class LeaksIT {
 
     @Test
     void everyResourceReturnsToItsLevel(@TempDir Path directory) throws Exception {
-        try (SoakCluster cluster = SoakCluster.direct(directory, SETTINGS);
-                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.servers()))) {
-            cluster.awaitBrokers(admin);
-            admin.createTopics(List.of(new NewTopic(LASTING, SoakCluster.SIZE, (short) SoakCluster.SIZE)))
-                    .all()
-                    .get();
-            set(admin, "leader.replication.throttled.rate", "1000000000");
+        try (SoakCluster cluster = SoakCluster.direct(directory, SETTINGS)) {
+            try (Admin early = Admin.create(Map.of("bootstrap.servers", cluster.servers()))) {
+                cluster.awaitBrokers(early);
+                early.createTopics(List.of(new NewTopic(LASTING, SoakCluster.SIZE, (short) SoakCluster.SIZE)))
+                        .all()
+                        .get();
+                set(early, "leader.replication.throttled.rate", "1000000000");
+            }
             for (int i = 0; i < VertxOptions.DEFAULT_WORKER_POOL_SIZE; i++) {
                 new Resources(cluster).names(); // each scrape starts a worker, until the pool is full
             }
+            // A client that has connected before the last broker joined fails in listTransactions().
+            Admin admin = cluster.admin();
             List<Map<String, Long>> counts = new ArrayList<>();
 
             while (counts.size() < MIN_ROUNDS

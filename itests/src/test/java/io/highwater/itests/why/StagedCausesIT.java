@@ -80,7 +80,10 @@ import org.junit.jupiter.api.io.TempDir;
         })
 class StagedCausesIT {
     private static final String HERE = " on 127\\.0\\.0\\.1";
-    private static final Map<String, String> SHORT_POLL_INTERVAL = Map.of("max.poll.interval.ms", "4000");
+
+    /** A classic consumer that does not poll never sends its LeaveGroup, if it has to ask for metadata at that moment. */
+    private static final Map<String, String> SHORT_POLL_INTERVAL =
+            Map.of("max.poll.interval.ms", "4000", "metadata.max.age.ms", "600000");
 
     private static final Map<String, String> NO_AUTO_COMMIT =
             Map.of("enable.auto.commit", "false", "max.poll.records", "1");

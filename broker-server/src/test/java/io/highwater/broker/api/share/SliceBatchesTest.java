@@ -48,13 +48,10 @@ class SliceBatchesTest {
         }
     }
 
-    /** The JVM can throw the error a little after the access, at the latest when the thread enters it again. */
-    @SuppressWarnings("ThreadPriorityCheck")
+    /** Java 17 throws the error at the next call into the JVM, which an array of arrays of unknown length needs. */
     private static boolean hasNext(SliceBatches batches) {
         try {
-            boolean has = batches.next();
-            Thread.yield();
-            return has;
+            return new byte[batches.next() ? 1 : 0][0].length == 1;
         } catch (InternalError late) {
             return false;
         }
