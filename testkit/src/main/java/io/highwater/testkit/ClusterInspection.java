@@ -112,7 +112,7 @@ final class ClusterInspection {
     }
 
     /** That of the longest running replica; 0 if there is none. */
-    static long logEndOffset(PartitionState state) {
+    private static long logEndOffset(PartitionState state) {
         return state.replicas().values().stream()
                 .mapToLong(ReplicaState::logEndOffset)
                 .max()

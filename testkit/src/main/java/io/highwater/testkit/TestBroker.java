@@ -376,7 +376,8 @@ public final class TestBroker {
 
     /**
      * Deletes its data, as if it got a new disk. Partitions that had their only replica here stay offline, unless their
-     * topic has {@code unclean.leader.election.enable=true}.
+     * topic has {@code unclean.leader.election.enable=true}. If it is a controller and enough others run, its next start
+     * waits until one of them is active.
      *
      * @throws IllegalStateException if it runs
      */

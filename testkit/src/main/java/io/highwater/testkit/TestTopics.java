@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicIdPartition;
@@ -89,9 +88,11 @@ final class TestTopics {
             var result = Objects.requireNonNull(results.get(name));
             if (OwnClients.awaitUnless(result, what, TopicExistsException.class)) {
                 created.add(topic);
-            } else if (deleted.contains(name) && isEmpty(name)) {
-                deleteById(name);
-            } else if (existing.contains(name) || deleted.contains(name)) {
+            } else if (deleted.contains(name)) {
+                if (!deleteIfEmpty(name)) {
+                    OwnClients.await(result, what); // throws
+                }
+            } else if (existing.contains(name)) {
                 OwnClients.await(result, what); // throws
             } else {
                 created.add(topic); // if the first response is lost, the client asks again, and then the topic exists
@@ -100,9 +101,15 @@ final class TestTopics {
         return created;
     }
 
-    /** The controller may have a newer topic of this name than the brokers. That one stays until they know its id. */
-    private void deleteById(String name) {
+    /**
+     * Returns false if it has records. The controller may have a newer topic of this name than the brokers; that one
+     * stays until they know its id.
+     */
+    private boolean deleteIfEmpty(String name) {
         Map<TopicIdPartition, ConnectedClients.Log> logs = logsOf(Set.of(name));
+        if (logs.values().stream().anyMatch(log -> log.endOffset() > 0)) {
+            return false;
+        }
         connected.onDeleting(logs);
         List<Uuid> ids =
                 logs.keySet().stream().map(TopicIdPartition::topicId).distinct().toList();
@@ -110,16 +117,12 @@ final class TestTopics {
                 clients.admin().deleteTopics(TopicCollection.ofTopicIds(ids)).all(),
                 "delete the topic " + name,
                 UnknownTopicIdException.class);
+        return true;
     }
 
     private Map<TopicIdPartition, ConnectedClients.Log> logsOf(Set<String> names) {
         Map<TopicIdPartition, ConnectedClients.Log> logs = ClusterInspection.logs(cluster.brokers());
         logs.keySet().removeIf(log -> !names.contains(log.topic()));
         return logs;
-    }
-
-    private boolean isEmpty(String name) {
-        return IntStream.range(0, cluster.partitionCount(name))
-                .allMatch(partition -> ClusterInspection.logEndOffset(cluster.state(name, partition)) == 0);
     }
 }

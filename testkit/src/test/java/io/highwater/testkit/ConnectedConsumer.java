@@ -80,13 +80,24 @@ final class ConnectedConsumer implements AutoCloseable {
             polling.lock();
             try {
                 if (alwaysPolls || isWanted) {
-                    consumer.poll(Duration.ofMillis(10)).forEach(record -> values.add(record.value()));
+                    poll();
                 }
             } finally {
                 polling.unlock();
             }
         }
         consumer.close(CloseOptions.timeout(Duration.ZERO));
+    }
+
+    private void poll() {
+        try {
+            consumer.poll(Duration.ofMillis(10)).forEach(record -> values.add(record.value()));
+        } catch (IllegalStateException e) {
+            // A race in the client: the thread of a fenced member drops a partition while poll() collects its records.
+            if (kind != Kind.CONSUMER || !e.getMessage().startsWith("No current assignment")) {
+                throw e;
+            }
+        }
     }
 
     @Override
