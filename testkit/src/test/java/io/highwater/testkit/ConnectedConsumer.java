@@ -94,7 +94,7 @@ final class ConnectedConsumer implements AutoCloseable {
             consumer.poll(Duration.ofMillis(10)).forEach(record -> values.add(record.value()));
         } catch (IllegalStateException e) {
             // A race in the client: the thread of a fenced member drops a partition while poll() collects its records.
-            if (kind != Kind.CONSUMER || !e.getMessage().startsWith("No current assignment")) {
+            if (kind != Kind.CONSUMER || !e.toString().contains("No current assignment")) {
                 throw e;
             }
         }
