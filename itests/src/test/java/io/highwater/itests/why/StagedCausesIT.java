@@ -344,7 +344,8 @@ class StagedCausesIT {
             var unused = producer.send(new ProducerRecord<>(stage.name, 0, "key", "value"));
         };
         IntStream.range(0, 5_000).forEach(record -> write.run());
-        stage.java("classic", "slow", NO_AUTO_COMMIT).awaitPartitions(2).afterEachPoll(consumer -> {
+        // It is slow before it has its partitions. Otherwise it could read everything first.
+        stage.java("classic", "slow", NO_AUTO_COMMIT).afterEachPoll(consumer -> {
             consumer.commitSync();
             IntStream.range(0, written).forEach(record -> write.run());
             LockSupport.parkNanos(200_000_000);
