@@ -49,6 +49,9 @@ public final class TestBroker {
      */
     private static final long PRODUCER_IDS_BETWEEN_RESTORES = 1_000_000_000;
 
+    /** How long a controller with a new disk lets the others elect. Faults of the test may keep them from it. */
+    private static final Duration MAX_ELECTION_WAIT = Duration.ofSeconds(10);
+
     private static final Logger LOG = LoggerFactory.getLogger(TestBroker.class);
 
     private final int id;
@@ -199,7 +202,7 @@ public final class TestBroker {
             BrokerConfig config = config();
             if (diskIsNew) {
                 if (isController()) {
-                    awaitElection(timeout, atMost);
+                    awaitElection(timeout);
                 }
                 Broker.format(config);
                 diskIsNew = false;
@@ -237,11 +240,12 @@ public final class TestBroker {
     }
 
     /** An empty controller votes for any other, also for one that lacks committed metadata. */
-    private void awaitElection(Future<?> timeout, Duration atMost) {
+    private void awaitElection(Future<?> timeout) {
         String reason = "it has a new disk, and waits until the others have elected an active one";
+        long endNanos = System.nanoTime() + MAX_ELECTION_WAIT.toNanos();
         Await.until(
-                () -> timeout.isDone() || !ClusterInspection.isElecting(brokers),
-                atMost.plus(Await.TIMEOUT),
+                () -> !ClusterInspection.isElecting(brokers) || timeout.isDone() || System.nanoTime() - endNanos > 0,
+                Await.TIMEOUT,
                 () -> reason);
         if (timeout.isDone()) {
             throw new StartRefusedException(reason);
@@ -377,7 +381,7 @@ public final class TestBroker {
     /**
      * Deletes its data, as if it got a new disk. Partitions that had their only replica here stay offline, unless their
      * topic has {@code unclean.leader.election.enable=true}. If it is a controller and enough others run, its next start
-     * waits until one of them is active.
+     * waits up to 10 s until one of them is active.
      *
      * @throws IllegalStateException if it runs
      */

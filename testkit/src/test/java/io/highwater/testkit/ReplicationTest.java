@@ -242,9 +242,8 @@ class ReplicationTest {
         assertThatThrownBy(() -> controller.start(Duration.ofMillis(500))).hasMessageContaining("has a new disk");
         assertThat(controller.directory()).doesNotExist();
 
-        cluster.heal();
-        controller.start();
-        assertThat(cluster.isFenced(controller.id())).isFalse();
+        controller.start(); // they cannot, so it votes after all
+        assertThat(controller.isRunning()).isTrue();
     }
 
     @Test
