@@ -36,8 +36,14 @@ class RollingRestartIT {
     }
 
     @Test
+    @Tag("long")
+    void noSendFailsWithDefaultSettings(@TempDir Path directory) throws Exception {
+        restartAll(directory, LOW_RATE, "");
+    }
+
+    @Test
     @Tag("measure")
-    void withDefaultSettingsNoSendFailsAndNoPartitionIsLeaderlessForASecond(@TempDir Path directory) throws Exception {
+    void noPartitionIsLeaderlessForASecond(@TempDir Path directory) throws Exception {
         LeaderlessTimer watch = restartAll(directory, MEASURED_RATE, "");
 
         assertThat(watch.answers()).as("looks at the leaders").isGreaterThan(50);
