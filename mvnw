@@ -13,6 +13,11 @@ set -euf
 say() { echo "mvnw: $*" >&2; }
 die() { say "$*"; exit 1; }
 
+# Without a locale, or with one that is not installed, the JVM cannot open files whose names are not ASCII.
+case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}}:$(LANGUAGE=en locale 2>&1 || true) in
+    C:* | POSIX:* | *'Cannot set LC_'*) { export LC_ALL=C.UTF-8; } 2> /dev/null ;;
+esac
+
 wrapper=$(dirname "$0")/.mvn/wrapper
 properties=$wrapper/maven-wrapper.properties
 property() { sed -n "s/^$1 *=//p" "$properties" | tr -d '\\ \r'; }

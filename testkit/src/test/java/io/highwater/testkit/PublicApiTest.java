@@ -3,7 +3,6 @@ package io.highwater.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -71,13 +70,13 @@ class PublicApiTest {
         }
     }
 
-    private static List<Class<?>> publicTypes() throws IOException, ClassNotFoundException {
+    private static List<Class<?>> publicTypes() throws Exception {
         String packageName = HighwaterTestCluster.class.getPackageName();
         Path folder = Path.of(HighwaterTestCluster.class
                         .getProtectionDomain()
                         .getCodeSource()
                         .getLocation()
-                        .getPath())
+                        .toURI())
                 .resolve(packageName.replace('.', '/'));
         List<Class<?>> types = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*.class")) {

@@ -43,7 +43,7 @@ class LauncherTest {
             """);
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
 
-        assertThat(bash("java=" + java + "; major_version \"$(about_java)\"")).isEqualTo("21");
+        assertThat(bash("java=$PWD/java; major_version \"$(about_java)\"")).isEqualTo("21");
     }
 
     @Test
@@ -60,7 +60,7 @@ class LauncherTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "truncate -s 3 $a",
+                "printf cla > $a",
                 ": > $a",
                 "echo more >> $a",
                 "echo Classes > $a",
@@ -69,7 +69,7 @@ class LauncherTest {
                 ": > $a.sum"
             })
     void aDamagedClassArchiveIsMadeAgain(String damage) throws Exception {
-        bash(TRAINING + "use_archive; a=$(archive_path); " + damage);
+        bash(TRAINING + "use_archive; a=$(echo *.jsa); " + damage);
 
         assertThat(bash(TRAINING + "use_archive; echo \"${jvm[*]}\"; cat *.jsa"))
                 .contains("making", "SharedArchiveFile")
@@ -79,7 +79,7 @@ class LauncherTest {
 
     @Test
     void aDamagedClassArchiveThatCannotBeMadeAgainIsNotUsed() throws Exception {
-        bash(TRAINING + "use_archive; truncate -s 3 *.jsa");
+        bash(TRAINING + "use_archive; printf cla > \"$(archive_path)\"");
 
         assertThat(bash(TRAINING + "jvm+=(-Dfails); use_archive; echo \"${jvm[*]}\""))
                 .contains("is damaged", "starting without a class archive")
@@ -192,9 +192,8 @@ class LauncherTest {
 
     @Test
     void toolsGetKafkaOptsWithoutTheAgentsOfTheBroker() throws Exception {
-        Path tool = LAUNCHER.resolveSibling("../packaging/kafka-tool");
         Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"17\"\n");
-        bash("mkdir bin; echo 1 > built; cp " + LAUNCHER + " bin; cp " + tool + " bin/kafka-topics.sh;"
+        bash("mkdir bin; echo 1 > built; cp \"$1\" bin; cp \"$home/packaging/kafka-tool\" bin/kafka-topics.sh;"
                 + " printf '#!/bin/sh\\necho \"$@\"' > bin/java; chmod +x bin/*");
 
         String options =
@@ -205,7 +204,7 @@ class LauncherTest {
 
     @Test
     void helpBeginsWithWhatACommandIsFor() throws Exception {
-        assertThat(bash("usage " + LAUNCHER)).startsWith("highwater: ");
+        assertThat(bash("usage \"$1\"")).startsWith("highwater: ");
         assertThat(bash("cluster help")).startsWith("highwater cluster: ");
     }
 
@@ -266,12 +265,14 @@ class LauncherTest {
         return bash("dir='" + path + "'; resolve_dir; echo \"$dir\"");
     }
 
-    /** Runs commands with the functions of both scripts, and returns their output. */
+    /** Runs commands with the functions of both scripts, and returns their output. $1 is the launcher. */
     private String bash(String commands) throws IOException, InterruptedException {
         Process bash = new ProcessBuilder(
                         "bash",
                         "-c",
-                        ". " + LAUNCHER + "; . " + LAUNCHER.resolveSibling("cluster.bash") + "; " + commands)
+                        ". \"$1\"; . \"$home/bin/cluster.bash\"; " + commands,
+                        "bash",
+                        LAUNCHER.toString())
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .start();

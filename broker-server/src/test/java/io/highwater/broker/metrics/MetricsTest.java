@@ -13,6 +13,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class MetricsTest {
     private static final Pattern LINE = Pattern.compile(
@@ -184,8 +186,13 @@ class MetricsTest {
                         "jvm_threads_current ",
                         "jvm_classes_loaded ",
                         "process_cpu_seconds_total ",
-                        "process_resident_memory_bytes ",
                         "process_open_fds ");
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc")
+    void theMemoryOfTheProcessIsThere() {
+        assertThat(metrics.scrape()).contains("process_resident_memory_bytes ");
     }
 
     @Test

@@ -71,7 +71,7 @@ class PartitionTest {
                         .error())
                 .isEqualTo(Errors.NONE);
         Path pipe = partition.log().directory().resolve("00000000000000000001.snapshot");
-        assumeTrue(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor() == 0);
+        assumeTrue(new ProcessBuilder("env", "mkfifo", pipe.toString()).start().waitFor() == 0, "needs mkfifo");
         partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
         Thread closing = new Thread(
                 () -> assertThatThrownBy(() -> partition.maintenance().close()).isInstanceOf(IOException.class));

@@ -26,7 +26,7 @@ class KeepAliveTest {
     void bothTransportsProbeAndOnlySmallRequestsHaveAUserTimeout(boolean epoll) throws IOException {
         Vertx vertx = Vertx.vertx(new VertxOptions().setPreferNativeTransport(epoll));
         try (ScriptedLeader other = new ScriptedLeader()) {
-            assumeTrue(vertx.isNativeTransportEnabled() == epoll);
+            assumeTrue(vertx.isNativeTransportEnabled() == epoll, "needs epoll");
             NetClient client = vertx.createNetClient();
             NetSocketInternal socket = (NetSocketInternal)
                     client.connect(other.port(), "127.0.0.1").await();

@@ -74,7 +74,7 @@ class FullDiskTest {
 
     @BeforeEach
     void onLinux() {
-        assumeTrue(Files.exists(FULL));
+        assumeTrue(Files.exists(FULL), "needs /dev/full");
     }
 
     @Test

@@ -148,7 +148,7 @@ class TlsEnginesTest {
 
     @Test
     void boringSslOffersNoSuiteThatTheJdkHasDisabled() throws Exception {
-        assumeTrue(OpenSsl.isAvailable());
+        assumeTrue(OpenSsl.isAvailable(), "needs BoringSSL, which is only bundled for Linux");
         String left = "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384";
         SSLEngine jdk = SSLContext.getDefault().createSSLEngine();
         jdk.setEnabledCipherSuites(new String[] {"TLS_AES_256_GCM_SHA384", left});

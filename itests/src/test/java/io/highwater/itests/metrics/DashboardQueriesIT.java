@@ -13,6 +13,8 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DashboardQueriesIT {
     @Test
     @HighwaterCluster(brokers = 3, config = "highwater.http.port=0")
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "some series come from /proc")
     void everyQueryOfHighwatersDashboardsHasItsSeries(HighwaterTestCluster cluster) throws Exception {
         cluster.createTopic("orders", 3, 3, Map.of("min.insync.replicas", "2"));
         List<PromQuery> queries = Dashboards.everyQuery().stream()
@@ -63,6 +66,7 @@ class DashboardQueriesIT {
     @HighwaterCluster(
             brokers = 3,
             config = {"highwater.http.port=0", "highwater.metrics.dialects=j,ke,c,r,b,rp"})
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "some series come from /proc")
     void theSeriesOfPopularDashboardsExist(HighwaterTestCluster cluster) throws Exception {
         cluster.createTopic("orders", 3, 3, Map.of("min.insync.replicas", "2"));
 

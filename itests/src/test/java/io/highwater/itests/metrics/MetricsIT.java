@@ -42,6 +42,8 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** The metrics of a cluster at {@code /metrics}. */
 @HighwaterCluster(
@@ -364,6 +366,7 @@ class MetricsIT {
 
     /** {@code -Dhighwater.metrics.write=true} updates the document. */
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "some series come from /proc")
     void everySeriesIsDocumented() throws Exception {
         String topic = "documented";
         cluster.createTopic(topic, List.of(List.of(1, 2, 3)), Map.of());

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ class ReleasedSurfaceIT {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "some series come from /proc")
     void settingsRoutesFieldsAndMetricsRemain() throws Exception {
         Set<String> promised = Release.promised("running.txt");
         promised.removeIf(line -> !OS.LINUX.isCurrentOs() && line.matches(ONLY_ON_LINUX));

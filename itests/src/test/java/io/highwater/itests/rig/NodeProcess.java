@@ -221,7 +221,7 @@ public final class NodeProcess implements AutoCloseable {
 
     private void signal(String name) {
         try {
-            if (exitCode(new ProcessBuilder("kill", "-" + name, Long.toString(pid())).start()) != 0) {
+            if (exitCode(new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid()).start()) != 0) {
                 throw failure("did not get SIG" + name);
             }
         } catch (IOException e) {

@@ -125,7 +125,7 @@ class DiskFailureTest {
 
     @Test
     void aLogThatCannotBeOpenedKeepsNoFileOpen() throws IOException {
-        assumeTrue(Files.exists(Path.of("/proc/self/fd")));
+        assumeTrue(Files.exists(Path.of("/proc/self/fd")), "needs /proc");
         PartitionLog log = fixture.openClean();
         fixture.append(log, 1, "a");
         log.abandon();

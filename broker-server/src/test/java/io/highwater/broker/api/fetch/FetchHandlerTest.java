@@ -65,6 +65,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -578,6 +580,7 @@ class FetchHandlerTest {
 
     @ParameterizedTest(name = "in a session: {0}")
     @ValueSource(booleans = {false, true})
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc")
     void anAnswerThatCannotBeBuiltGivesAllItsLeasesBack(boolean inSession) throws Exception {
         produce(0, "a");
         produce(1, "b");
