@@ -75,6 +75,7 @@ class OnlyControllerDamageTest {
     @Test
     void aSnapshotIsDeleted() throws IOException {
         Path snapshot = log.resolve("0".repeat(20) + "-" + "0".repeat(10) + ".checkpoint");
+        Files.delete(snapshot); // it is read-only
         Files.write(snapshot, new byte[100]);
         assertRefused("the snapshot " + snapshot.getFileName());
 

@@ -66,6 +66,8 @@ class MetadataLogRepairTest {
                 snapshot.freeze();
             }
         });
+        // The library makes a snapshot read-only, which stops all but root.
+        assertThat(files(".checkpoint").get(0).toFile().setWritable(true)).isTrue();
         new QuorumStateFile(directory)
                 .writeElectionState(
                         ElectionState.withUnknownLeader(END.epoch(), Set.of()), KRaftVersion.KRAFT_VERSION_1);

@@ -221,6 +221,7 @@ class MetadataDamageIT {
     private static void flip(Path file, int position) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         bytes[position] ^= 1;
+        Files.delete(file); // a snapshot is read-only
         Files.write(file, bytes);
     }
 }

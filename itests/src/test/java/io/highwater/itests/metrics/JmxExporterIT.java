@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -22,9 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 class JmxExporterIT {
     @Test
     void itFindsKafkasMBeans(@TempDir Path directory) throws Exception {
-        Path jar = Path.of("target/jmx_prometheus_javaagent.jar").toRealPath();
+        // Copies, because the options of a JVM cannot have the spaces that the path of a checkout may have.
+        Path jar = Files.copy(Path.of("target/jmx_prometheus_javaagent.jar"), directory.resolve("agent.jar"));
         String address = "127.0.0.1:" + Ports.free(1).get(0);
-        Path rules = Path.of("src/test/resources/jmx-exporter.yml").toAbsolutePath();
+        Path rules = Files.copy(Path.of("src/test/resources/jmx-exporter.yml"), directory.resolve("rules.yml"));
         try (LaunchedCluster cluster =
                 new LaunchedCluster(directory, 1, "-javaagent:" + jar + "=" + address + ":" + rules)) {
             cluster.up();
