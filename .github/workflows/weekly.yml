@@ -1,0 +1,30 @@
+# Runs the stages of .ci/run that are too slow for each change.
+name: Weekly
+
+on:
+  schedule:
+    - cron: "17 2 * * 6"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  stage:
+    runs-on: ubuntu-24.04
+    container:
+      image: debian:12
+      options: --privileged --init
+    timeout-minutes: 240
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [upgrade, takeover, older-kafka, applications, foreign, measure, soak, lifecycle, fuzz, coverage]
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+          fetch-depth: 0 # the upgrade builds the last release
+      - uses: ./.github/actions/set-up
+      - run: .ci/run ${{ matrix.stage }}
