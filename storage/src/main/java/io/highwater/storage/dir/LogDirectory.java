@@ -7,6 +7,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -283,9 +284,12 @@ public final class LogDirectory implements AutoCloseable {
     /**
      * Bytes that can still be written here.
      *
-     * @throws IOException if the disk failed
+     * @throws IOException if the disk failed, or the directory is gone
      */
     public long usableBytes() throws IOException {
+        if (Files.isRegularFile(path)) {
+            throw new NotDirectoryException(path.toString()); // a file would tell the room of its disk too
+        }
         return DiskSpace.of(path).usableBytes();
     }
 

@@ -9,6 +9,7 @@ import io.highwater.storage.dir.DirectoryRefusedException.Reason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -281,6 +283,20 @@ class LogDirectoryTest extends LogDirectoryFixture {
             Files.writeString(directory.path().resolve(".kafka_cleanshutdown"), content);
 
             assertThat(directory.takeCleanShutdown()).isEqualTo(new CleanShutdown(-1));
+        }
+    }
+
+    @Test
+    void aFileInPlaceOfTheDirectoryFailsTheLookAtItsRoom(@TempDir Path parent) throws Exception {
+        Path path = parent.resolve("logs");
+        try (LogDirectory replaced =
+                LogDirectory.openAll(List.of(path), 1, null).get(0)) {
+            Files.move(path, parent.resolve("away"));
+            Files.createFile(path);
+
+            assertThatThrownBy(replaced::usableBytes).isInstanceOf(NotDirectoryException.class);
+
+            Files.delete(path); // or the close fails too
         }
     }
 
