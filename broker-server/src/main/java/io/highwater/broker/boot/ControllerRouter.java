@@ -9,13 +9,11 @@ import io.highwater.broker.api.configs.ConfigsApis;
 import io.highwater.broker.api.configs.ConfigsServices;
 import io.highwater.broker.cluster.fencing.ControllerWatch;
 import io.highwater.controlplane.ControlPlane;
-import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.AccessRule;
 import io.highwater.wire.api.ApiSupport;
 import io.highwater.wire.api.ListenerRole;
 import io.vertx.core.Future;
 import java.util.function.Supplier;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.BrokerRegistrationResponseData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -55,7 +53,7 @@ final class ControllerRouter {
             ControllerWatch watch, ApiRequest request, Future<@Nullable ApiMessage> answer) {
         if (request.api() == ApiKeys.BROKER_HEARTBEAT) {
             // The controller checks this, too, but answers later.
-            if (request.wouldAllow(Access.toCluster(AclOperation.CLUSTER_ACTION))) {
+            if (request.mayActAsNode()) {
                 return watch.onHeartbeat(request, answer);
             }
         } else if (request.api() == ApiKeys.BROKER_REGISTRATION) {

@@ -9,6 +9,7 @@ import io.highwater.broker.inspection.journal.RefusalReport.Subject;
 import io.highwater.broker.metrics.ResponseErrors;
 import io.highwater.broker.security.LogText;
 import io.highwater.broker.time.Clock;
+import io.highwater.controlplane.access.NodeRights;
 import io.highwater.coordination.history.Phrases;
 import io.highwater.wire.frame.FrameException;
 import java.net.InetAddress;
@@ -17,10 +18,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.message.ApiMessageType.ListenerType;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -37,9 +36,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClientRefusals {
     private static final Logger LOG = LoggerFactory.getLogger(ClientRefusals.class);
-
-    /** The client ids with which nodes send each other the requests of ordinary clients. */
-    private static final Pattern OF_NODE = Pattern.compile("(broker|highwater)-\\d+-.*");
 
     /** These commands print their refusals themselves, and "no" is one of their ordinary answers. */
     private static final Set<String> OF_COMMAND = Set.of("highwater-balance", "highwater-verify", "highwater-why");
@@ -131,12 +127,8 @@ public final class ClientRefusals {
     private static Predicate<Errors> countedFor(ApiRequest request) {
         // Nodes handle each other's errors, and report what comes of them. A missing right needs a person.
         return isOfNode(request) || OF_COMMAND.contains(request.clientId())
-                ? ClientRefusals::lacksRight
+                ? NodeRights::isDenial
                 : error -> !isStep(error, request.api());
-    }
-
-    private static boolean lacksRight(Errors error) {
-        return error.exception() instanceof AuthorizationException;
     }
 
     private static boolean isStep(Errors error, ApiKeys api) {
@@ -147,7 +139,7 @@ public final class ClientRefusals {
     }
 
     private void add(ApiRequest request, Errors error, Subject subject, String message) {
-        String user = lacksRight(error) ? request.caller().principal().toString() : "";
+        String user = NodeRights.isDenial(error) ? request.caller().principal().toString() : "";
         Sender sender = sender(request.client(), request.clientId(), user);
         counts.onRefused(error.name(), request.api().name, sender, subject, message);
         if (error == Errors.INVALID_TIMESTAMP) {
@@ -159,7 +151,7 @@ public final class ClientRefusals {
         return request.isBetweenNodes()
                 || !request.api().inScope(ListenerType.BROKER)
                 || (request.client().privileged()
-                        && OF_NODE.matcher(request.clientId()).matches());
+                        && NodeRights.CLIENT_IDS.matcher(request.clientId()).matches());
     }
 
     /** This is the one refusal of records whose cause can be the broker's machine. */

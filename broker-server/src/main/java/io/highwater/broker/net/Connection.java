@@ -19,7 +19,6 @@ import io.highwater.broker.security.RefusedClientLog;
 import io.highwater.broker.thread.FatalErrors;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.Hosts;
-import io.highwater.controlplane.access.Access;
 import io.highwater.wire.frame.FrameDecoder;
 import io.highwater.wire.frame.FrameException;
 import io.highwater.wire.frame.FrameGate;
@@ -39,7 +38,6 @@ import io.vertx.core.Promise;
 import java.io.IOException;
 import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLException;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -249,9 +247,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         if (mayBeNode && !isNode) {
             ApiRequest request =
                     new ApiRequest(decoded.api(), decoded.header(), decoded.body(), 0, client, 0, () -> {});
-            isNode = request.isBetweenNodes()
-                    && (request.authorizer().mayWait()
-                            || request.wouldAllow(Access.toCluster(AclOperation.CLUSTER_ACTION)));
+            isNode = request.isBetweenNodes() && (request.authorizer().mayWait() || request.mayActAsNode());
         }
         hasFetched |= decoded.api() == ApiKeys.FETCH;
         return isNode;

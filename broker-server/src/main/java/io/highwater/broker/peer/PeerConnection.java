@@ -38,6 +38,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
     private final int timeoutMs;
     private final EventLoop loop;
     private final Channel channel;
+    private final RefusingBroker refusing;
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
     private int lastCorrelationId;
     private @Nullable IOException failure;
@@ -55,7 +56,13 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     /** @param waitMs how long the request allows the other broker to wait */
     private record Pending(
-            int correlationId, ApiKeys api, short version, int waitMs, Answer answer, ScheduledFuture<?> timeout) {}
+            int correlationId,
+            ApiKeys api,
+            short version,
+            ApiMessage request,
+            int waitMs,
+            Answer answer,
+            ScheduledFuture<?> timeout) {}
 
     /**
      * What a connection is for, and its limits.
@@ -68,8 +75,9 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     /** Uses a newly connected socket, on its event loop. */
     @SuppressWarnings("deprecation") // Netty has no other way to choose the buffer to read into
-    PeerConnection(NetSocket socket, PeerHandlers security, Limits limits) {
+    PeerConnection(NetSocket socket, PeerHandlers security, Limits limits, RefusingBroker refusing) {
         ChannelHandlerContext vertxHandler = ((NetSocketInternal) socket).channelHandlerContext();
+        this.refusing = refusing;
         this.clientId = limits.clientId();
         this.timeoutMs = limits.timeoutMs();
         this.channel = vertxHandler.channel();
@@ -123,7 +131,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
                 timeoutMs,
                 TimeUnit.MILLISECONDS);
         int waitMs = body instanceof FetchRequestData fetch ? fetch.maxWaitMs() : 0;
-        pending.add(new Pending(correlationId, api, version, waitMs, answer, timeout));
+        pending.add(new Pending(correlationId, api, version, body, waitMs, answer, timeout));
         ByteBuf frame = encode(api, version, correlationId, body);
         if (hasKeepAlive) {
             KeepAlive.beforeRequest(channel, frame.readableBytes());
@@ -179,7 +187,9 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
             }
             next.timeout().cancel(false);
             expectNext();
-            next.answer().received(decode(next, frame));
+            ApiMessage response = decode(next, frame);
+            refusing.onResponse(next.request(), response);
+            next.answer().received(response);
         } catch (RuntimeException | IOException e) {
             if (next != null) {
                 pending.addFirst(next);

@@ -11,6 +11,7 @@ import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PeerAddresses;
 import io.highwater.controlplane.access.PluginFailure;
+import io.highwater.controlplane.access.RefusalLines;
 import io.netty.handler.ssl.SslHandler;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -45,6 +46,7 @@ public final class PeerConnector implements AutoCloseable {
     private final Executor handshakes;
     private final HostResolver hosts;
     private final Clock clock;
+    private final RefusalLines refusalLines = new RefusalLines(System::nanoTime);
 
     /**
      * Connects to nobody yet.
@@ -119,10 +121,11 @@ public final class PeerConnector implements AutoCloseable {
      */
     public Future<PeerConnection> connect(
             NetClient client, Context context, Node broker, PeerConnection.Limits limits, LinkTimeouts timeouts) {
-        return prepare(context, broker)
+        RefusingBroker refusing = new RefusingBroker(broker.id(), refusalLines);
+        return prepare(context, broker, refusing)
                 .compose(handlers -> hosts.connect(
                                 broker.host(), address -> open(client, address, broker.port(), timeouts))
-                        .map(socket -> new PeerConnection(socket, handlers, limits)))
+                        .map(socket -> new PeerConnection(socket, handlers, limits, refusing)))
                 .andThen(attempt -> {
                     if (attempt.failed()) {
                         timeouts.onConnectFailed(attempt.cause());
@@ -141,7 +144,7 @@ public final class PeerConnector implements AutoCloseable {
     }
 
     /** On a worker thread, because new certificates are read here, and a login may ask a plugin. */
-    private Future<PeerHandlers> prepare(Context context, Node broker) {
+    private Future<PeerHandlers> prepare(Context context, Node broker, RefusingBroker refusing) {
         if (tls == null && sasl == null) {
             return Future.succeededFuture(PeerHandlers.NONE);
         }
@@ -152,9 +155,9 @@ public final class PeerConnector implements AutoCloseable {
                         useNewCertificates(tls);
                         encryption = tls.handler(broker.host(), broker.port(), handshakes);
                     }
-                    PeerLogin login = sasl == null ? null : new PeerLogin(sasl, context, broker);
-                    return new PeerHandlers(
-                            encryption, login, new PeerErrors(config.current(), listener, broker.host()));
+                    PeerErrors errors = new PeerErrors(config.current(), listener, broker.host(), refusing);
+                    PeerLogin login = sasl == null ? null : new PeerLogin(sasl, context, broker, errors);
+                    return new PeerHandlers(encryption, login, errors);
                 },
                 false);
     }

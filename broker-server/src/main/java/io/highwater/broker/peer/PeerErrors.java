@@ -5,6 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
@@ -22,11 +23,13 @@ final class PeerErrors extends ChannelInboundHandlerAdapter {
     private final BrokerConfig config;
     private final String listener;
     private final String host;
+    private final RefusingBroker refusing;
 
-    PeerErrors(BrokerConfig config, String listener, String host) {
+    PeerErrors(BrokerConfig config, String listener, String host, RefusingBroker refusing) {
         this.config = config;
         this.listener = listener;
         this.host = host;
+        this.refusing = refusing;
     }
 
     @Override
@@ -40,8 +43,16 @@ final class PeerErrors extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        ctx.fireExceptionCaught(report(cause));
+    }
+
+    /** Logs a failure of TLS or of the login, and returns it with its sentence. Returns others as they are. */
+    Throwable report(Throwable cause) {
         String sentence = sentence(cause);
-        ctx.fireExceptionCaught(sentence == null ? cause : new IOException(sentence, cause));
+        if (sentence != null && !(cause instanceof SslHandshakeTimeoutException)) {
+            refusing.onInsecure(sentence);
+        }
+        return sentence == null ? cause : new IOException(sentence, cause);
     }
 
     /** Null for an error that has nothing to do with security. */

@@ -31,6 +31,7 @@ final class PeerLogin extends ChannelDuplexHandler {
     private final SaslLogins logins;
     private final Context context;
     private final Node broker;
+    private final PeerErrors errors;
     private @Nullable SaslExchange exchange;
     private @Nullable PendingWriteQueue requests;
     private int unanswered;
@@ -45,10 +46,11 @@ final class PeerLogin extends ChannelDuplexHandler {
     private record Step(
             ByteBuffer toSend, boolean complete, @Nullable Long againNanos) {}
 
-    PeerLogin(SaslLogins logins, Context context, Node broker) {
+    PeerLogin(SaslLogins logins, Context context, Node broker, PeerErrors errors) {
         this.logins = logins;
         this.context = context;
         this.broker = broker;
+        this.errors = errors;
     }
 
     @Override
@@ -83,6 +85,9 @@ final class PeerLogin extends ChannelDuplexHandler {
         context.executeBlocking(task, false).onComplete(done -> {
             isBusy = false;
             if (!ctx.channel().isActive()) {
+                if (done.failed()) {
+                    errors.report(done.cause()); // the close has overtaken the refusal
+                }
                 closeExchange();
             } else if (done.succeeded()) {
                 onStep(ctx, done.result());

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * A sensible request of every API in every version, made from the protocol's own description: one element in each list,
  * one name for everything.
  */
-final class SampleRequests {
+public final class SampleRequests {
     /** Fields for which zero makes no sense. */
     private static final Map<String, Object> VALUES = Map.ofEntries(
             Map.entry("acks", (short) 1),
@@ -61,7 +61,7 @@ final class SampleRequests {
      *
      * @param names with the ids of topics, for versions that have no names
      */
-    static ApiMessage of(ApiKeys api, short version, Map<String, Uuid> names) {
+    public static ApiMessage of(ApiKeys api, short version, Map<String, Uuid> names) {
         Struct struct = struct(api.messageType.requestSchemas()[version], List.copyOf(names.entrySet()));
         ByteBuffer buffer = ByteBuffer.allocate(struct.sizeOf());
         struct.writeTo(buffer);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.net.LogLines;
 import io.highwater.broker.net.WireClient;
 import io.highwater.wire.api.ApiSupport;
 import io.highwater.wire.api.ListenerRole;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -51,8 +53,12 @@ class StandardAuthorizerTest {
     private static Broker broker;
     private static Map.Entry<String, Uuid> secret;
 
+    /** Of all tests, because a refusal is logged only once a minute. */
+    private static LogLines refusals;
+
     @BeforeAll
     static void start() throws IOException {
+        refusals = new LogLines("io.highwater.controlplane.security.RefusedNodes");
         broker = node(Map.of("super.users", "User:ANONYMOUS"));
         for (ResourceType type : List.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.CLUSTER)) {
             grant(type, type == ResourceType.CLUSTER ? Resource.CLUSTER_NAME : "*", AclOperation.ALL, INSIDE);
@@ -79,6 +85,7 @@ class StandardAuthorizerTest {
 
     @AfterAll
     static void stop() {
+        refusals.close();
         broker.stop();
     }
 
@@ -95,6 +102,33 @@ class StandardAuthorizerTest {
                     .as("v" + version)
                     .containsExactly(DeniedRequests.of(listener, api, version).error());
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "BROKER, WRITE_TXN_MARKERS",
+        "BROKER, ADD_PARTITIONS_TO_TXN",
+        "BROKER, READ_SHARE_GROUP_STATE",
+        "BROKER, WRITE_SHARE_GROUP_STATE",
+        "CONTROLLER, VOTE",
+        "CONTROLLER, FETCH",
+        "CONTROLLER, FETCH_SNAPSHOT",
+        "CONTROLLER, BROKER_REGISTRATION",
+        "CONTROLLER, BROKER_HEARTBEAT",
+        "CONTROLLER, ALTER_PARTITION",
+        "CONTROLLER, ALLOCATE_PRODUCER_IDS",
+        "CONTROLLER, ENVELOPE"
+    })
+    void theRefusedRequestOfANodeIsLoggedWithUserAndRight(ListenerRole listener, ApiKeys api) throws IOException {
+        short version = api.latestVersion();
+
+        ask(OUTSIDE, listener, SampleRequests.of(api, version, Map.ofEntries(secret)), version);
+
+        assertThat(refusals.lines())
+                .anySatisfy(line -> assertThat(line)
+                        .contains(
+                                "refused " + api.name + " of User:ANONYMOUS from " + OUTSIDE,
+                                "lacks CLUSTER_ACTION on the cluster"));
     }
 
     @Test

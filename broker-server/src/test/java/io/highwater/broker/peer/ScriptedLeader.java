@@ -132,6 +132,7 @@ public final class ScriptedLeader implements AutoCloseable {
         versions.apiKeys().add(range(ApiKeys.FETCH, newestFetch));
         versions.apiKeys().add(range(ApiKeys.LIST_OFFSETS, ApiKeys.LIST_OFFSETS.latestVersion()));
         versions.apiKeys().add(range(ApiKeys.ADD_PARTITIONS_TO_TXN, (short) 4));
+        versions.apiKeys().add(range(ApiKeys.WRITE_TXN_MARKERS, ApiKeys.WRITE_TXN_MARKERS.latestVersion()));
         return versions;
     }
 

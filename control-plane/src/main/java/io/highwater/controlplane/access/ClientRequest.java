@@ -2,6 +2,7 @@ package io.highwater.controlplane.access;
 
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.AuthorizerNotReadyException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -65,6 +66,15 @@ public interface ClientRequest {
      */
     default boolean wouldAllow(Access access) {
         return mayDoEverything() || authorizer().allows(this, access, false);
+    }
+
+    /** Whether the client is known to have the right of nodes. Before the ACLs are loaded, only super users are. */
+    default boolean mayActAsNode() {
+        try {
+            return wouldAllow(Access.toCluster(AclOperation.CLUSTER_ACTION));
+        } catch (AuthorizerNotReadyException e) {
+            return false; // the request's own rule gives the answer
+        }
     }
 
     /** Whether the client may do that with at least one resource of the type. */

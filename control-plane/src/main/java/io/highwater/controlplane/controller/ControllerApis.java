@@ -13,6 +13,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.AuthorizerNotReadyException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
@@ -29,6 +30,16 @@ import org.slf4j.LoggerFactory;
  */
 final class ControllerApis {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerApis.class);
+
+    /** Nodes repeat these after NOT_CONTROLLER, so that is the answer until the ACLs are loaded. */
+    private static final Set<ApiKeys> FOR_THE_ACTIVE = Set.of(
+            ApiKeys.BROKER_REGISTRATION,
+            ApiKeys.BROKER_HEARTBEAT,
+            ApiKeys.CONTROLLER_REGISTRATION,
+            ApiKeys.ALTER_PARTITION,
+            ApiKeys.ALLOCATE_PRODUCER_IDS,
+            ApiKeys.ASSIGN_REPLICAS_TO_DIRS,
+            ApiKeys.ENVELOPE);
 
     private final Map<ApiKeys, Route<?>> routes = new EnumMap<>(ApiKeys.class);
     private final BooleanSupplier isActive;
@@ -90,6 +101,9 @@ final class ControllerApis {
         Throwable cause = BoundedWrites.explained(ErrorAnswers.unwrap(failure));
         if (!(cause instanceof ApiException)) {
             LOG.error("{} from {} failed", call.header(), call.caller().clientAddress(), cause);
+        }
+        if (cause instanceof AuthorizerNotReadyException && FOR_THE_ACTIVE.contains(call.api())) {
+            cause = Errors.NOT_CONTROLLER.exception();
         }
         return ErrorAnswers.of(call.header(), call.body(), cause);
     }

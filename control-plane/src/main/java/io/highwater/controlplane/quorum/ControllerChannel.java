@@ -83,6 +83,11 @@ public final class ControllerChannel implements AutoCloseable {
         }
     }
 
+    /** Why a controller has last refused this node, on any channel; empty if none has. */
+    public Optional<String> lastRefusal() {
+        return client.lastRefusal();
+    }
+
     /** Stops the connection; fails all that was not answered. */
     @Override
     public void close() {

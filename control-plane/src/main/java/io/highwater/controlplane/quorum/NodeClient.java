@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -45,6 +46,7 @@ public final class NodeClient implements AutoCloseable {
     private final KafkaClient network;
     private final PeerAddresses peerAddresses;
     private final UnreachableControllers unreachable;
+    private final RefusingControllers refusing;
     private final FaultHandler fatal;
     private final Supplier<NodeLink> newLink;
     private final Thread thread;
@@ -67,11 +69,13 @@ public final class NodeClient implements AutoCloseable {
             KafkaClient network,
             PeerAddresses peerAddresses,
             UnreachableControllers unreachable,
+            RefusingControllers refusing,
             Supplier<NodeLink> newLink,
             FaultHandler fatal) {
         this.network = network;
         this.peerAddresses = peerAddresses;
         this.unreachable = unreachable;
+        this.refusing = refusing;
         this.newLink = newLink;
         this.fatal = fatal;
         this.thread = KafkaThread.daemon(threadName, this::run);
@@ -106,6 +110,10 @@ public final class NodeClient implements AutoCloseable {
         }
         network.wakeup();
         return outgoing.answer;
+    }
+
+    Optional<String> lastRefusal() {
+        return refusing.last();
     }
 
     private void run() {
@@ -165,6 +173,8 @@ public final class NodeClient implements AutoCloseable {
                 AuthenticationException refused = network.authenticationException(node);
                 if (refused == null) {
                     unreachable.missed(node);
+                } else {
+                    refusing.onFailedLogin(node, refused);
                 }
                 Exception why = refused != null ? refused : new DisconnectException("cannot connect to " + node);
                 queue.getValue().forEach(outgoing -> finish(outgoing, null, why));
@@ -231,10 +241,12 @@ public final class NodeClient implements AutoCloseable {
             if (response.versionMismatch() != null) {
                 finish(this, null, response.versionMismatch());
             } else if (response.authenticationException() != null) {
+                refusing.onFailedLogin(node, response.authenticationException());
                 finish(this, null, response.authenticationException());
             } else if (response.wasDisconnected() || !response.hasResponse()) {
                 finish(this, null, new DisconnectException("lost the connection to " + node));
             } else {
+                refusing.onResponse(node, request, response.responseBody());
                 finish(this, response.responseBody(), null);
             }
         }

@@ -35,6 +35,7 @@ public final class NodeClients {
     private final PeerAddresses peerAddresses;
     private final Faults faults;
     private final UnreachableControllers unreachable = new UnreachableControllers();
+    private final RefusingControllers refusing = new RefusingControllers();
 
     /** Those that encrypt connections. */
     private final List<Reconfigurable> encrypted = new CopyOnWriteArrayList<>();
@@ -118,6 +119,7 @@ public final class NodeClients {
                 network,
                 peerAddresses,
                 unreachable,
+                refusing,
                 () -> new NodeLink(network, requests, requestTimeoutMs),
                 faults.fatal("calls of controllers"));
     }

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
@@ -267,6 +268,8 @@ public final class QuorumNode {
                 client.poll();
                 polledAtNanos = System.nanoTime();
             }
+        } catch (ClusterAuthorizationException refused) {
+            faults.fatal("metadata quorum").handleFault(channel.lastRefusal().orElse(refused.toString()));
         } catch (Throwable broken) { // also errors, because they end the quorum's thread
             faults.fatal("metadata quorum").handleFault("its thread failed", broken);
         } finally {

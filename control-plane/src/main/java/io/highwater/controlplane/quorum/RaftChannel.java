@@ -99,6 +99,10 @@ public final class RaftChannel implements NetworkChannel {
         return listenerName;
     }
 
+    Optional<String> lastRefusal() {
+        return client.lastRefusal();
+    }
+
     Optional<LeaderContact> lastLeaderContact() {
         return Optional.ofNullable(lastLeaderContact);
     }
@@ -124,6 +128,11 @@ public final class RaftChannel implements NetworkChannel {
                     if (response != null && observer.isImpossibleLeader(leaderIn(response.data()))) {
                         observer.onDuplicateController();
                         return later(inbound(request, unreachable(request, Errors.BROKER_NOT_AVAILABLE)));
+                    }
+                    if (response != null && RefusingControllers.mayLackAcls(response)) {
+                        // It has been logged. The library would log each attempt.
+                        return CompletableFuture.completedFuture(
+                                inbound(request, unreachable(request, Errors.BROKER_NOT_AVAILABLE)));
                     }
                     if (response != null && isForgottenEpoch(response.data())) {
                         return later(inbound(request, unreachable(request, Errors.BROKER_NOT_AVAILABLE)));

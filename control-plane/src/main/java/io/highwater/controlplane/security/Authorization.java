@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class Authorization implements AutoCloseable {
     private final Plugin<org.apache.kafka.server.authorizer.Authorizer> plugin;
     private final Authorizer decisions;
+    private final Authorizer logged;
     private final @Nullable PrincipalAcls principalAcls;
     private final Map<String, CompletionStage<Void>> loaded = new HashMap<>();
 
@@ -54,6 +55,7 @@ public final class Authorization implements AutoCloseable {
             this.decisions = new WaitingAuthorizer(new PluginAuthorizer(principal -> plugin.get()));
             this.principalAcls = null;
         }
+        this.logged = new RefusedNodes(decisions);
     }
 
     /** Creates and starts the authorizer; null if none is configured. */
@@ -123,7 +125,7 @@ public final class Authorization implements AutoCloseable {
 
     /** Decides what clients may do. */
     Authorizer decisions() {
-        return decisions;
+        return logged;
     }
 
     /** See {@link io.highwater.controlplane.access.SecurityMetadata#loadedFor}. */

@@ -107,7 +107,10 @@ public final class BrokerRegistration {
             refuse(
                     Reason.TIMED_OUT,
                     "could not register with a controller within " + timeoutMs
-                            + " ms (initial.broker.registration.timeout.ms)");
+                            + " ms (initial.broker.registration.timeout.ms)"
+                            + channel.lastRefusal()
+                                    .map(refusal -> "; the last refusal: " + refusal)
+                                    .orElse(""));
             return;
         }
         channel.ask(request(), leftMs)

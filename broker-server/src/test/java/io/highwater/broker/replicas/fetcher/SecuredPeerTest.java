@@ -3,8 +3,10 @@ package io.highwater.broker.replicas.fetcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.boot.SampleRequests;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
+import io.highwater.broker.net.LogLines;
 import io.highwater.broker.peer.PeerConnector;
 import io.highwater.broker.peer.PeerRequest;
 import io.highwater.broker.peer.PeerRequests;
@@ -16,6 +18,7 @@ import io.highwater.broker.security.TestCertificates;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PeerAddresses;
+import io.highwater.controlplane.access.ErrorAnswers;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.DataInputStream;
@@ -50,6 +53,7 @@ import org.apache.kafka.common.message.ApiMessageType.ListenerType;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.security.authenticator.CredentialCache;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
@@ -58,6 +62,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The test plays another broker whose inter-broker listener is encrypted, or wants a login. */
 @SuppressWarnings("NullAway.Init") // each test starts the other broker as it needs it
@@ -219,6 +226,39 @@ class SecuredPeerTest {
         assertThat(asked.cause())
                 .hasMessageContaining("Invalid username or password")
                 .hasMessageContaining("listener.name.inside.plain.sasl.jaas.config");
+    }
+
+    @ParameterizedTest
+    @MethodSource("denials")
+    void aDeniedRequestIsLoggedOnceWithItsRight(ApiMessage request, ApiMessage denial, String right) throws Exception {
+        ApiKeys api = ApiKeys.forId(request.apiKey());
+        start("PLAINTEXT", Map.of(), plaintext(), accepted -> {});
+        try (LogLines log = new LogLines("io.highwater.broker.peer.RefusingBroker")) {
+            for (int i = 0; i < 2; i++) {
+                Future<ApiMessage> asked = requests.send(OTHER, PeerRequest.of(request, ApiMessage.class));
+                other.next(api);
+                other.answer(denial);
+                await().until(asked::succeeded);
+            }
+
+            assertThat(log.lines())
+                    .singleElement()
+                    .asString()
+                    .contains("broker 2 refuses " + api.name, "lacks " + right);
+        }
+    }
+
+    static List<Arguments> denials() {
+        return List.of(
+                denial(ApiKeys.ADD_PARTITIONS_TO_TXN, Errors.CLUSTER_AUTHORIZATION_FAILED, "CLUSTER_ACTION"),
+                denial(ApiKeys.WRITE_TXN_MARKERS, Errors.CLUSTER_AUTHORIZATION_FAILED, "CLUSTER_ACTION"),
+                denial(ApiKeys.FETCH, Errors.TOPIC_AUTHORIZATION_FAILED, "READ"),
+                denial(ApiKeys.LIST_OFFSETS, Errors.TOPIC_AUTHORIZATION_FAILED, "DESCRIBE"));
+    }
+
+    private static Arguments denial(ApiKeys api, Errors error, String right) {
+        ApiMessage request = SampleRequests.of(api, api.latestVersion(), Map.of("orders", Uuid.randomUuid()));
+        return Arguments.of(request, ErrorAnswers.of(api, api.latestVersion(), request, error.exception()), right);
     }
 
     private static Map<String, String> plain(String password, String... more) {

@@ -1,0 +1,103 @@
+package io.highwater.itests.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.highwater.itests.rig.NodeProcess;
+import io.highwater.itests.rig.ProcessCluster;
+import io.highwater.itests.rig.Program;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** When one node refuses another, both logs say why. */
+@Tag("long")
+class RefusedNodesIT {
+    private static final String ACLS = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void votersThatAreNoSuperUsersNameTheSetting(boolean allowsEveryone) {
+        try (ProcessCluster cluster = ProcessCluster.in(directory)
+                .nodes(2, Program.HIGHWATER)
+                .settings(
+                        ACLS,
+                        "highwater.cluster.id=" + ProcessCluster.CLUSTER_ID,
+                        "allow.everyone.if.no.acl.found=" + allowsEveryone)
+                .build()) {
+            cluster.nodes().forEach(node -> node.start("--format"));
+
+            for (NodeProcess node : cluster.nodes()) {
+                awaitWarning(node, "refused Vote of User:ANONYMOUS .*super.users");
+                awaitWarning(node, "the controller at .* refuses Vote.*super.users");
+                assertThat(node.console()).doesNotContain("AuthorizerNotReadyException", "Unexpected error");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "controller, secret, of User:guest .* lacks CLUSTER_ACTION, the controller at .* lacks CLUSTER_ACTION",
+        "controller, wrong, Invalid username or password, the controller at .*Invalid username or password",
+        "inside, secret, Fetch of User:guest .* lacks CLUSTER_ACTION, broker 1 refuses Fetch.* lacks CLUSTER_ACTION",
+        "inside, wrong, Invalid username or password, broker 1.*Invalid username or password"
+    })
+    void aBrokerWithAWrongLoginLearnsWhy(String listener, String password, String ofRefusing, String ofRefused)
+            throws Exception {
+        try (ProcessCluster cluster = withLogins()) {
+            cluster.start();
+            NodeProcess guest = cluster.addBroker();
+            guest.addSettings(login(listener, "guest", password));
+            guest.start();
+            if (listener.equals("inside")) {
+                guest.awaitServing();
+                cluster.admin()
+                        .createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(1, 2)))))
+                        .all()
+                        .get();
+            }
+
+            awaitWarning(guest, ofRefused);
+            await().untilAsserted(() -> assertThat(cluster.node(1).console()).containsPattern(ofRefusing));
+            if (listener.equals("controller") && password.equals("secret")) {
+                assertThat(guest.awaitExitCode()).isOne();
+                assertThat(guest.console()).containsPattern("highwater: .*" + ofRefused);
+            }
+        }
+    }
+
+    private ProcessCluster withLogins() {
+        return ProcessCluster.in(directory)
+                .listeners("PLAINTEXT", "INSIDE")
+                .settings(ACLS, login("controller", "node", "secret"), login("inside", "node", "secret"), """
+                    listener.security.protocol.map=PLAINTEXT:PLAINTEXT,INSIDE:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT
+                    inter.broker.listener.name=INSIDE
+                    sasl.enabled.mechanisms=PLAIN
+                    sasl.mechanism.inter.broker.protocol=PLAIN
+                    sasl.mechanism.controller.protocol=PLAIN
+                    super.users=User:node;User:ANONYMOUS
+                    highwater.cluster.id=%s
+                    """.formatted(
+                                ProcessCluster.CLUSTER_ID))
+                .build();
+    }
+
+    private static String login(String listener, String user, String password) {
+        return "listener.name." + listener + ".plain.sasl.jaas.config="
+                + "org.apache.kafka.common.security.plain.PlainLoginModule required username=" + user + " password="
+                + password + " user_node=secret user_guest=secret;";
+    }
+
+    private static void awaitWarning(NodeProcess node, String pattern) {
+        await().untilAsserted(() -> assertThat(node.console()).containsPattern("WARN .*" + pattern));
+    }
+}
