@@ -50,6 +50,7 @@ public final class RateBucket {
         if (newPerSecond != perSecond) {
             fill(nowNanos);
             perSecond = newPerSecond;
+            left = Math.min(left, perSecond * burstSeconds);
         }
     }
 

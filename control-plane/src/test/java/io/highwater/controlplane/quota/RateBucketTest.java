@@ -46,6 +46,15 @@ class RateBucketTest {
     }
 
     @Test
+    void whatWasSavedAtAHigherRateDoesNotPayAtALowerOne() {
+        RateBucket lowered = new RateBucket(1e9, 1, 0);
+
+        lowered.limit(1_000, 0);
+
+        assertThat(lowered.take(3_000, 0)).isEqualTo(2_000_000_000L);
+    }
+
+    @Test
     void theAverageIsKeptWhateverTheSizes() {
         long now = 0;
         double taken = 0;

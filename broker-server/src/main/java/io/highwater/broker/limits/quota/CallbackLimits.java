@@ -19,11 +19,15 @@ final class CallbackLimits {
     /** A connection in use asks again after this time. */
     static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Or after so many bytes: in a second, a fast client moves more than a low quota allows in hours. */
+    private static final int MAX_AGE_BYTES = 16 << 10;
+
     private static final Set<QuotaKind> KINDS = Set.of(QuotaKind.PRODUCE, QuotaKind.FETCH, QuotaKind.REQUEST);
 
     private final QuotaCallback callback;
     private QuotaCallback.@Nullable Question question;
     private long dueNanos;
+    private long bytesSinceQuestion;
 
     /** At most one question is open. */
     private @Nullable CompletableFuture<Map<QuotaKind, QuotaLimit>> open;
@@ -41,6 +45,11 @@ final class CallbackLimits {
         dueNanos = nowNanos;
     }
 
+    /** The client has sent or fetched so much. */
+    void onBytes(long bytes) {
+        bytesSinceQuestion += bytes;
+    }
+
     /** Takes an answer that has arrived, and asks again if that is due. Returns whether the limits have changed. */
     boolean refresh(long nowNanos) {
         boolean changed = false;
@@ -51,7 +60,8 @@ final class CallbackLimits {
             limits = answer;
             open = null;
         }
-        if (open == null && question != null && nowNanos - dueNanos >= 0) {
+        if (open == null && question != null && (nowNanos - dueNanos >= 0 || bytesSinceQuestion >= MAX_AGE_BYTES)) {
+            bytesSinceQuestion = 0;
             open = question.ask();
             dueNanos = nowNanos + MAX_AGE_NANOS;
         }

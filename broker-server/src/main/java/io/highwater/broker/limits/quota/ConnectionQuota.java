@@ -3,14 +3,12 @@ package io.highwater.broker.limits.quota;
 import io.highwater.broker.limits.quota.ClientRates.Active;
 import io.highwater.broker.limits.quota.ClientRates.Share;
 import io.highwater.broker.time.Clock;
-import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.ClientRequest;
 import io.highwater.controlplane.quota.ClientQuotas;
 import io.highwater.controlplane.quota.QuotaKind;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -146,6 +144,9 @@ public final class ConnectionQuota {
         user = principal;
         produces |= body instanceof ProduceRequestData;
         fetches |= body instanceof FetchRequestData || body instanceof ShareFetchRequestData;
+        if (byCallback != null) {
+            byCallback.onBytes(sizeBytes);
+        }
         followCallback(nowNanos);
         if (!isOfBroker() && (request.api().clusterAction || isFollower(body))) {
             checkBroker(request);
@@ -210,7 +211,7 @@ public final class ConnectionQuota {
             brokerCheck = CompletableFuture.completedFuture(request)
                     .thenAcceptAsync(
                             asking -> {
-                                if (asking.wouldAllow(Access.toCluster(AclOperation.CLUSTER_ACTION))) {
+                                if (asking.mayActAsNode()) {
                                     broker = asking.caller().principal();
                                 }
                             },
@@ -250,6 +251,9 @@ public final class ConnectionQuota {
             return leftNanos(nowNanos);
         }
         boolean isFetch = answer instanceof FetchResponseData || answer instanceof ShareFetchResponseData;
+        if (byCallback != null && isFetch) {
+            byCallback.onBytes(recordBytes(answer));
+        }
         if (awaitsCallback() && isFetch) {
             uncountedFetchBytes += recordBytes(answer);
         } else if (fetch != null && isFetch) {

@@ -93,6 +93,18 @@ class CallbackLimitsTest {
     }
 
     @Test
+    void aFastProducerGetsANewLimitBeforeTheOldAnswerHasAged() {
+        bytesPerSecond = CompletableFuture.completedFuture(1e12);
+        ConnectionQuota connection = new ConnectionQuota(rates, Clock.SYSTEM);
+        await().until(() ->
+                produce(connection, "alice", 1, 0) == 0 && !rates.used().isEmpty());
+
+        bytesPerSecond = CompletableFuture.completedFuture(1_000.0);
+
+        await().until(() -> produce(connection, "alice", 20_000, 0) > 0);
+    }
+
+    @Test
     void aLiftedLimitEndsTheWait() {
         ConnectionQuota connection = inDebt();
 
