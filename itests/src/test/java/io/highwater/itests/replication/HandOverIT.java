@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.itests.rig.Clients;
+import io.highwater.itests.rig.ControlPlanes;
 import io.highwater.testkit.HighwaterTestCluster;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +15,6 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
-import org.junit.platform.commons.support.ReflectionSupport;
 
 class HandOverIT {
     private static final Uuid LOST = new Uuid(0, 2);
@@ -26,7 +26,7 @@ class HandOverIT {
                 HighwaterTestCluster.builder().brokers(1).start()) {
             cluster.createTopic("orders", List.of(List.of(1)), Map.of());
             Clients.writeNumbered(cluster.bootstrapServers(), "orders", 0, 10, Map.of());
-            ControlPlane plane = (ControlPlane) follow(cluster.broker(1), "running", "inside", "node", "controlPlane");
+            ControlPlane plane = ControlPlanes.of(cluster.broker(1));
             Supplier<PartitionView> view =
                     () -> Objects.requireNonNull(plane.image().partition("orders", 0));
 
@@ -37,14 +37,5 @@ class HandOverIT {
             await().atMost(Duration.ofMinutes(1)).until(view::get, now -> now.leader() == 1 && now.leaderEpoch() >= 2);
             assertThat(Clients.readValues(cluster.bootstrapServers(), "orders")).hasSize(10);
         }
-    }
-
-    private static Object follow(Object start, String... fields) throws Exception {
-        Object found = start;
-        for (String name : fields) {
-            found = ReflectionSupport.tryToReadFieldValue(found.getClass().getDeclaredField(name), found)
-                    .get();
-        }
-        return found;
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.itests.rig.Clients;
+import io.highwater.itests.rig.ControlPlanes;
 import io.highwater.testkit.HighwaterTestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -131,6 +132,14 @@ class DirectoriesIT {
                         .get()
                         .get(replica)
                         .getCurrentReplicaLogDir()));
+        // The controller learns of a move after its end. Until then, a failure of the old directory would count.
+        await().untilAsserted(() -> assertThat(to.resolve("meta.properties"))
+                .content()
+                .contains("directory.id="
+                        + Objects.requireNonNull(ControlPlanes.of(cluster.broker(1))
+                                        .image()
+                                        .partition(topic, 0))
+                                .directoryOf(1)));
     }
 
     /** Replaces the directory by a file, so that nothing can be written there, while the broker may be writing. */
