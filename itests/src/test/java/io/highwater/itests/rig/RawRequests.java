@@ -19,9 +19,14 @@ public final class RawRequests {
 
     /** Sends one request on a new connection and returns its response. */
     public static <R extends AbstractResponse> R ask(TestBroker broker, AbstractRequest request, Class<R> answerType) {
-        int colon = broker.address().lastIndexOf(':');
-        String host = broker.address().substring(0, colon);
-        int port = Integer.parseInt(broker.address().substring(colon + 1));
+        return ask(broker.address(), request, answerType);
+    }
+
+    /** The same for any listener. */
+    public static <R extends AbstractResponse> R ask(String address, AbstractRequest request, Class<R> answerType) {
+        int colon = address.lastIndexOf(':');
+        String host = address.substring(0, colon);
+        int port = Integer.parseInt(address.substring(colon + 1));
         RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "raw", 1);
         try (Socket socket = new Socket(host, port)) {
             socket.setSoTimeout(TIMEOUT_MS);

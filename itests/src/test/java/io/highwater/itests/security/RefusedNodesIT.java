@@ -6,10 +6,15 @@ import static org.awaitility.Awaitility.await;
 import io.highwater.itests.rig.NodeProcess;
 import io.highwater.itests.rig.ProcessCluster;
 import io.highwater.itests.rig.Program;
+import io.highwater.itests.rig.RawRequests;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.BrokerHeartbeatRequest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +46,14 @@ class RefusedNodesIT {
                 awaitWarning(node, "the controller at .* refuses Vote.*super.users");
                 assertThat(node.console()).doesNotContain("AuthorizerNotReadyException", "Unexpected error");
             }
+            var heartbeat = new BrokerHeartbeatRequest.Builder(new BrokerHeartbeatRequestData()).build();
+            assertThat(RawRequests.ask(
+                                    cluster.node(1).address(ProcessCluster.CONTROLLER),
+                                    heartbeat,
+                                    AbstractResponse.class)
+                            .errorCounts())
+                    .as("a broker is told to try again")
+                    .containsOnlyKeys(Errors.NOT_CONTROLLER);
         }
     }
 
