@@ -48,11 +48,14 @@ import io.highwater.controlplane.monitoring.TelemetryExporters;
 import io.highwater.storage.codec.Codecs;
 import io.highwater.storage.dir.DirectoryRefusedException;
 import io.highwater.storage.dir.LogDirectory;
+import io.highwater.storage.dir.PowerLossFile;
+import io.highwater.storage.system.PageCacheIdentity;
 import io.highwater.wire.api.ListenerRole;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -392,11 +395,16 @@ public final class Broker {
             throws IOException {
         BrokerAssembly broker = new BrokerAssembly(node, status, steps, stopRequest);
         BrokerLifecycle lifecycle = node.controlPlane().lifecycle();
+        long powerLossMs = PowerLossFile.NEVER;
+        for (Path path : directories.stream().map(LogDirectory::path).toList()) {
+            powerLossMs = Math.max(
+                    powerLossMs, PowerLossFile.onStart(path, PageCacheIdentity.of(path), Clock.SYSTEM.wallMs()));
+        }
         long previousEpoch = broker.follow(directories);
         readiness.setNotReady("it is looking for its controller");
         waits.starting(
                 () -> "a controller to register this broker within initial.broker.registration.timeout.ms",
-                lifecycle.register(previousEpoch));
+                lifecycle.register(previousEpoch, powerLossMs));
         waits.starting(
                 () -> "the metadata log to be read from offset %d to %d"
                         .formatted(node.controlPlane().image().offset(), lifecycle.brokerEpoch()),

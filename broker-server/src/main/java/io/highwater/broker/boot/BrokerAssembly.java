@@ -43,7 +43,9 @@ import io.highwater.broker.coordinator.txn.CoordinatorSurvey;
 import io.highwater.broker.coordinator.txn.MarkerRouter;
 import io.highwater.broker.coordinator.txn.MarkerWriter;
 import io.highwater.broker.coordinator.txn.MeasuredVerifier;
+import io.highwater.broker.coordinator.txn.OrphanOutcomes;
 import io.highwater.broker.coordinator.txn.OrphanSweeper;
+import io.highwater.broker.coordinator.txn.ReportedPowerLosses;
 import io.highwater.broker.coordinator.txn.TransactionVerifier;
 import io.highwater.broker.disk.DiskFaults;
 import io.highwater.broker.disk.DiskWorkers;
@@ -86,6 +88,7 @@ import io.highwater.broker.time.DeadlineWheel;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.coordination.group.GroupCoordination;
+import io.highwater.coordination.runtime.CoordinatorTime;
 import io.highwater.coordination.runtime.StateTopicSettings;
 import io.highwater.coordination.txn.TransactionCoordination;
 import io.highwater.storage.dir.LogDirectory;
@@ -277,7 +280,12 @@ final class BrokerAssembly {
                 shares.forGroups());
         coordinators.add(groups);
         steps.done("groups", groups::close);
-        markers = new MarkerWriter(partitions, groups, atStart.getInt("request.timeout.ms"));
+        PeerRequests surveys = peerRequests("txn-orphans");
+        steps.done("questions about old transactions", surveys::close);
+        CoordinatorSurvey survey =
+                new CoordinatorSurvey(atStart.nodeId(), controlPlane::image, this::transactions, surveys);
+        markers = new MarkerWriter(
+                partitions, groups, new OrphanOutcomes(survey::outcomesOf, disk), atStart.getInt("request.timeout.ms"));
         producerIds = new ProducerIds(
                 controlPlane::allocateProducerIds, node.testHooks().producerIdOffset());
         transactions = new TransactionCoordination(
@@ -285,10 +293,12 @@ final class BrokerAssembly {
                 new LocalStateTopic(partitions, Topic.TRANSACTION_STATE_TOPIC_NAME, verifier),
                 new MarkerRouter(atStart.nodeId(), controlPlane::image, markers, outcomes),
                 producerIds::nextNow,
-                () -> controlPlane.image().finalizedFeature("transaction.version"));
+                () -> controlPlane.image().finalizedFeature("transaction.version"),
+                new ReportedPowerLosses(
+                        controlPlane::image, partitions::flushesEachWrite, CoordinatorTime.INSTANCE::milliseconds));
         coordinators.add(transactions);
         steps.done("transactions", transactions::close);
-        sweepOrphans(steps);
+        sweepOrphans(survey, steps);
         node.metrics().transactions().watch(transactions::metrics, transactions::retried);
         config.onChange(now -> groups.onBrokerSettings(DynamicGroupSettings.live(now)));
         node.metrics().add(new GroupMetrics(status.groupWatch(groups, partitions)));
@@ -433,13 +443,8 @@ final class BrokerAssembly {
                 () -> controlPlane.lifecycle().brokerEpoch());
     }
 
-    private void sweepOrphans(StartSteps steps) {
-        PeerRequests surveys = peerRequests("txn-orphans");
-        steps.done("questions about old transactions", surveys::close);
-        OrphanSweeper sweeper = new OrphanSweeper(
-                partitions::hosted,
-                new CoordinatorSurvey(node.config().nodeId(), node.controlPlane()::image, transactions, surveys),
-                markers);
+    private void sweepOrphans(CoordinatorSurvey survey, StartSteps steps) {
+        OrphanSweeper sweeper = new OrphanSweeper(partitions::hosted, survey, markers);
         int everyMs = node.config().getInt("transaction.abort.timed.out.transaction.cleanup.interval.ms");
         Runnable end = disk.every(everyMs, everyMs, "look for transactions that no coordinator knows", sweeper::look);
         steps.done("the look for such transactions", end::run);

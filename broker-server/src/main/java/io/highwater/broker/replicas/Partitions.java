@@ -18,6 +18,7 @@ import io.highwater.controlplane.ImageListener;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.storage.dir.CleanShutdown;
 import io.highwater.storage.dir.LogDirectory;
+import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.segment.OpenSegments;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -292,6 +293,12 @@ public final class Partitions implements ImageListener, AutoCloseable {
     /** Whether that partition should be here, but its log could not be opened or its directory has failed. */
     public boolean hasFailed(Uuid topicId, int index) {
         return map.lookup(topicId, index).error() == Errors.KAFKA_STORAGE_ERROR;
+    }
+
+    /** Whether a topic has {@code flush.messages=1}, by its own settings or this broker's. */
+    public boolean flushesEachWrite(String topic) {
+        LogSettings settings = shared.settings().ifUsable(topic);
+        return settings != null && settings.flush().messages() == 1;
     }
 
     /** All hosted partitions, a weakly consistent view. */

@@ -98,7 +98,7 @@ public final class BrokerSession implements BrokerLifecycle {
     }
 
     @Override
-    public CompletionStage<Long> register(long previousBrokerEpoch) {
+    public CompletionStage<Long> register(long previousBrokerEpoch, long powerLossMs) {
         executor.run(() -> {
             if (state == State.SHUTTING_DOWN) {
                 return; // closed at the same moment, so that the registration has failed
@@ -107,7 +107,7 @@ public final class BrokerSession implements BrokerLifecycle {
                 throw new IllegalStateException("register is called once; state is " + state);
             }
             state = State.STARTING;
-            registration.begin(previousBrokerEpoch).whenComplete((epoch, refused) -> {
+            registration.begin(previousBrokerEpoch, powerLossMs).whenComplete((epoch, refused) -> {
                 if (refused == null) {
                     registeredAs(epoch);
                 } else {

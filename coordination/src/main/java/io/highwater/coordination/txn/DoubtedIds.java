@@ -1,54 +1,112 @@
 package io.highwater.coordination.txn;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue;
 
 /**
  * The transactional ids whose state may be older than what partitions know, because a crash may have cut the log. A
  * partition would refuse their next epochs, so the next producer of each gets a new producer id. The doubt is stored,
- * since that producer may come after the next election. One thread at a time.
+ * since that producer may come after the next election, and since the former producers must stay fenced. One thread at
+ * a time.
  */
 final class DoubtedIds {
-    /** The tagged field with the producer id in doubt; see {@link Renewals}. */
-    private static final int TAG = 10_001;
+    /** An id that has had more producer ids than this takes every other one for a former one. */
+    static final int MAX_REMEMBERED = 8;
 
-    /** No timeline: a write that fails must not take a doubt back. */
-    private final Map<String, Long> producerIds = new HashMap<>();
+    /** The tagged field with the last producer id in doubt; see {@link Renewals}. */
+    private static final int LAST_TAG = 10_001;
+
+    /** The tagged field with those before it. Release 0.5 did not write it, and has forgotten them. */
+    private static final int EARLIER_TAG = 10_002;
+
+    /** Stands for producer ids that are forgotten. */
+    private static final long ANY = -1;
+
+    /** The oldest first. No timeline: a write that fails must not take a doubt back. */
+    private final Map<String, long[]> producerIds = new HashMap<>();
 
     void add(String id, long producerId) {
-        producerIds.put(id, producerId);
+        if (!isInDoubt(id, producerId)) {
+            long[] earlier = producerIds.getOrDefault(id, new long[0]);
+            put(id, earlier.length < MAX_REMEMBERED ? earlier : new long[] {ANY}, producerId);
+        }
+    }
+
+    private void put(String id, long[] earlier, long last) {
+        long[] all = Arrays.copyOf(earlier, earlier.length + 1);
+        all[earlier.length] = last;
+        producerIds.put(id, all);
     }
 
     void remove(String id) {
         producerIds.remove(id);
     }
 
-    /** Whether that producer id is in doubt, or was until the id got another one. */
-    boolean has(String id, long producerId) {
-        Long doubted = producerIds.get(id);
-        return doubted != null && doubted == producerId;
+    /** Whether the id had that producer id at its last doubt. */
+    boolean isInDoubt(String id, long producerId) {
+        long[] all = producerIds.get(id);
+        return all != null && all[all.length - 1] == producerId;
     }
 
-    /** Adds the doubt to the next record of an id. */
+    /** Whether the id may have had that producer id at any doubt. */
+    boolean mayHaveHad(String id, long producerId) {
+        return of(id).anyMatch(known -> known == producerId || known == ANY);
+    }
+
+    /** The remembered producer ids. */
+    LongStream of(String id) {
+        return LongStream.of(producerIds.getOrDefault(id, new long[0]));
+    }
+
+    /** Adds the doubts to the next record of an id. */
     void store(String id, TransactionLogValue value) {
-        Long doubted = producerIds.get(id);
-        if (doubted != null) {
-            value.unknownTaggedFields().removeIf(field -> field.tag() == TAG);
-            value.unknownTaggedFields()
-                    .add(new RawTaggedField(
-                            TAG,
-                            ByteBuffer.allocate(Long.BYTES).putLong(doubted).array()));
+        long[] all = producerIds.get(id);
+        if (all != null) {
+            value.unknownTaggedFields().add(field(LAST_TAG, all, all.length - 1, 1));
+            value.unknownTaggedFields().add(field(EARLIER_TAG, all, 0, all.length - 1));
         }
     }
 
-    void replay(String id, TransactionLogValue value) {
+    /** Takes the doubts of a record. Returns the record without them, so that they are in memory only once. */
+    TransactionLogValue replay(String id, TransactionLogValue value) {
+        long[] last = {};
+        long[] earlier = {ANY};
+        List<RawTaggedField> others = new ArrayList<>();
         for (RawTaggedField field : value.unknownTaggedFields()) {
-            if (field.tag() == TAG && field.size() == Long.BYTES) {
-                add(id, ByteBuffer.wrap(field.data()).getLong());
+            switch (field.tag()) {
+                case LAST_TAG -> last = numbers(field);
+                case EARLIER_TAG -> earlier = numbers(field);
+                default -> others.add(field);
             }
         }
+        if (last.length != 1) {
+            return value;
+        }
+        put(id, earlier, last[0]);
+        if (TransactionStatus.of(value.transactionStatus()).isPrepared()) {
+            return value; // its markers refer to this object
+        }
+        TransactionLogValue without = value.duplicate();
+        others.forEach(field -> without.unknownTaggedFields().add(field));
+        return without;
+    }
+
+    private static RawTaggedField field(int tag, long[] numbers, int from, int count) {
+        ByteBuffer bytes = ByteBuffer.allocate(count * Long.BYTES);
+        bytes.asLongBuffer().put(numbers, from, count);
+        return new RawTaggedField(tag, bytes.array());
+    }
+
+    private static long[] numbers(RawTaggedField field) {
+        long[] numbers = new long[field.size() / Long.BYTES];
+        ByteBuffer.wrap(field.data()).asLongBuffer().get(numbers);
+        return numbers;
     }
 }

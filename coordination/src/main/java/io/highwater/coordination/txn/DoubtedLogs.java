@@ -4,9 +4,10 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 
 /**
- * The partitions of the state topic that may have lost committed records. Any thread.
+ * The logs that may have lost committed records. Any thread.
  *
- * @param partitions a shard removes its own when it has stored its {@link DoubtedIds}
+ * @param partitions of the state topic, after any crash; a shard removes its own when it has stored its {@link DoubtedIds}
  * @param takesWrites whether a partition could store them now; after a power loss its followers come later
+ * @param powerLosses of all topics
  */
-record DoubtedLogs(Set<Integer> partitions, IntPredicate takesWrites) {}
+record DoubtedLogs(Set<Integer> partitions, IntPredicate takesWrites, PowerLosses powerLosses) {}

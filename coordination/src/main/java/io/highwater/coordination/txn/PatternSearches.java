@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The thread that compiles and matches the patterns of ListTransactions. Any client may send one, so a slow pattern must
- * delay neither an event loop nor a transaction. Any thread.
+ * delay neither an event loop nor a transaction. It also runs the rare {@link OutcomeSearch}. Any thread.
  */
 final class PatternSearches implements AutoCloseable {
     private static final int MAX_WAITING = 100;

@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
@@ -72,6 +73,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
     private static final ProducerAnswer HELD = ProducerAnswer.of(Errors.OPERATION_NOT_ATTEMPTED);
 
     private final TransactionSettings settings;
+    private final StateTopic log;
     private final TransactionMarkers markers;
     private final LongSupplier producerIds;
     private final DoubtedLogs inDoubt;
@@ -99,8 +101,9 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
             StateTopic log,
             TransactionMarkers markers,
             LongSupplier producerIds,
-            Supplier<Short> transactionVersion) {
-        this(TransactionSettings.of(settings), log, markers, producerIds, transactionVersion);
+            Supplier<Short> transactionVersion,
+            PowerLosses powerLosses) {
+        this(TransactionSettings.of(settings), log, markers, producerIds, transactionVersion, powerLosses);
     }
 
     private TransactionCoordination(
@@ -108,7 +111,8 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
             StateTopic log,
             TransactionMarkers markers,
             LongSupplier producerIds,
-            Supplier<Short> transactionVersion) {
+            Supplier<Short> transactionVersion,
+            PowerLosses powerLosses) {
         super(
                 "transaction-coordinator",
                 log,
@@ -117,7 +121,8 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
         this.settings = settings;
         this.markers = markers;
         this.producerIds = producerIds;
-        this.inDoubt = new DoubtedLogs(ConcurrentHashMap.newKeySet(), log::takesWrites);
+        this.inDoubt = new DoubtedLogs(ConcurrentHashMap.newKeySet(), log::takesWrites, powerLosses);
+        this.log = log;
         this.clusterVersion = () -> TransactionVersion.fromFeatureLevel(transactionVersion.get());
     }
 
@@ -436,6 +441,28 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
         return CompletableFuture.allOf(shards.toArray(new CompletableFuture<?>[0]))
                 .thenApply(all ->
                         shards.stream().flatMap(shard -> shard.join().stream()).toList());
+    }
+
+    /**
+     * The outcomes that a partition of the state topic has recorded for orphans. The producers of the others can no
+     * longer commit afterwards. Fails unless the partition is loaded here.
+     */
+    public CompletableFuture<Map<Orphan, TransactionResult>> outcomesOf(int partition, List<Orphan> orphans) {
+        Set<Long> ofProducers = orphans.stream().map(Orphan::producerId).collect(Collectors.toSet());
+        return this.<Map<Long, String>>write(
+                        "FindOrphans", partition, shard -> new CoordinatorResult<>(List.of(), shard.idsOf(ofProducers)))
+                .thenCompose(ids -> {
+                    if (ids.isEmpty()) {
+                        return CompletableFuture.completedFuture(Map.of());
+                    }
+                    OutcomeSearch search = new OutcomeSearch(orphans);
+                    Supplier<Map<Orphan, TransactionResult>> read =
+                            () -> search.readOn(log, partition, leaderEpoch(partition));
+                    return searches.run(read)
+                            .thenCompose(done ->
+                                    write("FenceOrphans", partition, shard -> shard.fence(search.unknown(), ids)))
+                            .thenCompose(done -> searches.run(read)); // a commit may have come before the fence
+                });
     }
 
     /** The transactions of this broker that have ended and could not be completed yet. */

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
@@ -88,6 +89,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     CoordinatorResult<ProducerAnswer, CoordinatorRecord> initProducer(
             String id, int timeoutMs, @Nullable Producer caller) {
         TransactionState state = transactions.get(id);
+        boolean isOutdated = isOutdated(state);
         if (state == null) {
             Producer first = new Producer(producerIds.getAsLong(), (short) 0);
             return append(id, TransactionState.created(first, timeoutMs, now()), ProducerAnswer.of(first));
@@ -109,7 +111,10 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         if (!current && !again) {
             return answer(ProducerAnswer.of(Errors.PRODUCER_FENCED));
         }
-        Producer next = current ? successor(id, present) : present;
+        if (isOutdated) {
+            doubted.add(id, present.id());
+        }
+        Producer next = current || isOutdated ? successor(id, present) : present;
         TransactionLogValue initialized = state.initialized(next, timeoutMs, now());
         if (caller != null) {
             renewals.add(id, caller, initialized);
@@ -128,17 +133,33 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         if (present.isExhausted()) {
             return new Producer(producerIds.getAsLong(), (short) 0);
         }
-        return doubted.has(id, present.id())
+        return doubted.isInDoubt(id, present.id())
                 ? new Producer(producerIds.getAsLong(), present.next().epoch())
                 : present.next();
     }
 
-    /** Whether the id has got a new producer id because of a doubt, and this is the former one. */
+    /** Whether the id has got a new producer id because of a doubt, and this may be a former one. */
     private boolean isReplaced(String id, @Nullable TransactionState state, Producer producer) {
         return state != null
-                && producer.id() != state.producer().id()
                 && !hasHad(state, producer)
-                && doubted.has(id, producer.id());
+                && (doubted.mayHaveHad(id, producer.id()) || (!storesDoubts() && powerLossMs(context.partition()) > 0));
+    }
+
+    private boolean storesDoubts() {
+        return clusterVersion.get().transactionLogValueVersion() > 0;
+    }
+
+    /**
+     * Whether a power loss may have taken later records of the id. Its producer may then be in a transaction whose
+     * beginning is lost, and no request shows that. So it commits nothing until it has aborted, or has started again.
+     */
+    private boolean isOutdated(@Nullable TransactionState state) {
+        long lossMs = powerLossMs(context.partition());
+        return state != null && state.activeSinceMs() < lossMs;
+    }
+
+    private long powerLossMs(TopicPartition partition) {
+        return logsInDoubt.powerLosses().lastMs(partition);
     }
 
     // -- AddPartitionsToTxn, AddOffsetsToTxn
@@ -157,6 +178,15 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         }
         if (state == null || error != Errors.NONE) {
             return answer(error);
+        }
+        if (isOutdated(state)) {
+            LOG.info(
+                    "The producer of {} must abort once: a power loss may have taken the start of its transaction", id);
+            // For each protocol, the error after which its clients abort and go on.
+            return answer(
+                    clientVersion >= TransactionState.BUMPS_EPOCH
+                            ? Errors.PRODUCER_FENCED
+                            : Errors.INVALID_PRODUCER_ID_MAPPING);
         }
         // Each transaction of a new client has an epoch of its own. An old client may mean its next one, and ask a
         // broker that leads no more and does not know it: the log has to say whether this transaction is the present
@@ -209,9 +239,24 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         if (isReplaced(id, state, producer)) {
             return answer(ProducerAnswer.of(Errors.PRODUCER_FENCED));
         }
+        if (result == TransactionResult.COMMIT && hasHad(state, producer) && mayLackRecords(state, producer)) {
+            LOG.warn("Refusing the commit of {}: a power loss may have taken a part of its transaction", id);
+            ProducerAnswer fenced = ProducerAnswer.of(Errors.PRODUCER_FENCED); // as after a timeout
+            return state.status() == TransactionStatus.ONGOING
+                    ? decide(Map.of(id, aborted(state)), fenced)
+                    : answer(fenced);
+        }
         return clientVersion >= TransactionState.BUMPS_EPOCH
                 ? endAndBump(id, state, producer, result, clientVersion)
                 : endInEpoch(id, state, producer, result);
+    }
+
+    private boolean mayLackRecords(TransactionState state, Producer producer) {
+        return isOutdated(state)
+                || (state.status() == TransactionStatus.ONGOING
+                        && producer.equals(state.producer())
+                        && state.partitions().stream()
+                                .anyMatch(partition -> state.startedAtMs() < powerLossMs(partition)));
     }
 
     private CoordinatorResult<ProducerAnswer, CoordinatorRecord> endInEpoch(
@@ -227,6 +272,9 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
             return decide(
                     Map.of(id, state.prepared(result, present, null, (short) 0, now())),
                     ProducerAnswer.of(Errors.NONE));
+        }
+        if (isOutdated(state)) {
+            return answer(ProducerAnswer.of(Errors.NONE)); // an abort; the partitions' leaders end what it has written
         }
         Errors error = state.status().answerTo(result);
         if (error != Errors.NONE) {
@@ -263,10 +311,14 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         boolean open = state.status() == TransactionStatus.ONGOING;
         if (!open && result == TransactionResult.COMMIT) {
             // Kafka Streams recovers from being fenced, but not from an invalid state.
-            boolean mayBeLost = doubted.has(id, present.id());
+            boolean mayBeLost = doubted.isInDoubt(id, present.id());
             return answer(ProducerAnswer.of(mayBeLost ? Errors.PRODUCER_FENCED : Errors.INVALID_TXN_STATE));
         }
         TransactionLogValue prepared = state.prepared(result, present.next(), idAfter(present), clientVersion, now());
+        if (isOutdated(state)) { // an abort, after which the producer begins afresh
+            doubted.add(id, present.id());
+            prepared.setNextProducerId(producerIds.getAsLong()).setTransactionStartTimestampMs(now());
+        }
         TransactionState decided = new TransactionState(prepared);
         ProducerAnswer answer = ProducerAnswer.of(decided.afterCompletion());
         if (open) {
@@ -294,7 +346,8 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     /** Timers are not in the log: each leader sets them anew. */
     @Override
     public void onLoaded(CoordinatorMetadataImage image) {
-        if (logsInDoubt.partitions().contains(context.partition().partition())) {
+        if (storesDoubts()
+                && logsInDoubt.partitions().contains(context.partition().partition())) {
             transactions.forEach((id, state) -> doubted.add(id, state.producer().id()));
             later("store doubts", 0, this::storeDoubts);
         }
@@ -311,7 +364,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         }
         Map<String, TransactionLogValue> copies = new HashMap<>();
         transactions.forEach((id, state) -> {
-            if (doubted.has(id, state.producer().id()) && !state.status().isPrepared()) {
+            if (doubted.isInDoubt(id, state.producer().id()) && !state.status().isPrepared()) {
                 copies.put(id, state.copy());
             }
         });
@@ -379,6 +432,36 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
                 now());
     }
 
+    // -- orphans
+
+    /** The transactional ids that have or had these producer ids. */
+    Map<Long, String> idsOf(Set<Long> ofProducers) {
+        Map<Long, String> ids = new HashMap<>();
+        transactions.forEach((id, state) -> LongStream.concat(
+                        LongStream.of(state.producer().id(), state.previousProducerId()), doubted.of(id))
+                .filter(ofProducers::contains)
+                .forEach(producerId -> ids.put(producerId, id)));
+        return ids;
+    }
+
+    /**
+     * These orphans will be aborted, so their producers must not commit the rest of their transactions.
+     *
+     * @param ids see {@link #idsOf}
+     */
+    CoordinatorResult<Errors, CoordinatorRecord> fence(Collection<Orphan> orphans, Map<Long, String> ids) {
+        Map<String, TransactionLogValue> aborts = new HashMap<>();
+        for (Orphan orphan : orphans) {
+            String id = ids.getOrDefault(orphan.producerId(), "");
+            TransactionState state = transactions.get(id);
+            Producer producer = new Producer(orphan.producerId(), orphan.producerEpoch());
+            if (state != null && state.mayWrite(producer) == Errors.NONE && !isOutdated(state)) {
+                aborts.put(id, aborted(state));
+            }
+        }
+        return decide(aborts, Errors.NONE);
+    }
+
     // -- looking
 
     MarkerSender markers() {
@@ -432,9 +515,8 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
             renewals.remove(id);
             doubted.remove(id);
         } else {
-            transactions.put(id, new TransactionState((TransactionLogValue) value.message()));
+            transactions.put(id, new TransactionState(doubted.replay(id, (TransactionLogValue) value.message())));
             renewals.replay(id, (TransactionLogValue) value.message());
-            doubted.replay(id, (TransactionLogValue) value.message());
         }
     }
 

@@ -38,7 +38,7 @@ final class TransactionState {
             topics.forEach(topic ->
                     topic.partitionIds().forEach(index -> partitions.add(new TopicPartition(topic.topic(), index))));
         }
-        return partitions;
+        return partitions.isEmpty() ? Set.of() : partitions;
     }
 
     // -- what it says
@@ -68,6 +68,11 @@ final class TransactionState {
     /** When its transaction began; -1 if the id had none. */
     long startedAtMs() {
         return value.transactionStartTimestampMs();
+    }
+
+    /** When its producer began the last transaction, or else took the id. The coordinator's timers do not change it. */
+    long activeSinceMs() {
+        return startedAtMs() == NOT_STARTED ? updatedAtMs() : startedAtMs();
     }
 
     long updatedAtMs() {

@@ -2,6 +2,7 @@ package io.highwater.coordination.txn;
 
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.TransactionResult;
+import org.jspecify.annotations.Nullable;
 
 /** Where a transactional id stands. The numbers are those in the log, the names those that tools show. */
 enum TransactionStatus {
@@ -41,13 +42,20 @@ enum TransactionStatus {
      * What a client is told that wants to end a transaction with that result, when there is none to be ended any more.
      */
     Errors answerTo(TransactionResult result) {
-        boolean same = result == TransactionResult.COMMIT
-                ? this == PREPARE_COMMIT || this == COMPLETE_COMMIT
-                : this == PREPARE_ABORT || this == COMPLETE_ABORT;
-        if (!same) {
+        if (result != outcome()) {
             return Errors.INVALID_TXN_STATE;
         }
         return isPrepared() ? Errors.CONCURRENT_TRANSACTIONS : Errors.NONE;
+    }
+
+    /** What was decided; null before that. */
+    @Nullable
+    TransactionResult outcome() {
+        return switch (this) {
+            case PREPARE_COMMIT, COMPLETE_COMMIT -> TransactionResult.COMMIT;
+            case PREPARE_ABORT, COMPLETE_ABORT -> TransactionResult.ABORT;
+            case EMPTY, ONGOING -> null;
+        };
     }
 
     /** Not decided, or its markers are not all written. */

@@ -40,6 +40,7 @@ final class Coordinating {
     TransactionVersion clusterVersion = TransactionVersion.TV_2;
     final Set<Integer> inDoubt = new HashSet<>();
     boolean takesWrites = true;
+    PowerLosses powerLosses = PowerLosses.NONE;
     private SimulatedRuntime runtime = elected();
 
     /** The broker leads from now on, with what the log says. */
@@ -66,7 +67,8 @@ final class Coordinating {
                         () -> clusterVersion,
                         this::newProducerId,
                         sender,
-                        new DoubtedLogs(inDoubt, partition -> takesWrites)));
+                        new DoubtedLogs(
+                                inDoubt, partition -> takesWrites, partition -> powerLosses.lastMs(partition))));
         self[0].start();
         return self[0];
     }

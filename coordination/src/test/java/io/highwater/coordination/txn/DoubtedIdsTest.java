@@ -14,6 +14,7 @@ import org.apache.kafka.server.common.TransactionVersion;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A coordinator whose log may have lost its end, in each state of an id and under each protocol. */
@@ -22,13 +23,11 @@ class DoubtedIdsTest {
 
     static List<Arguments> crashes() {
         List<Arguments> all = new ArrayList<>();
-        for (TransactionVersion version : TransactionVersion.values()) {
+        for (TransactionVersion version : List.of(TransactionVersion.TV_1, TransactionVersion.TV_2)) {
             for (short client : version == TransactionVersion.TV_2 ? List.of(OLD, NEW) : List.of(OLD)) {
                 for (TransactionStatus status : TransactionStatus.values()) {
                     all.add(Arguments.of(version, client, status, 0));
-                    if (version != TransactionVersion.TV_0) { // its records have no room for the doubt
-                        all.add(Arguments.of(version, client, status, 2));
-                    }
+                    all.add(Arguments.of(version, client, status, 2));
                 }
             }
         }
@@ -64,6 +63,48 @@ class DoubtedIdsTest {
 
         assertThat(coordinator.add(producer, client, ORDERS)).isEqualTo(Errors.NONE);
         assertThat(coordinator.end(producer, COMMIT, client).error()).isEqualTo(Errors.NONE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "TV_0, 0, false",
+        "TV_1, 0, false",
+        "TV_2, 0, false",
+        "TV_2, 2, false",
+        "TV_0, 0, true",
+        "TV_1, 0, true",
+        "TV_2, 0, true",
+        "TV_2, 2, true"
+    })
+    void everyFormerHolderStaysFenced(TransactionVersion version, short client, boolean losesPower) {
+        coordinator.clusterVersion = version;
+        List<Producer> holders = new ArrayList<>();
+        Producer present = coordinator.init(null).producer();
+        for (int crashes = 1; crashes <= 3 * DoubtedIds.MAX_REMEMBERED; crashes++) {
+            holders.add(present);
+            coordinator.time.advance(1);
+            long lossMs = losesPower ? coordinator.time.milliseconds() : 0;
+            coordinator.powerLosses = partition -> lossMs;
+            coordinator.inDoubt.add(0);
+            coordinator.failOver();
+            present = coordinator.init(null).producer();
+            coordinator.failOver();
+
+            for (Producer former : holders) {
+                assertThat(List.of(
+                                coordinator.add(former, client, ORDERS),
+                                coordinator.verify(former, ORDERS).get(ORDERS),
+                                coordinator.end(former, COMMIT, client).error(),
+                                coordinator.end(former, ABORT, client).error(),
+                                coordinator.init(former).error()))
+                        .as("%s after %d crashes", former, crashes)
+                        .containsOnly(Errors.PRODUCER_FENCED);
+            }
+            if (crashes <= DoubtedIds.MAX_REMEMBERED && !losesPower) {
+                assertThat(coordinator.add(new Producer(7, (short) 0), client, ORDERS))
+                        .isEqualTo(Errors.INVALID_PRODUCER_ID_MAPPING);
+            }
+        }
     }
 
     @Test

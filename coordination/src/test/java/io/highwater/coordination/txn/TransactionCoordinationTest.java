@@ -261,7 +261,8 @@ class TransactionCoordinationTest {
                     return CompletableFuture.completedFuture(errors);
                 },
                 producerIds::getAndIncrement,
-                () -> transactionVersion);
+                () -> transactionVersion,
+                PowerLosses.NONE);
         brokers.add(broker);
         return broker;
     }

@@ -41,6 +41,7 @@ final class CutWorkload implements AutoCloseable {
                         topic(EventFeed.EVENTS, 1, small),
                         topic(EventFeed.LATEST, 1, QUICKLY_COMPACTED),
                         topic(CountingJob.OUTPUT, 1, small),
+                        topic(SurvivingProducers.TOPIC, 2, small),
                         topic(PairWriter.TOPIC, 2, small)))
                 .all()
                 .get();

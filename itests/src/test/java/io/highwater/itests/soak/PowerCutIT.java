@@ -1,6 +1,7 @@
 package io.highwater.itests.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("long")
 class PowerCutIT {
-    private static final int CUTS = Integer.getInteger("highwater.cuts", 2);
+    private static final int CUTS = Integer.getInteger("highwater.cuts", CutShape.values().length);
     private static final long SEED = Long.getLong("highwater.cuts.seed", new Random().nextInt(1_000_000));
 
     /** A pattern that chooses shapes by name. */
@@ -82,6 +83,7 @@ class PowerCutIT {
     @MethodSource("series")
     void nodesAndApplicationsGoOn(Series series, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
             throws Exception {
+        assumeTrue(TransactionalProducer.Librdkafka.isInstalled(), "python3 with confluent-kafka is not installed");
         System.out.println("power cuts: " + series + ", in " + directory);
         try (PowerDisks disks = new PowerDisks(directory, series.nodes());
                 SoakCluster cluster = SoakCluster.ofSize(series.nodes(), directory, settings(series));

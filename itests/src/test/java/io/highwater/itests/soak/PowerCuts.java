@@ -34,14 +34,24 @@ final class PowerCuts {
 
     /** One cut and all checks. Returns the ids of the nodes that lost power. */
     List<Integer> cut(CutShape shape, WriteBack writeBack, Random random) throws Exception {
+        try (SurvivingProducers survivors = new SurvivingProducers(cluster.servers(), cuts)) {
+            return cut(shape, writeBack, random, survivors);
+        }
+    }
+
+    private List<Integer> cut(CutShape shape, WriteBack writeBack, Random random, SurvivingProducers survivors)
+            throws Exception {
         int coordinator = transactionCoordinator();
         List<NodeProcess> victims = shape.victims == shape.nodes
                 ? cluster.nodes()
                 : List.of(cluster.nodes().get(random.nextBoolean() ? coordinator - 1 : random.nextInt(shape.nodes)));
-        if (writeBack != WriteBack.ANY_FILES || random.nextBoolean()) {
+        survivors.write(SurvivingProducers.Moment.BEFORE_THE_SYNC);
+        boolean syncs = writeBack != WriteBack.ANY_FILES || random.nextBoolean();
+        if (syncs) {
             workload.whileOpen(() -> victims.forEach(disks::syncAll));
         }
         workload.feed.awaitAcknowledged(workload.feed.next() + 10 + random.nextInt(15));
+        survivors.write(SurvivingProducers.Moment.BEFORE_THE_CUT);
         workload.prepareForCut();
 
         victims.forEach(NodeProcess::pause);
@@ -56,7 +66,9 @@ final class PowerCuts {
 
         victims.forEach(NodeProcess::start);
         workload.startWriters(++cuts);
+        survivors.finish();
         check(offsets);
+        survivors.check(shape.mayLoseRecords(), syncs);
         return victims.stream().map(NodeProcess::id).toList();
     }
 

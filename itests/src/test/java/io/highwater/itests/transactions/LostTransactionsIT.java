@@ -86,9 +86,9 @@ class LostTransactionsIT {
         begin("restarted");
         commit("restarted", "after", 9);
 
-        assertEnds("surviving", 9, "first", "after");
-        assertEnds("restarted", 9, "first", "after");
-        assertEnds("abandoned", 1, "first");
+        assertEnds("surviving", 9, "first", "fragment", "after");
+        assertEnds("restarted", 9, "first", "fragment", "after");
+        assertEnds("abandoned", 2, "first", "fragment");
     }
 
     @Test

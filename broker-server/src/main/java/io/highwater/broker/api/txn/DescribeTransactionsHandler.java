@@ -3,6 +3,7 @@ package io.highwater.broker.api.txn;
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.coordinator.txn.OpenTransactionsQuery;
+import io.highwater.broker.coordinator.txn.OutcomeQuery;
 import io.highwater.controlplane.access.Access;
 import io.highwater.coordination.txn.TransactionCoordination;
 import io.vertx.core.Future;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells the state of transactional ids, without the topics that the client may not describe. Brokers also ask by
- * producer id, see {@link OpenTransactionsQuery}.
+ * producer id, see {@link OpenTransactionsQuery} and {@link OutcomeQuery}.
  */
 final class DescribeTransactionsHandler implements ApiHandler<DescribeTransactionsRequestData> {
     private final TransactionCoordination transactions;
@@ -31,6 +32,9 @@ final class DescribeTransactionsHandler implements ApiHandler<DescribeTransactio
     public Future<@Nullable ApiMessage> handle(ApiRequest request, DescribeTransactionsRequestData body) {
         if (OpenTransactionsQuery.isIn(body) && request.allows(Access.toCluster(AclOperation.CLUSTER_ACTION))) {
             return TransactionApis.answer(OpenTransactionsQuery.of(body).answerBy(transactions));
+        }
+        if (OutcomeQuery.isIn(body) && request.allows(Access.toCluster(AclOperation.CLUSTER_ACTION))) {
+            return TransactionApis.answer(OutcomeQuery.of(body).answerBy(transactions));
         }
         List<CompletableFuture<TransactionState>> states = new ArrayList<>();
         body.transactionalIds().forEach(id -> states.add(describe(request, id)));

@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Clears a partition for a verified transaction. Its coordinator has ended all earlier ones of that producer, so one that
- * is still open has lost its marker. It is aborted, because its records would otherwise join the new one.
+ * is still open has lost its marker. It is ended first, because its records would otherwise join the new one.
  *
  * @param verifier asks the coordinator
  * @param markers is created later
@@ -36,7 +36,7 @@ public record ClearingVerifier(TransactionVerifier verifier, Supplier<MarkerWrit
         verified.forEach((partition, error) -> {
             if (error == Errors.NONE) {
                 cleared.add(markers.get()
-                        .abortOlder(partition, producerId, producerEpoch)
+                        .endOlder(partition, producerId, producerEpoch)
                         .map(failure -> errors.put(
                                 partition, failure == Errors.NONE ? failure : Errors.COORDINATOR_NOT_AVAILABLE)));
             }

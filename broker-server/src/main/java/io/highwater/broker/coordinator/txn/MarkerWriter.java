@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.TopicPartition;
@@ -20,7 +21,6 @@ import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest.TxnMarkerEntry;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,10 +33,19 @@ public final class MarkerWriter {
 
     private final Partitions partitions;
     private final GroupCoordination groups;
+    private final Outcomes outcomes;
     private final int timeoutMs;
 
+    /** Tells how a transaction has ended that lacks its marker. */
+    @FunctionalInterface
+    public interface Outcomes {
+        /** Empty if no coordinator has recorded that; then none will commit it. Fails unless all of them answer. */
+        Future<Optional<TransactionResult>> of(Partition partition, ActiveProducer open);
+    }
+
     /** @param timeoutMs how long a marker may wait for the other replicas */
-    public MarkerWriter(Partitions partitions, GroupCoordination groups, int timeoutMs) {
+    public MarkerWriter(Partitions partitions, GroupCoordination groups, Outcomes outcomes, int timeoutMs) {
+        this.outcomes = outcomes;
         this.partitions = partitions;
         this.groups = groups;
         this.timeoutMs = timeoutMs;
@@ -50,10 +59,9 @@ public final class MarkerWriter {
     public Future<Map<TopicPartition, Errors>> write(TxnMarkerEntry marker) {
         List<Future<Errors>> written = new ArrayList<>();
         for (TopicPartition partition : marker.partitions()) {
-            written.add(
-                    marker.transactionResult() == TransactionResult.COMMIT
-                            ? commit(partition, marker)
-                            : write(partition, marker));
+            // The records of a transaction have its marker's epoch, or the one before. Older ones belong to another.
+            written.add(endOlder(partition, marker.producerId(), marker.producerEpoch() - 1)
+                    .compose(error -> error == Errors.NONE ? write(partition, marker) : Future.succeededFuture(error)));
         }
         return Future.all(written).map(all -> {
             Map<TopicPartition, Errors> errors = new HashMap<>();
@@ -64,59 +72,55 @@ public final class MarkerWriter {
         });
     }
 
-    /** The records of a transaction have its marker's epoch, or the one before. Older ones belong to another. */
-    private Future<Errors> commit(TopicPartition name, TxnMarkerEntry marker) {
-        return abortOlder(name, marker.producerId(), marker.producerEpoch() - 1)
-                .compose(error -> error == Errors.NONE ? write(name, marker) : Future.succeededFuture(error));
-    }
-
     /**
-     * Aborts a producer's open transaction if it is of an epoch below this one. The marker has the old epoch, so it
+     * Ends a producer's open transaction if it is of an epoch below this one. The marker has the old epoch, so it
      * cannot end a newer transaction, however late it comes.
      */
-    Future<Errors> abortOlder(TopicPartition name, long producerId, int epoch) {
-        ActiveProducer open = find(name, producerId);
-        if (open == null || open.producerEpoch() >= epoch) {
+    Future<Errors> endOlder(TopicPartition name, long producerId, int epoch) {
+        Partition partition = partitions.lookup(name.topic(), name.partition()).partition();
+        ActiveProducer open = partition == null ? null : partition.leaderSide().openTransaction(producerId);
+        if (partition == null
+                || open == null
+                || open.producerEpoch() >= epoch
+                || !partition.role().leading()) {
             return Future.succeededFuture(Errors.NONE);
         }
-        return abort(name, open, open.producerEpoch(), "its producer has gone on to a later one")
-                .map(error -> error == Errors.INVALID_PRODUCER_EPOCH ? Errors.NONE : error);
+        return outcomes.of(partition, open)
+                .compose(outcome -> end(name, open, open.producerEpoch(), outcome))
+                .map(error -> error == Errors.INVALID_PRODUCER_EPOCH ? Errors.NONE : error)
+                .otherwise(Errors.NOT_ENOUGH_REPLICAS); // after which Kafka's coordinators send a marker again too
     }
 
     /**
-     * Aborts a transaction, unless its producer has written since it was seen like this. Under the older protocol those
-     * records may be of a new transaction. The marker has the next epoch, so that later ones are refused.
+     * Ends a transaction, unless its producer has written since it was seen like this. Under the older protocol those
+     * records may be of a new transaction. Without a recorded outcome, the producer may still be in it: the marker then
+     * has the next epoch, so that later records are refused.
      */
-    Future<Errors> abortOrphan(Partition partition, ActiveProducer seen) {
-        if (!partition.leaderSide().condemn(seen)) {
-            return Future.succeededFuture(Errors.NONE);
-        }
-        short epoch = (short) Math.min(seen.producerEpoch() + 1, Short.MAX_VALUE);
-        return abort(partition.topicPartition(), seen, epoch, "no coordinator knows it");
+    Future<Errors> endOrphan(Partition partition, ActiveProducer seen) {
+        return outcomes.of(partition, seen).compose(outcome -> {
+            short epoch = (short) Math.min(seen.producerEpoch() + (outcome.isPresent() ? 0 : 1), Short.MAX_VALUE);
+            return partition.leaderSide().condemn(seen)
+                    ? end(partition.topicPartition(), seen, epoch, outcome)
+                    : Future.succeededFuture(Errors.NONE);
+        });
     }
 
-    private @Nullable ActiveProducer find(TopicPartition name, long producerId) {
-        Partition partition = partitions.lookup(name.topic(), name.partition()).partition();
-        return partition == null ? null : partition.leaderSide().openTransaction(producerId);
-    }
-
-    private Future<Errors> abort(TopicPartition name, ActiveProducer open, short markerEpoch, String cause) {
+    private Future<Errors> end(
+            TopicPartition name, ActiveProducer open, short markerEpoch, Optional<TransactionResult> recorded) {
+        TransactionResult outcome = recorded.orElse(TransactionResult.ABORT);
         TxnMarkerEntry marker = new TxnMarkerEntry(
-                open.producerId(),
-                markerEpoch,
-                Math.max(0, open.coordinatorEpoch()),
-                TransactionResult.ABORT,
-                List.of(name),
-                (short) 0);
+                open.producerId(), markerEpoch, Math.max(0, open.coordinatorEpoch()), outcome, List.of(name), (short)
+                        0);
         return write(name, marker).onSuccess(error -> {
             if (error == Errors.NONE) {
                 LOG.warn(
-                        "[{}] The transaction of producer {} from offset {} is aborted, because {}. A power loss can"
+                        "[{}] The transaction of producer {} from offset {} is {}, because {}. A power loss can"
                                 + " leave such a transaction",
                         name,
                         open.producerId(),
                         open.openTransactionFirstOffset(),
-                        cause);
+                        outcome == TransactionResult.COMMIT ? "committed" : "aborted",
+                        recorded.isPresent() ? "its coordinator has recorded that" : "no coordinator knows it");
             }
         });
     }

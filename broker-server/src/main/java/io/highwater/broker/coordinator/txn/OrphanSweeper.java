@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Aborts the transactions in partitions led here that no coordinator knows. A power loss leaves them if it takes the
- * coordinator's records or the partition's marker. Nothing is aborted unless every coordinator has answered.
+ * Ends the transactions in partitions led here that no coordinator has open. A power loss leaves them if it takes the
+ * coordinator's records or the partition's marker. Nothing is ended unless every coordinator has answered.
  */
 public final class OrphanSweeper {
     private static final Logger LOG = LoggerFactory.getLogger(OrphanSweeper.class);
@@ -62,7 +62,7 @@ public final class OrphanSweeper {
     /**
      * Asks about the transactions that began under an earlier leader, or are idle since the last look. One thread at a time.
      *
-     * @return completes when the orphans among them are aborted, or when the coordinators could not tell
+     * @return completes when the orphans among them are ended, or when the coordinators could not tell
      */
     public Future<?> look() {
         if (!sweep.isComplete()) {
@@ -88,7 +88,7 @@ public final class OrphanSweeper {
         sweep = unknownAmong(old, false)
                 .compose(suspects -> unknownAmong(suspects, true))
                 .compose(orphans -> Future.join(orphans.stream()
-                        .map(orphan -> markers.abortOrphan(orphan.partition, orphan.producer))
+                        .map(orphan -> markers.endOrphan(orphan.partition, orphan.producer))
                         .toList()))
                 .otherwise(failure -> {
                     LOG.debug("{} old transactions stay open: {}", old.size(), failure.getMessage());

@@ -9,6 +9,7 @@ import io.highwater.broker.api.groups.CoordinatorTopics;
 import io.highwater.broker.api.groups.OneStatePartition;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.access.Authorizer;
+import io.highwater.coordination.txn.PowerLosses;
 import io.highwater.coordination.txn.TransactionCoordination;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,8 @@ class AddPartitionsToTxnHandlerTest {
             new OneStatePartition(),
             marker -> CompletableFuture.completedFuture(Map.of()),
             producerIds::getAndIncrement,
-            () -> (short) 2);
+            () -> (short) 2,
+            PowerLosses.NONE);
     private final ClusterImage image = ClusterImage.builder()
             .topic(topic("orders", 1, 1))
             .topic(topic("secret", 1, 1))

@@ -9,9 +9,13 @@ import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.groups.CoordinatorTopics;
 import io.highwater.broker.api.groups.OneStatePartition;
 import io.highwater.broker.coordinator.txn.OpenTransactionsQuery;
+import io.highwater.broker.coordinator.txn.OutcomeQuery;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.access.Authorizer;
+import io.highwater.coordination.txn.Orphan;
+import io.highwater.coordination.txn.PowerLosses;
 import io.highwater.coordination.txn.TransactionCoordination;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -30,6 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Brokers ask the real coordinator by producer id. It leads partition 0 of its state topic, in memory. */
@@ -42,7 +47,8 @@ class DescribeTransactionsHandlerTest {
             new OneStatePartition(),
             marker -> CompletableFuture.completedFuture(Map.of()),
             () -> PRODUCER,
-            () -> (short) 2);
+            () -> (short) 2,
+            PowerLosses.NONE);
 
     @BeforeEach
     void begin() {
@@ -90,6 +96,31 @@ class DescribeTransactionsHandlerTest {
 
         assertThat(OpenTransactionsQuery.isComplete(response)).isFalse();
         assertThat(response.transactionStates()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0, PrepareAbort", "true, 1, Ongoing", "false, 0, Ongoing"})
+    void onlyABrokersQuestionAboutAnOrphanOfTheOpenTransactionAbortsIt(boolean isBroker, short epoch, String state) {
+        OutcomeQuery query =
+                new OutcomeQuery(Set.of(0), List.of(new Orphan(new TopicPartition("lost", 0), PRODUCER, epoch, 0)));
+
+        ask(
+                query.toRequest(),
+                Requests.allowing(access -> isBroker || access.operation() != AclOperation.CLUSTER_ACTION));
+
+        assertThat(transactions.describe(ID).join().transactionState()).isEqualTo(state);
+    }
+
+    @Test
+    void outcomesWaitForACoordinatorThatLoadsButNotForOneThatDoesNotKnowTheQuestion() {
+        OutcomeQuery query =
+                new OutcomeQuery(Set.of(0, 1), List.of(new Orphan(new TopicPartition("lost", 0), 8, (short) 0, 0)));
+
+        assertThat(query.outcomesIn(ask(query.toRequest(), Authorizer.ALLOWS_EVERYTHING))
+                        .failed())
+                .isTrue();
+        assertThat(query.outcomesIn(new DescribeTransactionsResponseData()).await())
+                .isEmpty();
     }
 
     @ParameterizedTest

@@ -9,10 +9,12 @@ import io.highwater.broker.api.groups.OneStatePartition;
 import io.highwater.broker.coordinator.txn.MarkerWriter;
 import io.highwater.broker.replicas.TestNode;
 import io.highwater.coordination.group.GroupCoordination;
+import io.vertx.core.Future;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -86,10 +88,10 @@ class WriteTxnMarkersHandlerTest {
                 action -> {},
                 isGone ? Runnable::run : action -> {},
                 RequestMemory.NONE);
-        var answer = (WriteTxnMarkersResponseData)
-                new WriteTxnMarkersHandler(new MarkerWriter(node.partitions, groups, 1_000))
-                        .handle(request, body)
-                        .await();
+        var answer = (WriteTxnMarkersResponseData) new WriteTxnMarkersHandler(new MarkerWriter(
+                        node.partitions, groups, (partition, open) -> Future.succeededFuture(Optional.empty()), 1_000))
+                .handle(request, body)
+                .await();
         return new WriteTxnMarkersResponse(answer).errorsByProducerId();
     }
 

@@ -7,6 +7,7 @@ import io.highwater.broker.partition.AppendOutcome;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.TestNode;
 import io.highwater.coordination.group.GroupCoordination;
+import io.highwater.coordination.txn.Orphan;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.validation.ValidationBudget;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicData;
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A partition has an open transaction of epoch 5, and the coordinators may or may not know it. */
 class OrphansTest {
@@ -41,6 +44,8 @@ class OrphansTest {
     private static final long PRODUCER = 7;
 
     private final List<Boolean> surveys = new ArrayList<>();
+    private final List<Orphan> asked = new ArrayList<>();
+    private Future<Optional<TransactionResult>> recorded = Future.succeededFuture(Optional.empty());
     private TestNode node;
     private GroupCoordination groups;
     private MarkerWriter markers;
@@ -52,7 +57,7 @@ class OrphansTest {
         node.create("orders", 1);
         node.clock.advance(System.currentTimeMillis() - node.clock.wallMs()); // markers have the real time
         groups = new GroupCoordination(1, Map.of(), new OneStatePartition());
-        markers = new MarkerWriter(node.partitions, groups, 1_000);
+        markers = new MarkerWriter(node.partitions, groups, new OrphanOutcomes(this::outcomesOf, node.disk), 1_000);
         orders = Objects.requireNonNull(node.partitions.lookup("orders", 0).partition());
         write(5, 0, VerificationGuards.ANY);
     }
@@ -133,7 +138,7 @@ class OrphansTest {
                 .isTrue();
 
         assertThat(write(5, 1, VerificationGuards.NONE)).isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
-        markers.abortOlder(ORDERS, PRODUCER, 6).await();
+        markers.endOlder(ORDERS, PRODUCER, 6).await();
         assertThat(write(6, 0, VerificationGuards.ANY)).isEqualTo(Errors.NONE);
     }
 
@@ -144,7 +149,7 @@ class OrphansTest {
 
         sweeper.look().await();
         sweeper.look().await();
-        markers.abortOlder(ORDERS, PRODUCER, 9).await();
+        markers.endOlder(ORDERS, PRODUCER, 9).await();
 
         assertThat(orders.logEndOffset()).isEqualTo(1);
     }
@@ -175,6 +180,54 @@ class OrphansTest {
 
         assertThat(log().get(1)).isEqualTo(isOwn ? "COMMIT " + markerEpoch : "ABORT 5");
         assertThat(log()).endsWith("COMMIT " + markerEpoch);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"COMMIT, sweep", "COMMIT, write", "COMMIT, marker", "ABORT, sweep", "ABORT, write", "ABORT, marker"})
+    void itGetsTheRecordedOutcomeAndWaitsUntilThatIsKnown(TransactionResult outcome, String occasion) {
+        OrphanSweeper sweeper = sweeper((ids, confirms) -> Future.succeededFuture(List.of()));
+        sweeper.look().await();
+        TxnMarkerEntry later = new TxnMarkerEntry(
+                PRODUCER, (short) 9, 0, TransactionResult.forId(!outcome.id), List.of(ORDERS), (short) 2);
+        Runnable attempt = switch (occasion) {
+            case "sweep" -> () -> sweeper.look().await();
+            case "write" -> () -> verify((short) 6, true, Errors.NONE);
+            default -> () -> markers.write(later).await();
+        };
+
+        recorded = Future.failedFuture("loading");
+        attempt.run();
+        assertThat(log()).containsExactly("records 5");
+        recorded = Future.succeededFuture(Optional.of(outcome));
+        attempt.run();
+
+        assertThat(log()).startsWith("records 5", outcome + " 5");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 15, 16, 17, 500})
+    void theCoordinatorsLearnTheTimeOfItsPreviousMarker(int othersBetween) {
+        markers.endOlder(ORDERS, PRODUCER, 6).await();
+        long markerMs = orders.reads().readToLoad(1, 1).firstBatch().maxTimestamp();
+        for (int i = 0; i < othersBetween; i++) {
+            MemoryRecords other = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1, new byte[1_000]));
+            orders.leaderSide()
+                    .produce(other, VerificationGuards.NONE, (short) 1, 1_000, ValidationBudget.unbounded())
+                    .await();
+        }
+        write(5, 1, VerificationGuards.ANY);
+        markers.endOlder(ORDERS, PRODUCER, 6).await();
+        orders.leaderSide().deleteRecords(-1, 1_000).await();
+        write(5, 2, VerificationGuards.ANY);
+        markers.endOlder(ORDERS, PRODUCER, 6).await();
+
+        assertThat(asked).extracting(Orphan::previousMarkerMs).containsExactly(0L, markerMs, Orphan.UNKNOWN);
+    }
+
+    private Future<Map<Orphan, TransactionResult>> outcomesOf(List<Orphan> orphans) {
+        asked.addAll(orphans);
+        return recorded.map(
+                outcome -> outcome.map(known -> Map.of(orphans.get(0), known)).orElse(Map.of()));
     }
 
     private OrphanSweeper sweeper(OrphanSweeper.Survey coordinators) {

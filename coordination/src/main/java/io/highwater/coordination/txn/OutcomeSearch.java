@@ -1,0 +1,104 @@
+package io.highwater.coordination.txn;
+
+import io.highwater.coordination.runtime.StateTopic;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.requests.TransactionResult;
+import org.apache.kafka.coordinator.transaction.TransactionCoordinatorRecordSerde;
+import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the outcomes of {@link Orphan}s in the records of one partition of the state topic. One thread at a time. */
+final class OutcomeSearch {
+    private static final int READ_BYTES = 1 << 20;
+    private static final TransactionCoordinatorRecordSerde SERDE = new TransactionCoordinatorRecordSerde();
+
+    private final List<Orphan> orphans;
+
+    /** Those whose transaction may still come, by producer id. */
+    private final Map<Long, List<Orphan>> sought = new HashMap<>();
+
+    /** Those with a record from before their previous marker: compaction has removed no later record of their id. */
+    private final Set<Orphan> withWholeHistory = new HashSet<>();
+
+    private final Map<Orphan, TransactionResult> outcomes = new HashMap<>();
+    private long nextOffset;
+
+    OutcomeSearch(List<Orphan> orphans) {
+        this.orphans = orphans;
+        orphans.forEach(orphan -> sought.computeIfAbsent(orphan.producerId(), id -> new ArrayList<>())
+                .add(orphan));
+    }
+
+    /** Those that were found so far. */
+    Map<Orphan, TransactionResult> outcomes() {
+        return outcomes;
+    }
+
+    List<Orphan> unknown() {
+        return orphans.stream().filter(orphan -> !outcomes.containsKey(orphan)).toList();
+    }
+
+    /** Reads the committed records that it has not read yet, and returns all {@link #outcomes}. Waits for the disk. */
+    Map<Orphan, TransactionResult> readOn(StateTopic log, int partition, int leaderEpoch) {
+        StateTopic.Extent extent = log.extent(partition, leaderEpoch);
+        nextOffset = Math.max(nextOffset, extent.logStartOffset());
+        for (long from = -1; from < nextOffset && nextOffset < extent.highWatermark(); ) {
+            from = nextOffset;
+            for (RecordBatch batch :
+                    log.read(partition, leaderEpoch, from, READ_BYTES).batches()) {
+                if (batch.lastOffset() < extent.highWatermark()) {
+                    nextOffset = batch.nextOffset();
+                    batch.forEach(record -> onRecord(record.key(), record.value()));
+                }
+            }
+        }
+        return outcomes();
+    }
+
+    void onRecord(ByteBuffer key, @Nullable ByteBuffer value) {
+        // Each version of a value has the producer id first. Most records are not parsed.
+        List<Orphan> ofProducer = value == null ? null : sought.get(value.getLong(value.position() + Short.BYTES));
+        if (ofProducer != null && !ofProducer.isEmpty()) {
+            TransactionState state = new TransactionState(
+                    (TransactionLogValue) SERDE.deserialize(key, value).value().message());
+            ofProducer.removeIf(orphan -> endsSearch(orphan, state));
+        }
+    }
+
+    private boolean endsSearch(Orphan orphan, TransactionState state) {
+        TransactionResult outcome = state.status().outcome();
+        int laterEpochs = state.producer().epoch() - orphan.producerEpoch();
+        boolean bumps = state.clientVersion() >= TransactionState.BUMPS_EPOCH;
+        if (outcome != null && bumps && laterEpochs == 1) {
+            outcomes.put(orphan, outcome);
+            return true;
+        }
+        long markerMs = orphan.previousMarkerMs();
+        if (laterEpochs > 0 || markerMs == Orphan.UNKNOWN) {
+            return laterEpochs > 0;
+        }
+        if (state.status() == TransactionStatus.EMPTY || state.activeSinceMs() < markerMs) {
+            withWholeHistory.add(orphan);
+        }
+        // Under the older protocol, it is the first transaction with this partition that is decided after the marker.
+        if (outcome == null
+                || bumps
+                || laterEpochs < 0
+                || state.updatedAtMs() <= markerMs
+                || !state.partitions().contains(orphan.partition())) {
+            return false;
+        }
+        // One that began before the marker shows that the brokers' clocks differ too much to tell.
+        if (withWholeHistory.contains(orphan) && state.startedAtMs() >= markerMs) {
+            outcomes.put(orphan, outcome);
+        }
+        return true;
+    }
+}

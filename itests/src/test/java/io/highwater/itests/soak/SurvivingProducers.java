@@ -1,0 +1,161 @@
+package io.highwater.itests.soak;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.highwater.itests.rig.Clients;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+
+/** Producers of Java and librdkafka that outlive one power cut, most of them inside a transaction. For one thread. */
+final class SurvivingProducers implements AutoCloseable {
+    static final String TOPIC = "transfers";
+
+    /** When a record is written. */
+    enum Moment {
+        BEFORE_THE_SYNC,
+        BEFORE_THE_CUT,
+        AFTER_THE_RESTART
+    }
+
+    private final String servers;
+    private final List<Survivor> all = new ArrayList<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+
+    /** One transaction, which writes its name to partition 0 and then to partition 1. */
+    private static final class Survivor {
+        final String name;
+        final List<Moment> writes;
+        final Function<String, TransactionalProducer> client;
+        TransactionalProducer producer;
+
+        @Nullable
+        KafkaException refusal;
+
+        boolean wasRestarted;
+
+        Survivor(String name, List<Moment> writes, Function<String, TransactionalProducer> client) {
+            this.name = name;
+            this.writes = writes;
+            this.client = client;
+            this.producer = client.apply(name);
+            producer.begin();
+        }
+
+        void write(Moment now) {
+            IntStream.range(0, 2)
+                    .filter(partition -> writes.get(partition) == now)
+                    .forEach(partition -> producer.send(partition, name));
+        }
+
+        /** Commits, or does what an application does after a refusal. Then its next transaction must succeed. */
+        void finish() {
+            try {
+                write(Moment.AFTER_THE_RESTART);
+                producer.commit();
+            } catch (KafkaException refused) {
+                refusal = refused;
+                abortOrRestart();
+            }
+            producer.begin();
+            IntStream.range(0, 2).forEach(partition -> producer.send(partition, name + "-next"));
+            producer.commit();
+        }
+
+        private void abortOrRestart() {
+            try {
+                producer.abort();
+            } catch (KafkaException fatal) {
+                producer.close();
+                producer = client.apply(name);
+                wasRestarted = true;
+            }
+        }
+    }
+
+    /** For each client, one producer for each pair of moments. */
+    SurvivingProducers(String servers, int cut) {
+        this.servers = servers;
+        Map<String, Function<String, TransactionalProducer>> clients = Map.of(
+                "java", id -> new TransactionalProducer.Java(servers, id, TOPIC),
+                "librdkafka", id -> new TransactionalProducer.Librdkafka(servers, id, TOPIC));
+        List<CompletableFuture<Survivor>> starts = new ArrayList<>();
+        clients.forEach((kind, client) -> {
+            for (Moment first : Moment.values()) {
+                for (Moment second : EnumSet.range(first, Moment.AFTER_THE_RESTART)) {
+                    String name = "%s-%d-%s-%s".formatted(kind, cut, first, second);
+                    starts.add(CompletableFuture.supplyAsync(
+                            () -> new Survivor(name, List.of(first, second), client), threads));
+                }
+            }
+        });
+        starts.forEach(start -> all.add(start.join()));
+    }
+
+    void write(Moment now) {
+        together(survivor -> survivor.write(now));
+    }
+
+    /** After the restart. */
+    void finish() {
+        together(Survivor::finish);
+    }
+
+    /**
+     * Each acknowledged commit is whole, and nothing of a refused one is read. No transaction may be open any more.
+     *
+     * @param mayRefuse whether the cut may have lost records
+     * @param wasSynced whether the coordinator's disk had the producers
+     */
+    void check(boolean mayRefuse, boolean wasSynced) {
+        List<String> read =
+                Clients.readAll(servers, TOPIC, CutWorkload.clientSettings("isolation.level", "read_committed"))
+                        .stream()
+                        .map(ConsumerRecord::value)
+                        .toList();
+        for (Survivor one : all) {
+            assertThat(Collections.frequency(read, one.name))
+                    .as(
+                            "records of %s, whose commit was %s",
+                            one.name, one.refusal == null ? "acknowledged" : "refused")
+                    .isEqualTo(one.refusal == null ? 2 : 0);
+            assertThat(Collections.frequency(read, one.name + "-next"))
+                    .as("records after %s", one.name)
+                    .isEqualTo(2);
+            if (!mayRefuse) {
+                assertThat(one.refusal).as("the refusal of %s", one.name).isNull();
+            } else if (wasSynced && one.writes.get(0) == Moment.AFTER_THE_RESTART) {
+                assertThat(one.wasRestarted)
+                        .as("whether the idle %s had a fatal error: %s", one.name, one.refusal)
+                        .isFalse();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        all.forEach(survivor -> survivor.producer.close());
+        threads.shutdownNow();
+    }
+
+    private void together(Consumer<Survivor> step) {
+        all.stream()
+                .map(survivor -> CompletableFuture.runAsync(() -> step.accept(survivor), threads)
+                        .exceptionally(failure -> {
+                            throw new AssertionError(survivor.name + " has failed", failure);
+                        }))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+}

@@ -1,0 +1,42 @@
+"""A transactional producer of librdkafka. Reads one command from each line, and prints "ok" or the error."""
+
+import sys
+
+from confluent_kafka import KafkaException, Producer
+
+servers, transactional_id, topic, timeout = sys.argv[1:]
+seconds = float(timeout)
+producer = Producer(
+    {
+        "bootstrap.servers": servers,
+        "transactional.id": transactional_id,
+        "transaction.timeout.ms": 600_000,
+        "reconnect.backoff.max.ms": 200,
+        "retry.backoff.max.ms": 200,
+        "log_level": 0,
+    }
+)
+
+
+def send(partition, value):
+    results = []
+    producer.produce(topic, value, partition=int(partition), on_delivery=lambda error, _: results.append(error))
+    producer.flush(seconds)
+    if results != [None]:
+        raise KafkaException(results)
+
+
+commands = {
+    "init": lambda: (producer.list_topics(topic, seconds), producer.init_transactions(seconds)),
+    "begin": producer.begin_transaction,
+    "send": send,
+    "commit": lambda: producer.commit_transaction(seconds),
+    "abort": lambda: producer.abort_transaction(seconds),
+}
+for line in sys.stdin:
+    name, *arguments = line.split()
+    try:
+        commands[name](*arguments)
+        print("ok", flush=True)
+    except (KafkaException, SystemError) as error:  # flush() raises the second one after a fatal error
+        print(repr(error), flush=True)
