@@ -74,6 +74,11 @@ public interface ControlPlane extends AutoCloseable {
         return controllerId().orElse(QuorumState.NONE);
     }
 
+    /** Whether this node is a voter without which the others have no majority. */
+    default boolean isNeededForQuorum() {
+        return false;
+    }
+
     /** Asks the voters whether they are there. Takes at most two seconds, and never fails. */
     default CompletionStage<QuorumState> quorumState() {
         return CompletableFuture.completedFuture(new QuorumState(activeController(), List.of()));

@@ -265,10 +265,23 @@ public final class LeaderReplica {
 
     /** Checks whether records may be written; {@code acks} is -1 for all. Null if they may. */
     public @Nullable Refusal admit(int acks) {
-        if (membership.isCutOff() && replicas() > 1) {
+        if (membership.isCutOff() && hasPossibleSuccessor()) {
             return Refusal.NOT_LEADER;
         }
         return acks == -1 && isUnderMin() ? Refusal.NOT_ENOUGH_REPLICAS : null;
+    }
+
+    /**
+     * Whether a write with {@code acks=1} must wait: a successor would not have it. Its commit ends the wait, because a
+     * leader that was replaced commits nothing. Below the minimum there is no commit, and no early successor either.
+     */
+    public boolean holdsAcknowledgements(long nowMs) {
+        return membership.mayBeReplaced(nowMs) && inSyncReplicas.size() >= Math.max(2, minInSyncReplicas());
+    }
+
+    /** Below the minimum, replicas that have left the ISR have all committed records, and can be elected. */
+    private boolean hasPossibleSuccessor() {
+        return inSyncReplicas.size() > 1 || isUnderMin();
     }
 
     /**

@@ -42,6 +42,16 @@ public interface Membership {
         return false;
     }
 
+    /** Whether others may lead its partitions already, or soon: it was paused, or is losing its links. Hot. */
+    default boolean mayBeReplaced(long nowMs) {
+        return false;
+    }
+
+    /** Whether it is cut off, and consumers of partitions that others may lead are to look for them. Hot. */
+    default boolean redirectsReaders() {
+        return false;
+    }
+
     /** Whether these metadata may be old, because no controller sends new ones. */
     default boolean mayBeStale() {
         return false;

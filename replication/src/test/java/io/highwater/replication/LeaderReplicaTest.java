@@ -14,6 +14,8 @@ class LeaderReplicaTest extends LeaderFixture {
         brokers.isCutOff = true;
 
         assertThat(leader(1, List.of(1, 2), List.of(1, 2)).admit(1)).isEqualTo(Refusal.NOT_LEADER);
+        assertThat(leader(2, List.of(1, 2), List.of(1)).admit(1)).isEqualTo(Refusal.NOT_LEADER);
+        assertThat(leader(1, List.of(1, 2), List.of(1)).admit(1)).isNull();
         assertThat(leader(1, List.of(1), List.of(1)).admit(1)).isNull();
     }
 

@@ -54,6 +54,11 @@ final class LeaderRole {
         return leader == null ? Errors.NOT_LEADER_OR_FOLLOWER : Refusals.error(leader.admit(acks));
     }
 
+    /** See {@link LeaderReplica#holdsAcknowledgements}. */
+    boolean holdsAcknowledgements(long nowMs) {
+        return leader != null && leader.holdsAcknowledgements(nowMs);
+    }
+
     Completions onAppended(boolean mustFlush, long nowMs) {
         LeaderReplica leads = leader;
         if (leads == null) {

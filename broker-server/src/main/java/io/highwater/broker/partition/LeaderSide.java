@@ -341,8 +341,10 @@ public final class LeaderSide {
             mustFlush = result.mustFlush();
             appendedRecords = result.duplicate() ? 0 : result.lastOffset() - result.firstOffset() + 1;
             Completions left = role.asLeader().onAppended(mustFlush, nowMs);
-            if (acks == ACKS_ALL && expectedEpoch == ANY_EPOCH) { // a coordinator learns of the commit itself
-                committed = whenCommitted(role, outcome, timeoutMs, nowMs);
+            boolean isHeld = acks == ACKS_LEADER && role.asLeader().holdsAcknowledgements(nowMs);
+            if (isHeld
+                    || (acks == ACKS_ALL && expectedEpoch == ANY_EPOCH)) { // a coordinator learns of the commit itself
+                committed = whenCommitted(role, outcome, isHeld, timeoutMs, nowMs);
             }
             return left;
         }
@@ -361,7 +363,7 @@ public final class LeaderSide {
 
     /** Null if it is committed already. */
     private @Nullable Future<AppendOutcome> whenCommitted(
-            ReplicaRole role, AppendOutcome outcome, int timeoutMs, long nowMs) {
+            ReplicaRole role, AppendOutcome outcome, boolean isHeld, int timeoutMs, long nowMs) {
         if (outcome.nextOffset() <= role.published().highWatermark()) {
             services.metrics().replicas().committed(0);
             return null;
@@ -369,6 +371,9 @@ public final class LeaderSide {
         DelayedProduce delayed = new DelayedProduce(lock, outcome, services.metrics(), nowMs);
         services.deadlines().set(delayed, timeoutMs);
         role.delayed().add(delayed);
+        if (isHeld) {
+            new HeldAcknowledgement(delayed, lock, services).lookLater();
+        }
         return delayed.promise().future();
     }
 

@@ -105,6 +105,9 @@ public final class Partition {
      */
     public FetchOutcome fetch(FetchSpec spec) {
         FetchSpec.Follower replica = spec.follower();
+        if (replica == null && isRedirected(spec.fetchOffset())) {
+            return FetchOutcome.refused(Errors.NOT_LEADER_OR_FOLLOWER);
+        }
         if (replica == null) {
             FetchOutcome outcome = reads.fetch(spec);
             return outcome.error() == Errors.OFFSET_OUT_OF_RANGE && mayBeElsewhere(spec.fetchOffset())
@@ -126,6 +129,13 @@ public final class Partition {
                     (role, nowMs) -> role.asLeader().onFollowerFetch(replica, spec.fetchOffset(), leaderEpoch, nowMs));
         }
         return outcome;
+    }
+
+    /** Whether a consumer would wait here for records that only a successor gets. */
+    private boolean isRedirected(long offset) {
+        return services.membership().redirectsReaders()
+                && offset >= state.lastStableOffset()
+                && assignment().inSync().size() > 1;
     }
 
     /** Whether a successor that this broker has not heard of may have that offset. The consumer must then keep it. */

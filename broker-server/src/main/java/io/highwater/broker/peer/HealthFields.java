@@ -14,13 +14,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes reports of health as a tagged field of BrokerHeartbeat, which Kafka ignores. A request has its sender's report,
- * and a response those of all brokers. Each is a broker id (int32), flags (int8), and the ids that it cannot reach, after
+ * and a response those of others. Each is a broker id (int32), flags (int8), and the ids that it cannot reach, after
  * their number (int32).
  */
 public final class HealthFields {
     private static final int TAG = 10_002;
     private static final int WELL = 1;
     private static final int HANDED_OVER = 2;
+    private static final int UNREPLICATED_WRITES = 4;
 
     /** More than a cluster has. */
     private static final int MAX_BYTES = 1 << 20;
@@ -33,7 +34,10 @@ public final class HealthFields {
                 .sum();
         ByteBuffer out = ByteBuffer.allocate(bytes);
         reports.byBroker().forEach((id, report) -> {
-            out.putInt(id).put((byte) ((report.isWell() ? WELL : 0) | (report.hasHandedOver() ? HANDED_OVER : 0)));
+            int flags = (report.isWell() ? WELL : 0)
+                    | (report.hasHandedOver() ? HANDED_OVER : 0)
+                    | (report.hasUnreplicatedWrites() ? UNREPLICATED_WRITES : 0);
+            out.putInt(id).put((byte) flags);
             out.putInt(report.unreachable().size());
             report.unreachable().stream().sorted().forEach(out::putInt);
         });
@@ -68,7 +72,13 @@ public final class HealthFields {
             for (int left = in.getInt(); left > 0; left--) {
                 unreachable.add(in.getInt());
             }
-            reports.put(id, new HealthReport((flags & WELL) != 0, (flags & HANDED_OVER) != 0, unreachable));
+            reports.put(
+                    id,
+                    new HealthReport(
+                            (flags & WELL) != 0,
+                            (flags & HANDED_OVER) != 0,
+                            (flags & UNREPLICATED_WRITES) != 0,
+                            unreachable));
         }
         return new Reports(reports);
     }

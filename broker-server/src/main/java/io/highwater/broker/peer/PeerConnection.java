@@ -98,14 +98,20 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
      * wait, any other at once. Call it before the first request.
      *
      * @param onSilence runs while a silence is longer than {@link LinkTimeouts#SILENCE_MS}, even if it is still allowed
+     * @param onFlow runs while a large response arrives
      */
-    public void closeWhenSilent(LinkTimeouts timeouts, Runnable onSilence) {
-        silence = new SilenceWatch(timeouts.clock(), loop, silentMs -> {
-            onSilence.run();
-            if (timeouts.onSilence(silentMs)) {
-                abort(new SocketTimeoutException("no byte for " + silentMs + " ms although a response was due"));
-            }
-        });
+    public void closeWhenSilent(LinkTimeouts timeouts, Runnable onSilence, Runnable onFlow) {
+        silence = new SilenceWatch(
+                timeouts.clock(),
+                loop,
+                silentMs -> {
+                    onSilence.run();
+                    if (timeouts.onSilence(silentMs)) {
+                        abort(new SocketTimeoutException(
+                                "no byte for " + silentMs + " ms although a response was due"));
+                    }
+                },
+                onFlow);
         channel.pipeline().addFirst("silence", silence);
     }
 

@@ -1,6 +1,8 @@
 package io.highwater.broker.peer;
 
 import io.highwater.broker.time.Clock;
+import io.highwater.replication.health.FollowerLinks;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
@@ -22,6 +24,10 @@ final class SilenceWatch extends ChannelInboundHandlerAdapter {
     private final Clock clock;
     private final EventLoop loop;
     private final LongConsumer onSilence;
+    private final Runnable onFlow;
+
+    /** Of the present response, since the last call of {@link #onFlow}. */
+    private long receivedBytes;
 
     private boolean isExpecting;
     private long silentMs;
@@ -32,8 +38,12 @@ final class SilenceWatch extends ChannelInboundHandlerAdapter {
 
     private long timerAtMs;
 
-    /** @param onSilence gets the length of the silence after each step, from {@link LinkTimeouts#SILENCE_MS} on */
-    SilenceWatch(Clock clock, EventLoop loop, LongConsumer onSilence) {
+    /**
+     * @param onSilence gets the length of the silence after each step, from {@link LinkTimeouts#SILENCE_MS} on
+     * @param onFlow runs while a large response arrives. A small one also passes a link that drops large packets
+     */
+    SilenceWatch(Clock clock, EventLoop loop, LongConsumer onSilence, Runnable onFlow) {
+        this.onFlow = onFlow;
         this.clock = clock;
         this.loop = loop;
         this.onSilence = onSilence;
@@ -43,6 +53,7 @@ final class SilenceWatch extends ChannelInboundHandlerAdapter {
     void expectIn(int waitMs) {
         long nowMs = clock.monotonicMs();
         isExpecting = true;
+        receivedBytes = 0;
         silentMs = 0;
         stepEndsAtMs = nowMs + waitMs + STEP_MS;
         if (timer == null || timerAtMs > stepEndsAtMs) {
@@ -65,6 +76,11 @@ final class SilenceWatch extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object bytes) {
         silentMs = 0;
         stepEndsAtMs = Math.max(stepEndsAtMs, clock.monotonicMs() + STEP_MS);
+        receivedBytes += bytes instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
+        if (receivedBytes >= FollowerLinks.LARGE_BYTES) {
+            receivedBytes = 0;
+            onFlow.run();
+        }
         ctx.fireChannelRead(bytes);
     }
 

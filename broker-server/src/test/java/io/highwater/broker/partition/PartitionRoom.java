@@ -38,6 +38,9 @@ import org.apache.kafka.common.protocol.Errors;
 public final class PartitionRoom implements AutoCloseable, ControllerRequests, PartitionEvents, ReplicaDirectory {
     volatile boolean diskIsFull;
 
+    /** For the partitions that are created next. */
+    Membership membership = Membership.ALL_ACTIVE;
+
     /** Of the first partition. */
     volatile long storedRecoveryPoint;
 
@@ -91,7 +94,7 @@ public final class PartitionRoom implements AutoCloseable, ControllerRequests, P
                 clock,
                 disk,
                 new BatchValidator(),
-                Membership.ALL_ACTIVE,
+                membership,
                 this,
                 RoleListener.NONE,
                 this,

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class HealthFieldsTest {
     private final Reports reports =
-            new Reports(Map.of(1, HealthReport.NO_TROUBLE, 7, new HealthReport(false, true, Set.of(1, 300))));
+            new Reports(Map.of(1, HealthReport.NO_TROUBLE, 7, new HealthReport(false, true, true, Set.of(1, 300))));
 
     @Test
     void reportsAreReadAsTheyWereWritten() {

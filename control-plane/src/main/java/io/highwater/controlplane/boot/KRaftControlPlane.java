@@ -351,6 +351,12 @@ public final class KRaftControlPlane implements ControlPlane {
     }
 
     @Override
+    public boolean isNeededForQuorum() {
+        Running parts = parts();
+        return parts != null && parts.quorum.isNeededForMajority();
+    }
+
+    @Override
     public CompletionStage<QuorumState> quorumState() {
         Running parts = parts();
         return parts == null || closed ? ControlPlane.super.quorumState() : parts.rollCall.call();

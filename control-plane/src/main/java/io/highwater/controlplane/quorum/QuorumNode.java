@@ -328,6 +328,12 @@ public final class QuorumNode {
         return leader().isLeader(settings.nodeId()) && highWatermark().isPresent();
     }
 
+    /** Whether this node is one of at most two voters. */
+    public boolean isNeededForMajority() {
+        Set<Integer> voters = voterIds();
+        return voters.contains(settings.nodeId()) && voters.size() <= 2;
+    }
+
     Set<Integer> voterIds() {
         return RaftClients.voterIds(client);
     }

@@ -100,6 +100,20 @@ class BrokenLinksIT {
         assertThat(fetchError(first, 0)).isEqualTo(Errors.NONE);
     }
 
+    @Test
+    void aBrokerThatIsCutOffServesWhatOnlyItHas() {
+        start(true);
+        cluster.createTopic("scratch", List.of(List.of(first)), Map.of());
+
+        isolate(first);
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> readiness(cluster.broker(first)).statusCode() == 503);
+
+        assertThat(fetchError(first, "scratch", 0)).isEqualTo(Errors.NONE);
+        assertThat(fetchError(first, 0)).isEqualTo(Errors.NONE);
+        assertThat(fetchError(first, 1)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+    }
+
     /** An application that stores its offsets itself names no leader epoch. */
     @Test
     void aDeposedLeaderDoesNotCallItsSuccessorsOffsetsOutOfRange() {
@@ -152,9 +166,13 @@ class BrokenLinksIT {
     }
 
     private Errors fetchError(int brokerId, long offset) {
+        return fetchError(brokerId, TOPIC, offset);
+    }
+
+    private Errors fetchError(int brokerId, String topic, long offset) {
         var wanted = new FetchRequest.PartitionData(Uuid.ZERO_UUID, offset, 0, 1_000, Optional.empty());
         FetchRequest request = FetchRequest.Builder.forConsumer(
-                        FETCH_BY_NAME, 0, 1, Map.of(new TopicPartition(TOPIC, 0), wanted))
+                        FETCH_BY_NAME, 0, 1, Map.of(new TopicPartition(topic, 0), wanted))
                 .build(FETCH_BY_NAME);
         FetchResponse response = RawRequests.ask(cluster.broker(brokerId), request, FetchResponse.class);
         return Errors.forCode(

@@ -4,6 +4,7 @@ import io.highwater.replication.DiskHealth.State;
 import io.highwater.replication.health.FollowerLinks.Link;
 import io.highwater.replication.health.FollowerLinks.Progress;
 import io.highwater.replication.health.Handover.Case;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,28 +18,44 @@ import java.util.stream.Collectors;
  * report. For one thread.
  */
 public final class BrokerHealth {
-    /**
-     * If no other broker answers, clients are sent away for so long. By then those that can reach a new leader have found
-     * it. If the others are dead, the rest can at least read here.
-     */
-    public static final long SEND_AWAY_MS = 60_000;
+    /** No controller fences a broker for a shorter pause, even if that began just before a heartbeat was due. */
+    static final long LONG_PAUSE_MS = 1_500;
+
+    /** On a full link, a follower may complain for a moment, until bytes reach it again. */
+    private static final long COMPLAINT_MS = 1_500;
 
     /** Afterwards a replica on a full disk fetches again. Only that tells it of deleted records, which may free the disk. */
     private static final long FULL_PAUSE_MS = 60_000;
 
     private final int nodeId;
-    private final long sessionTimeoutMs;
     private final PeerHealth answers = new PeerHealth();
     private final Handover handover = new Handover();
-    private boolean isCutOff;
-    private long notCutOffAtMs;
-    private long hadControllerAtMs;
+    private final LeadershipDoubt doubt;
+
+    /** When each follower last got a large response without complaining. */
+    private final Map<Integer, Long> receivingAtMs = new HashMap<>();
+
+    private Service service = Service.FULL;
+    private long leaseEndMs = Long.MAX_VALUE;
 
     public BrokerHealth(int nodeId, long sessionTimeoutMs, long nowMs) {
         this.nodeId = nodeId;
-        this.sessionTimeoutMs = sessionTimeoutMs;
-        this.notCutOffAtMs = nowMs;
-        this.hadControllerAtMs = nowMs;
+        this.doubt = new LeadershipDoubt(sessionTimeoutMs, answers, nowMs);
+    }
+
+    /**
+     * Until then, the last verdict lets leaders acknowledge what only they have. The time runs out by itself, because after
+     * a pause of the process, requests are served before the next tick.
+     */
+    public long leaseEndMs() {
+        return leaseEndMs;
+    }
+
+    /** This process has stood still. */
+    public void onOwnPause(long pauseMs, long nowMs) {
+        if (pauseMs >= LONG_PAUSE_MS) {
+            doubt.onLongPause(nowMs);
+        }
     }
 
     /** Whether the next verdicts depend on how the other brokers are. They are then to be asked at each tick. */
@@ -68,17 +85,29 @@ public final class BrokerHealth {
     public Verdict onTick(Signs signs, Supplier<List<Copy>> copies, boolean judgesLinks, long nowMs) {
         // A bad disk can block the event loops that serve the followers.
         boolean isDiskWell = signs.disk() == State.WELL;
-        Set<Integer> silent = isDiskWell ? silentFollowers(signs.followers()) : Set.of();
+        Set<Integer> receiving = receivingFollowers(signs, nowMs);
+        Set<Integer> silent = isDiskWell ? silentFollowers(signs, receiving) : Set.of();
         Set<Integer> judged = judgesLinks ? silent : Set.of();
         Case now = caseOf(signs, judged, copies, nowMs);
         handover.onTick(now, isDiskWell, copies, nowMs);
-        hadControllerAtMs = signs.hasController() ? nowMs : hadControllerAtMs;
-        isCutOff = judgesLinks && isCutOff(signs, copies, nowMs);
-        notCutOffAtMs = isCutOff ? notCutOffAtMs : nowMs;
+        // Only once others lead: before, clients would come back here, and a new controller would have to be found
+        // first.
+        boolean isOut = handover.isOut(signs.controller(), nowMs);
+        Service before = service;
+        service =
+                judgesLinks ? doubt.onTick(signs, receiving, handover.isAway() && !isOut, copies, nowMs) : Service.FULL;
+        leaseEndMs = service == Service.FULL ? nowMs + LONG_PAUSE_MS : Long.MIN_VALUE;
+        leaseEndMs = judgesLinks ? leaseEndMs : Long.MAX_VALUE;
+        // Waiting requests end with their connections. Only a hung disk keeps the door closed: followers may come back.
+        boolean closesListeners =
+                (service == Service.NONE && before != Service.NONE) || (isOut && now.trouble() == Trouble.DISK_HANGS);
+        boolean resigns = isOut
+                && now.trouble().isStalledDisk()
+                && signs.controller().isThisNode()
+                && handover.takeResignation(nowMs);
         Set<Integer> unreachable = new HashSet<>(signs.unreachable());
-        unreachable.addAll(
-                followers(signs.followers(), link -> link.isExpected() && link.progress() == Progress.SILENT));
-        boolean isWell = isDiskWell && !signs.isFull() && !handover.isAway() && !isCutOff;
+        unreachable.addAll(signs.followers(link -> link.isExpected() && link.progress() == Progress.SILENT));
+        boolean isWell = isDiskWell && !signs.isFull() && !handover.isAway() && !service.isCutOff();
         return new Verdict(
                 now.trouble(),
                 handover.wantsFence(),
@@ -87,23 +116,34 @@ public final class BrokerHealth {
                 handover.neededBy(),
                 handover.returnAfterMs(nowMs),
                 judged,
-                isCutOff,
-                isCutOff && (nowMs - notCutOffAtMs < SEND_AWAY_MS || hasMovedOn(signs, nowMs)),
-                new HealthReport(isWell, handover.isAway(), isDiskWell ? unreachable : signs.unreachable()));
+                service,
+                closesListeners,
+                resigns,
+                new HealthReport(
+                        isWell,
+                        handover.isAway(),
+                        judgesLinks && signs.hasUnreplicatedWrites(),
+                        isDiskWell ? unreachable : signs.unreachable()));
+    }
+
+    /** Only the follower sees whether the bytes of a response arrive. It complains if they stop, or the controller fences it. */
+    private Set<Integer> receivingFollowers(Signs signs, long nowMs) {
+        for (int id : signs.followers(Link::hasLargeResponse)) {
+            if (!signs.reports().complains(id, nodeId)) {
+                receivingAtMs.put(id, nowMs);
+            }
+        }
+        receivingAtMs.values().removeIf(atMs -> nowMs - atMs >= COMPLAINT_MS);
+        return receivingAtMs.keySet();
     }
 
     /** Followers that are cut off together fall silent up to a fetch apart. The first must not go while the next counts. */
-    private static Set<Integer> silentFollowers(Map<Integer, Link> links) {
-        boolean isAnySilent =
-                links.values().stream().anyMatch(link -> link.isExpected() && link.progress() == Progress.SILENT);
+    private static Set<Integer> silentFollowers(Signs signs, Set<Integer> receiving) {
+        boolean isAnySilent = !receiving.containsAll(
+                signs.followers(link -> link.isExpected() && link.progress() == Progress.SILENT));
         Progress from = isAnySilent ? Progress.LATE : Progress.SILENT;
-        return followers(links, link -> link.progress().compareTo(from) >= 0);
-    }
-
-    private static Set<Integer> followers(Map<Integer, Link> links, Predicate<Link> which) {
-        return links.entrySet().stream()
-                .filter(each -> which.test(each.getValue()))
-                .map(Map.Entry::getKey)
+        return signs.followers(link -> link.progress().compareTo(from) >= 0).stream()
+                .filter(id -> !receiving.contains(id))
                 .collect(Collectors.toUnmodifiableSet());
     }
 
@@ -127,7 +167,7 @@ public final class BrokerHealth {
         }
         return new Case(
                 Trouble.UNREACHED,
-                silent.containsAll(followers(signs.followers(), Link::isExpected)),
+                silent.containsAll(signs.followers(Link::isExpected)),
                 isUnreached,
                 copy -> copy.isSparedForLinkWith(reports.countWorking(copy.othersInSync())));
     }
@@ -138,34 +178,5 @@ public final class BrokerHealth {
         return copy.role() == Copy.Role.LEADER
                 && lost > 0
                 && !copy.isSparedForLinkWith(1 + copy.othersInSync().size() - lost);
-    }
-
-    /**
-     * While a follower fetches, this broker still leads, so a lost quorum stops no writes. Nor is it cut off if the others
-     * have died: they close their connections, and answer no question.
-     */
-    private boolean isCutOff(Signs signs, Supplier<List<Copy>> copies, long nowMs) {
-        List<Link> expected =
-                signs.followers().values().stream().filter(Link::isExpected).toList();
-        if (signs.hasController()
-                || expected.stream().anyMatch(link -> link.progress() != Progress.SILENT && !link.hasLeft())) {
-            return false;
-        }
-        if (hasMovedOn(signs, nowMs)) {
-            return true;
-        }
-        // If a partition needs this broker, the controller waits for the end of its session.
-        return expected.stream().anyMatch(link -> !link.hasLeft())
-                && (isCutOff
-                        || nowMs - hadControllerAtMs >= sessionTimeoutMs
-                        || copies.get().stream()
-                                .allMatch(copy ->
-                                        copy.isSparedWith(copy.othersInSync().size())));
-    }
-
-    /** Whether a follower has left although it is alive. */
-    private boolean hasMovedOn(Signs signs, long nowMs) {
-        return followers(signs.followers(), link -> link.isExpected() && link.hasLeft()).stream()
-                .anyMatch(id -> answers.isAlive(id, nowMs));
     }
 }

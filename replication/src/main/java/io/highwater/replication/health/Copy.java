@@ -28,6 +28,11 @@ public record Copy(
         NO_LEADER
     }
 
+    /** Whether it leads, and no other replica has all committed records. Below the minimum, former members of the ISR do. */
+    boolean isOnlyCandidate() {
+        return role == Role.LEADER && othersInSync.isEmpty() && isSparedWith(1);
+    }
+
     boolean isSparedWith(long remaining) {
         return Sparing.allows(remaining, minInSync, replicas);
     }

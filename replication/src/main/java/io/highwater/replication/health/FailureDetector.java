@@ -26,6 +26,8 @@ import java.util.function.IntPredicate;
  *
  * <p>A broker that has been silent for much longer than usual may be alive. {@link ClusterHealth} decides about it, a
  * little sooner if its machine accepts a connection that its process does not notice: then the network is not at fault.
+ * But such a frozen broker keeps its session if clients write to it with {@code acks=1}: it will probably wake up, and
+ * only it has the records that it acknowledged last.
  *
  * <p>The next heartbeat undoes a wrong fencing, but nothing undoes the registration of another process. So a session
  * ends early only under the same two conditions (ADR 12).
@@ -111,6 +113,14 @@ public final class FailureDetector {
         return broker.suspicion == null ? List.of() : List.of(dismiss(broker, "it sent a heartbeat"));
     }
 
+    /** A broker's report, from its heartbeat or passed on by another controller. */
+    public void onReport(int brokerId, HealthReport report) {
+        WatchedBroker broker = brokers.get(brokerId);
+        if (broker != null) {
+            broker.hasUnreplicatedWrites = report.hasUnreplicatedWrites();
+        }
+    }
+
     /** Whether the last heartbeat of that broker came on this connection, and it is still open. */
     public boolean isLatestConnection(int brokerId, String connectionId) {
         WatchedBroker broker = brokers.get(brokerId);
@@ -173,13 +183,17 @@ public final class FailureDetector {
             }
             if (nowMs >= knockAtMs(broker)) {
                 broker.wasKnockedAt = true;
+                if (broker.hasUnreplicatedWrites) {
+                    broker.sparedUntilMs = nowMs + 2 * Knock.WAIT_MS; // the result decides
+                }
                 if (nowMs < frozenAtMs(broker)) {
                     effects.add(new Knock(broker.id, broker.epoch, broker.lastHeartbeatMs));
                 }
             }
             if (nowMs >= frozenAtMs(broker)) {
                 // A proxy accepts connections for a process that has ended.
-                if (broker.hasClosed || mayFenceSilent.test(broker.id)) {
+                boolean keepsSession = broker.isFrozen && broker.hasUnreplicatedWrites;
+                if (broker.hasClosed || (!keepsSession && mayFenceSilent.test(broker.id))) {
                     long sinceMs = broker.lastHeartbeatMs - broker.earlierSilenceMs;
                     effects.add(fence(broker, SuspicionCause.FROZEN, sinceMs, nowMs));
                     continue;
@@ -395,7 +409,8 @@ public final class FailureDetector {
 
     private long knockAtMs(WatchedBroker broker) {
         long soonerMs = silentAtMs(broker, true);
-        return broker.wasKnockedAt || soonerMs >= frozenAtMs(broker) ? NEVER : soonerMs - Knock.WAIT_MS;
+        boolean matters = soonerMs < frozenAtMs(broker) || (broker.hasUnreplicatedWrites && soonerMs != NEVER);
+        return broker.wasKnockedAt || !matters ? NEVER : soonerMs - Knock.WAIT_MS;
     }
 
     private long frozenAtMs(WatchedBroker broker) {

@@ -12,6 +12,9 @@ public final class FollowerLinks {
     /** A follower that is overdue for so long is silent. It has had time to notice that, and to connect twice. */
     public static final long SILENT_MS = 3_200;
 
+    /** A full link can need seconds for a response of so many bytes. */
+    public static final int LARGE_BYTES = 16 << 10;
+
     private static final long LATE_MS = 1_250;
 
     /** A follower that has only lost its connection is back sooner. */
@@ -48,12 +51,16 @@ public final class FollowerLinks {
      * @param isExpected whether it is in sync in a partition that this broker leads
      * @param hasLeft whether its connection has ended while it worked, and it has made no new one. A follower that was
      *     late has only given up, which is neither a sign of its death nor of another leader
+     * @param hasLargeResponse whether one is on its way, on a connection that is still open
      */
-    public record Link(Progress progress, boolean isExpected, boolean hasLeft) {}
+    public record Link(Progress progress, boolean isExpected, boolean hasLeft, boolean hasLargeResponse) {}
 
     private static final class Follower {
         /** For each open connection: whether its latest fetch has shown progress. */
         final Map<String, Boolean> connections = new HashMap<>();
+
+        /** Whether the response to its last fetch was large. */
+        boolean hasLargeResponse;
 
         long brokerEpoch = -1;
         String lastConnection = "";
@@ -113,6 +120,7 @@ public final class FollowerLinks {
         if (counts) {
             follower.dueMs = nowMs + maxWaitMs;
         }
+        follower.hasLargeResponse = false;
         follower.sentBytes = 0;
         follower.brokerEpoch = brokerEpoch;
         follower.lastConnection = connection;
@@ -127,6 +135,7 @@ public final class FollowerLinks {
             return;
         }
         follower.endWait(connection, nowMs);
+        follower.hasLargeResponse |= bytes >= LARGE_BYTES;
         if (follower.connections.getOrDefault(connection, false)) {
             follower.sentBytes = bytes;
             follower.sentAtMs = nowMs;
@@ -183,7 +192,7 @@ public final class FollowerLinks {
                     && follower.isClosed()
                     && follower.closedAtMs - follower.dueMs < LATE_MS
                     && nowMs - follower.closedAtMs >= GONE_MS;
-            links.put(id, new Link(progress, isExpected, hasLeft));
+            links.put(id, new Link(progress, isExpected, hasLeft, follower.hasLargeResponse && !follower.isClosed()));
         });
         return links;
     }

@@ -17,12 +17,23 @@ final class Handover {
     /** Single replicas go only after this: the answer that lets the whole broker go may be on its way. */
     private static final long SINGLE_AFTER_MS = 500;
 
+    /** After so long, the broker assumes that others lead: the controller's answer may never reach it. */
+    private static final long CONFIRMED_AFTER_MS = 1_500;
+
+    /** A controller that has resigned can win the next election. If it does so often, no other one may be able to. */
+    private static final int MAX_RESIGNATIONS = 5;
+
+    private static final long RESIGN_EVERY_MS = 3_000;
+
     private final ReturnWait wait = new ReturnWait(FIRST_RETURN_MS);
     private boolean wantsFence;
     private Set<String> givenUp = Set.of();
     private @Nullable String neededBy;
     private long untroubledAtMs;
     private long troubledAtMs;
+    private long leftAtMs;
+    private int resignations;
+    private long resignedAtMs;
 
     /**
      * A trouble as it concerns the replicas.
@@ -57,6 +68,8 @@ final class Handover {
             wait.onReturn(nowMs);
         } else if (!wasAway && isAway()) {
             wait.onSetback(nowMs);
+            leftAtMs = nowMs;
+            resignations = 0;
         }
     }
 
@@ -97,6 +110,23 @@ final class Handover {
     /** A follower without room helps nobody. A leader without room still serves readers. */
     private static boolean canServe(Copy copy) {
         return copy.hasRoom() || copy.role() != Copy.Role.FOLLOWER;
+    }
+
+    /** Whether others lead in its place by now. In the tick in which it leaves, the controller has not been asked yet. */
+    boolean isOut(ControllerContact controller, long nowMs) {
+        boolean isConfirmed = nowMs > leftAtMs && (wantsFence ? controller.hasFenced() : controller.hasTakenOut());
+        return isAway() && (isConfirmed || nowMs - leftAtMs >= CONFIRMED_AFTER_MS);
+    }
+
+    /** Counts a resignation of the active controller on this node, if one is allowed now. */
+    boolean takeResignation(long nowMs) {
+        boolean isAllowed =
+                resignations == 0 || (resignations < MAX_RESIGNATIONS && nowMs - resignedAtMs >= RESIGN_EVERY_MS);
+        if (isAllowed) {
+            resignations++;
+            resignedAtMs = nowMs;
+        }
+        return isAllowed;
     }
 
     long troubledForMs(long nowMs) {

@@ -7,11 +7,14 @@ import java.util.Set;
  *
  * @param isWell whether it could take over the work of another broker
  * @param hasHandedOver whether it has given up some or all of its replicas
+ * @param hasUnreplicatedWrites whether clients write to it with {@code acks=1} or 0. A successor would lack their last
+ *     records
  * @param unreachable the brokers that it should replicate with, and cannot
  */
-public record HealthReport(boolean isWell, boolean hasHandedOver, Set<Integer> unreachable) {
+public record HealthReport(
+        boolean isWell, boolean hasHandedOver, boolean hasUnreplicatedWrites, Set<Integer> unreachable) {
     /** Also stands for a broker that reports nothing, such as one of Kafka. */
-    public static final HealthReport NO_TROUBLE = new HealthReport(true, false, Set.of());
+    public static final HealthReport NO_TROUBLE = new HealthReport(true, false, false, Set.of());
 
     public HealthReport {
         unreachable = Set.copyOf(unreachable);

@@ -20,6 +20,12 @@ public record Reports(Map<Integer, HealthReport> byBroker) {
         return byBroker.values().stream().anyMatch(each -> each.unreachable().contains(brokerId));
     }
 
+    /** The report of one broker, if there is one. */
+    public Reports only(int brokerId) {
+        HealthReport report = byBroker.get(brokerId);
+        return report == null ? NONE : new Reports(Map.of(brokerId, report));
+    }
+
     boolean complains(int brokerId, int ofId) {
         HealthReport report = byBroker.get(brokerId);
         return report != null && report.unreachable().contains(ofId);

@@ -3,6 +3,8 @@ package io.highwater.replication.health;
 import io.highwater.replication.DiskHealth;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * What the detectors of a broker report at one moment.
@@ -11,7 +13,7 @@ import java.util.Set;
  * @param isFull whether a log directory refuses records
  * @param followers from {@link FollowerLinks#look}
  * @param unreachable the leaders that it cannot fetch from, and the future leaders that do not answer it
- * @param hasController whether the active controller sends it metadata
+ * @param hasUnreplicatedWrites see {@link HealthReport}
  * @param reports from the controller, which passes them on while a broker complains of this one
  */
 public record Signs(
@@ -19,5 +21,19 @@ public record Signs(
         boolean isFull,
         Map<Integer, FollowerLinks.Link> followers,
         Set<Integer> unreachable,
-        boolean hasController,
-        Reports reports) {}
+        boolean hasUnreplicatedWrites,
+        ControllerContact controller,
+        Reports reports) {
+
+    /** The ids of such followers. */
+    Set<Integer> followers(Predicate<FollowerLinks.Link> which) {
+        return followers.entrySet().stream()
+                .filter(each -> which.test(each.getValue()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    boolean hasController() {
+        return controller.isReachable();
+    }
+}

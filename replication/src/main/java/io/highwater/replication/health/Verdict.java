@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param neededBy a partition for which the broker stays in spite of its trouble; null if there is none
  * @param returnAfterMs for how long the trouble must be over before the broker returns
  * @param silentFollowers those that its leaders take out of the ISR, where they can be spared
- * @param isCutOff whether it has lost controller and followers. Others may lead by now, so it must acknowledge nothing
- * @param sendsClientsAway whether its clients are to look for another broker
+ * @param service what its clients get
+ * @param closesListeners whether all connections are ended and refused, also those of other brokers
+ * @param resigns whether its node is to stop being the active controller now
  * @param report for the controller
  */
 public record Verdict(
@@ -25,12 +26,33 @@ public record Verdict(
         @Nullable String neededBy,
         long returnAfterMs,
         Set<Integer> silentFollowers,
-        boolean isCutOff,
-        boolean sendsClientsAway,
+        Service service,
+        boolean closesListeners,
+        boolean resigns,
         HealthReport report) {
 
-    public static final Verdict WELL =
-            new Verdict(Trouble.NONE, false, Set.of(), true, null, 0, Set.of(), false, false, HealthReport.NO_TROUBLE);
+    public static final Verdict WELL = new Verdict(
+            Trouble.NONE,
+            false,
+            Set.of(),
+            true,
+            null,
+            0,
+            Set.of(),
+            Service.FULL,
+            false,
+            false,
+            HealthReport.NO_TROUBLE);
+
+    /** Whether it has lost controller and followers. */
+    public boolean isCutOff() {
+        return service.isCutOff();
+    }
+
+    /** Whether its clients are to look for another broker. */
+    public boolean sendsClientsAway() {
+        return service == Service.NONE;
+    }
 
     /** Whether anything is given up. */
     public boolean isAway() {

@@ -56,6 +56,9 @@ final class WatchedBroker {
     /** Whether this node has knocked since its last heartbeat. */
     boolean wasKnockedAt;
 
+    /** Whether its latest report says so; see {@link HealthReport}. */
+    boolean hasUnreplicatedWrites;
+
     /** Whether its machine has accepted that connection, and its process has not noticed. */
     boolean isFrozen;
 

@@ -5,19 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.replication.DiskHealth;
 import io.highwater.replication.health.FollowerLinks.Link;
 import io.highwater.replication.health.FollowerLinks.Progress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the simulation of broken links does not reach. Broker 1 leads, and 2 and 3 are in sync. */
 class BrokerHealthTest {
-    private static final Link FETCHES = new Link(Progress.FETCHES, true, false);
-    private static final Link SILENT = new Link(Progress.SILENT, true, false);
-    private static final Link LEFT = new Link(Progress.SILENT, true, true);
-    private static final HealthReport COMPLAINS = new HealthReport(true, false, Set.of(1));
+    private static final Link FETCHES = new Link(Progress.FETCHES, true, false, false);
+    private static final Link SILENT = new Link(Progress.SILENT, true, false, false);
+    private static final Link LEFT = new Link(Progress.SILENT, true, true, false);
+    private static final HealthReport COMPLAINS = new HealthReport(true, false, false, Set.of(1));
 
     private final BrokerHealth health = new BrokerHealth(1, 9_000, 0);
+    private final List<Copy> copies =
+            new ArrayList<>(List.of(new Copy("orders-0", Copy.Role.LEADER, List.of(2, 3), 2, 3, true, true)));
+    private boolean isNeededVoter;
     private long nowMs;
 
     @Test
@@ -31,7 +37,7 @@ class BrokerHealthTest {
 
     @Test
     void aFollowerThatIsOnlyLateCountsAsSilentBesideOneThatIs() {
-        Link late = new Link(Progress.LATE, true, false);
+        Link late = new Link(Progress.LATE, true, false, false);
 
         assertThat(after(100, late, FETCHES, true, Reports.NONE).silentFollowers())
                 .isEmpty();
@@ -49,20 +55,102 @@ class BrokerHealthTest {
         assertThat(after(100, SILENT, SILENT, false, Reports.NONE).sendsClientsAway())
                 .isTrue();
 
-        Verdict later = after(BrokerHealth.SEND_AWAY_MS, SILENT, SILENT, false, Reports.NONE);
+        Verdict later = after(LeadershipDoubt.SEND_AWAY_MS, SILENT, SILENT, false, Reports.NONE);
 
         assertThat(later.sendsClientsAway()).isFalse();
         assertThat(later.isCutOff()).isTrue();
     }
 
+    /** @param scratchReplicas of a partition in which no other replica is in sync; 0 if there is none */
+    @ParameterizedTest
+    @CsvSource({
+        "2, false, 0, 1, NONE",
+        "2, false, 1, 1, REDIRECTS_READERS",
+        "2, false, 1, 2, REDIRECTS_READERS",
+        "2, false, 3, 1, REDIRECTS_READERS",
+        "2, false, 3, 2, NONE",
+        "1, false, 0, 1, READS_ONLY",
+        "1, false, 1, 1, READS_ONLY",
+        "1, true, 0, 1, FULL",
+        "2, true, 0, 1, FULL"
+    })
+    void clientsAreSentAwayOnlyIfOthersCanServeAllOfThem(
+            int followers, boolean isVoterOfTwo, int scratchReplicas, int minInSync, Service service) {
+        isNeededVoter = isVoterOfTwo;
+        if (scratchReplicas > 0) {
+            copies.add(new Copy("scratch-0", Copy.Role.LEADER, List.of(), minInSync, scratchReplicas, true, true));
+        }
+        Link third = new Link(Progress.SILENT, followers == 2, false, false);
+
+        for (int tick = 0; tick < 200; tick++) {
+            Verdict verdict = after(100, SILENT, third, false, Reports.NONE);
+            assertThat(verdict.service())
+                    .isIn(service, service == Service.FULL || tick > 90 ? service : Service.HOLDS_ACKNOWLEDGEMENTS);
+        }
+    }
+
+    @Test
+    void afterAPauseItHoldsAcknowledgementsFromBeforeItsNextTickUntilASessionLater() {
+        after(100, FETCHES, FETCHES, true, Reports.NONE);
+        assertThat(health.leaseEndMs()).isEqualTo(nowMs + BrokerHealth.LONG_PAUSE_MS);
+
+        pause(7_000);
+
+        after(8_900, FETCHES, FETCHES, true, Reports.NONE);
+        assertThat(health.leaseEndMs()).isLessThan(nowMs);
+        after(100, FETCHES, FETCHES, true, Reports.NONE);
+        assertThat(health.leaseEndMs()).isGreaterThan(nowMs);
+    }
+
+    @Test
+    void afterASleepTheOthersGetASessionToConnectAgain() {
+        pause(60_000);
+
+        for (int tick = 1; tick <= 90; tick++) {
+            health.onAnswer(2, true, nowMs);
+            assertThat(after(100, LEFT, SILENT, false, Reports.NONE).isCutOff()).isEqualTo(tick == 90);
+        }
+    }
+
+    @Test
+    void silentFollowersHoldAcknowledgementsBackOnlyIfBothAreAndForABoundedTime() {
+        assertThat(after(5_000, SILENT, FETCHES, true, Reports.NONE).service()).isEqualTo(Service.FULL);
+        assertThat(after(5_000, LEFT, LEFT, false, Reports.NONE).service()).isEqualTo(Service.FULL);
+        assertThat(after(9_000, SILENT, SILENT, true, Reports.NONE).service())
+                .isEqualTo(Service.HOLDS_ACKNOWLEDGEMENTS);
+        assertThat(after(LeadershipDoubt.NEWS_MS, SILENT, SILENT, true, Reports.NONE)
+                        .service())
+                .isEqualTo(Service.FULL);
+    }
+
+    @Test
+    void aFollowerWithALargeResponseIsSilentOnlyIfItKeepsComplaining() {
+        Link receiving = new Link(Progress.SILENT, true, false, true);
+        Reports complains = new Reports(Map.of(2, COMPLAINS));
+
+        Verdict onFullLink = after(20_000, receiving, receiving, true, Reports.NONE);
+
+        assertThat(onFullLink.silentFollowers()).isEmpty();
+        assertThat(onFullLink.service()).isEqualTo(Service.FULL);
+        assertThat(after(1_000, receiving, receiving, true, complains).silentFollowers())
+                .isEmpty();
+        assertThat(after(1_000, receiving, receiving, true, complains).silentFollowers())
+                .containsExactly(2);
+    }
+
+    private void pause(long ms) {
+        nowMs += ms;
+        health.onOwnPause(ms, nowMs);
+    }
+
     private Verdict after(long ms, Link second, Link third, boolean hasController, Reports reports) {
-        Signs signs =
-                new Signs(DiskHealth.State.WELL, false, Map.of(2, second, 3, third), Set.of(), hasController, reports);
-        Copy copy = new Copy("orders-0", Copy.Role.LEADER, List.of(2, 3), 2, 3, true, true);
+        ControllerContact controller = new ControllerContact(hasController, false, isNeededVoter, false, true);
+        Signs signs = new Signs(
+                DiskHealth.State.WELL, false, Map.of(2, second, 3, third), Set.of(), false, controller, reports);
         Verdict verdict = Verdict.WELL;
         for (long passedMs = 0; passedMs < ms; passedMs += 100) {
             nowMs += 100;
-            verdict = health.onTick(signs, () -> List.of(copy), true, nowMs);
+            verdict = health.onTick(signs, () -> copies, true, nowMs);
         }
         return verdict;
     }

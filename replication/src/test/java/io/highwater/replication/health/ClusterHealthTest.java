@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class ClusterHealthTest {
     private static final long STEP_MS = 500;
-    private static final HealthReport MISSES_1 = new HealthReport(true, false, Set.of(1));
+    private static final HealthReport MISSES_1 = new HealthReport(true, false, false, Set.of(1));
 
     private final ClusterHealth health = new ClusterHealth(700, BrokerHistory.FIRST_WAIT_MS);
     private final Map<Integer, Registration> brokers = new HashMap<>();
@@ -62,7 +62,7 @@ class ClusterHealthTest {
     @Test
     void aHandOverOfSingleReplicasCountsLikeAFencing() {
         for (long seconds : List.of(60, 120)) {
-            reports.put(1, new HealthReport(false, true, Set.of()));
+            reports.put(1, new HealthReport(false, true, false, Set.of()));
             pass(STEP_MS);
             reports.put(1, HealthReport.NO_TROUBLE);
             pass(STEP_MS);
@@ -105,10 +105,10 @@ class ClusterHealthTest {
         reports.put(2, MISSES_1);
         assertThat(mayFenceIt()).isTrue();
 
-        reports.put(3, new HealthReport(false, false, Set.of()));
+        reports.put(3, new HealthReport(false, false, false, Set.of()));
         assertThat(mayFenceIt()).isFalse();
 
-        reports.put(3, new HealthReport(true, false, Set.of(2)));
+        reports.put(3, new HealthReport(true, false, false, Set.of(2)));
         assertThat(mayFenceIt()).isFalse();
     }
 

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -362,6 +363,23 @@ class FailureDetectorTest {
 
         detector.onConnectResult((ConnectTo) others.get(0), UNCLEAR, nowMs);
         assertThat(detector.nextAttemptMs()).isEqualTo(nowMs);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"700, true", "700, false", "2000, true", "2000, false"})
+    void aSilentBrokerWithUnreplicatedWritesKeepsItsSessionOnlyIfItIsFrozen(int heartbeatMs, boolean isFrozen) {
+        FailureDetector watching = heartbeatsEvery(heartbeatMs);
+        watching.onReport(BROKER, new HealthReport(true, false, true, Set.of()));
+        List<FencingEffect> effects = new ArrayList<>();
+
+        for (long silentMs = 0; silentMs < 9_000; silentMs += Knock.WAIT_MS) {
+            effects.stream()
+                    .filter(each -> isFrozen && each instanceof Knock)
+                    .forEach(knock -> watching.onFrozen((Knock) knock));
+            effects.addAll(watching.onCheck(true, Map.of(BROKER, EPOCH), id -> true, nowMs + silentMs));
+        }
+
+        assertThat(effects).filteredOn(Fence.class::isInstance).hasSize(isFrozen ? 0 : 1);
     }
 
     @Test

@@ -97,7 +97,7 @@ class FollowerLinksTest {
         links.onClosed(2, "first", nowMs);
         nowMs += SILENT_AFTER_MS;
 
-        assertThat(look()).isEqualTo(new Link(Progress.SILENT, true, false));
+        assertThat(look()).isEqualTo(new Link(Progress.SILENT, true, false, false));
     }
 
     private void fetch(String connection) {

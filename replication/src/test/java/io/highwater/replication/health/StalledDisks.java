@@ -68,7 +68,7 @@ final class StalledDisks {
     }
 
     static Signs signs(State disk, boolean isFull) {
-        return new Signs(disk, isFull, Map.of(), Set.of(), true, Reports.NONE);
+        return new Signs(disk, isFull, Map.of(), Set.of(), false, ControllerContact.GOOD, Reports.NONE);
     }
 
     List<Integer> inSync() {

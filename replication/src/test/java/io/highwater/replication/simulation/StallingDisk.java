@@ -3,6 +3,7 @@ package io.highwater.replication.simulation;
 import io.highwater.replication.DiskHealth;
 import io.highwater.replication.DiskHealth.State;
 import io.highwater.replication.health.BrokerHealth;
+import io.highwater.replication.health.ControllerContact;
 import io.highwater.replication.health.Copy;
 import io.highwater.replication.health.Reports;
 import io.highwater.replication.health.Signs;
@@ -95,7 +96,7 @@ final class StallingDisk {
                 handover.onAnswer(other.broker.id, other.health.state() == State.WELL, nowMs);
             }
         }
-        Signs signs = new Signs(health.state(), false, Map.of(), Set.of(), true, Reports.NONE);
+        Signs signs = new Signs(health.state(), false, Map.of(), Set.of(), false, ControllerContact.GOOD, Reports.NONE);
         verdict = handover.onTick(signs, () -> copies(known.partition()), true, nowMs);
         tellController(known);
         if (verdict.wantsFence() && syncMs == HUNG) {

@@ -24,6 +24,7 @@ public final class ControllerWatch implements AutoCloseable {
     private final Context context;
     private final ControlPlane controlPlane;
     private final Clock clock;
+    private final BrokerConfig config;
     private final ClusterHealth health;
 
     /** Each is null if it is turned off. */
@@ -38,6 +39,7 @@ public final class ControllerWatch implements AutoCloseable {
         this.context = vertx.getOrCreateContext();
         this.controlPlane = controlPlane;
         this.clock = clock;
+        this.config = config;
         this.health =
                 new ClusterHealth(config.getInt("broker.heartbeat.interval.ms"), LeaderReturns.firstWaitMs(config));
         this.fencing =
@@ -51,7 +53,8 @@ public final class ControllerWatch implements AutoCloseable {
     /**
      * A BrokerHeartbeat request came in. Any thread; does not block.
      *
-     * @return the controller's answer, with the reports of all brokers if one complains of the sender
+     * @return the controller's answer, with the reports of all brokers if one complains of the sender. Otherwise it has
+     *     that of this node's broker, which the next controller needs if this node freezes
      */
     public Future<@Nullable ApiMessage> onHeartbeat(ApiRequest request, Future<@Nullable ApiMessage> answer) {
         BrokerHeartbeatRequestData heartbeat = (BrokerHeartbeatRequestData) request.body();
@@ -64,8 +67,9 @@ public final class ControllerWatch implements AutoCloseable {
         }
         return answer.map(body -> {
             Reports all = reports;
-            if (body != null && report != null && all.complainOf(brokerId)) {
-                body.unknownTaggedFields().add(HealthFields.write(all));
+            if (body != null && report != null) {
+                body.unknownTaggedFields()
+                        .add(HealthFields.write(all.complainOf(brokerId) ? all : all.only(config.nodeId())));
             }
             return body;
         });
@@ -87,6 +91,9 @@ public final class ControllerWatch implements AutoCloseable {
             health.onHeartbeat(brokerId, brokerEpoch, clock.monotonicMs());
         } else {
             health.onHeartbeat(brokerId, brokerEpoch, report, clock.monotonicMs());
+            if (fencing != null) {
+                fencing.onReport(brokerId, report);
+            }
         }
     }
 
@@ -98,6 +105,12 @@ public final class ControllerWatch implements AutoCloseable {
         long nowMs = clock.monotonicMs();
         health.onBrokers(Registrations.of(controlPlane.image()), nowMs);
         reports = health.reports(nowMs);
+        if (fencing != null
+                && config.isBroker()
+                && controlPlane.controllerId().isPresent()
+                && !controlPlane.isActiveController()) {
+            HealthFields.read(controlPlane.lifecycle().received()).byBroker().forEach(fencing::onReport);
+        }
         if (returns != null) {
             returns.onTick(nowMs);
         }

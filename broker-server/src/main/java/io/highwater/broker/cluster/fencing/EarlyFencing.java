@@ -22,6 +22,7 @@ import io.highwater.replication.health.FencingEffect.Fence;
 import io.highwater.replication.health.FencingEffect.Knock;
 import io.highwater.replication.health.FencingEffect.Outcome;
 import io.highwater.replication.health.FencingSettings;
+import io.highwater.replication.health.HealthReport;
 import io.highwater.replication.health.SuspicionCause;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -98,6 +99,11 @@ final class EarlyFencing implements AutoCloseable, FencingEffect.Performer {
             answer.onComplete(done -> context.runOnContext(back -> unanswered.onAnswered(clock.monotonicMs())));
             handleHeartbeat(brokerId, brokerEpoch, client);
         });
+    }
+
+    /** See {@link FailureDetector#onReport}. On the event loop. */
+    void onReport(int brokerId, HealthReport report) {
+        detector.onReport(brokerId, report);
     }
 
     private void handleHeartbeat(int brokerId, long brokerEpoch, Client client) {

@@ -182,7 +182,7 @@ final class LeaderConnector {
             return;
         }
         latest = connection;
-        connection.closeWhenSilent(timeouts, this::onSilence);
+        connection.closeWhenSilent(timeouts, this::onSilence, () -> unreachable = false);
         ApiVersionsRequestData request =
                 new ApiVersionsRequestData().setClientSoftwareName("highwater").setClientSoftwareVersion("0");
         connection.send(ApiKeys.API_VERSIONS, API_VERSIONS_VERSION, request, new PeerConnection.Answer() {

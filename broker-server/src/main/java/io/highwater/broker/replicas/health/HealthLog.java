@@ -38,11 +38,16 @@ final class HealthLog {
                     cause(now, disk) + ", but this broker keeps " + now.neededBy() + " and all other partitions that"
                             + " have too few other in-sync replicas on brokers that say that they are well");
         }
-        if (now.isCutOff() != last.isCutOff()) {
+        if (now.service() != last.service()) {
             warn.accept(
-                    now.isCutOff()
-                            ? "this broker refuses writes and sends its clients away: " + CUT_OFF
-                            : "this broker serves clients again: the controller or a follower is back");
+                    switch (now.service()) {
+                        case FULL -> "this broker serves clients as usual again";
+                        case HOLDS_ACKNOWLEDGEMENTS ->
+                            "this broker makes writes with acks=1 wait for the followers: after a pause or lost contact, other brokers may lead its partitions";
+                        case READS_ONLY, REDIRECTS_READERS ->
+                            "this broker refuses writes, except to partitions that only it has: " + CUT_OFF;
+                        case NONE -> "this broker refuses writes and sends its clients away: " + CUT_OFF;
+                    });
         }
         last = now;
     }

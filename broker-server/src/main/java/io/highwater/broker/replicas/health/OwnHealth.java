@@ -12,6 +12,7 @@ import io.highwater.controlplane.QuorumState;
 import io.highwater.replication.Membership;
 import io.highwater.replication.health.BrokerHistory;
 import io.highwater.replication.health.FollowerLinks;
+import io.highwater.replication.health.Service;
 import io.highwater.replication.health.Verdict;
 import java.util.List;
 import java.util.Set;
@@ -26,16 +27,18 @@ public final class OwnHealth implements Membership {
     private final Membership registered;
     private final FollowerLinks links = new FollowerLinks();
     private final BrokerHistory history = new BrokerHistory(BrokerHistory.FIRST_WAIT_MS);
-    private volatile Latest latest = new Latest(Verdict.WELL, Set.of(), null);
+    private volatile Latest latest = new Latest(Verdict.WELL, Long.MAX_VALUE, Set.of(), null);
 
     /**
      * The last judgement.
      *
+     * @param leaseEndMs see {@link io.highwater.replication.health.BrokerHealth#leaseEndMs}
      * @param unreachableLeaders the brokers that this one cannot fetch from
      * @param whyNotReady a sentence about "it"; null if the broker can serve
      */
     public record Latest(
             Verdict verdict,
+            long leaseEndMs,
             Set<Integer> unreachableLeaders,
             @Nullable String whyNotReady) {}
 
@@ -144,6 +147,16 @@ public final class OwnHealth implements Membership {
     @Override
     public boolean isCutOff() {
         return latest.verdict().isCutOff();
+    }
+
+    @Override
+    public boolean mayBeReplaced(long nowMs) {
+        return nowMs >= latest.leaseEndMs();
+    }
+
+    @Override
+    public boolean redirectsReaders() {
+        return latest.verdict().service() == Service.REDIRECTS_READERS;
     }
 
     @Override

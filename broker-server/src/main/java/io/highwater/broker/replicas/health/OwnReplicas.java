@@ -1,5 +1,7 @@
 package io.highwater.broker.replicas.health;
 
+import io.highwater.broker.partition.AcksSeen;
+import io.highwater.broker.partition.Assignment;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.peer.Copies;
 import io.highwater.broker.replicas.Partitions;
@@ -8,6 +10,7 @@ import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.Membership;
 import io.highwater.replication.health.Copy;
+import io.highwater.replication.health.LocalBroker;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -26,6 +29,9 @@ final class OwnReplicas {
     /** Until the controller has taken a paused follower out, commits wait for it. */
     private static final long MAX_UNCONFIRMED_MS = 5_000;
 
+    /** For so long after a write with {@code acks=1} or 0, more of them are expected. */
+    private static final long UNREPLICATED_WRITES_MS = 60_000;
+
     private final int nodeId;
     private final Partitions partitions;
     private final ControlPlane controlPlane;
@@ -40,6 +46,25 @@ final class OwnReplicas {
         this.nodeId = nodeId;
         this.partitions = partitions;
         this.controlPlane = controlPlane;
+    }
+
+    /** Takes no lock. */
+    LocalBroker.Overview overview(long wallMs) {
+        Set<Integer> followers = new HashSet<>();
+        Set<Integer> returning = new HashSet<>();
+        long writtenAtMs = 0;
+        for (Partition partition : partitions.hosted()) {
+            Assignment assignment = partition.assignment();
+            if (partition.role().leading() && !partition.isGone()) {
+                followers.addAll(assignment.inSync());
+                AcksSeen acks = partition.leaderSide().acksSeen();
+                writtenAtMs = Math.max(writtenAtMs, Math.max(acks.leaderAtMs(), acks.noneAtMs()));
+            }
+            if (assignment.preferredLeader() != partition.role().leaderId()) {
+                returning.add(assignment.preferredLeader());
+            }
+        }
+        return new LocalBroker.Overview(followers, returning, wallMs - writtenAtMs < UNREPLICATED_WRITES_MS);
     }
 
     /** @param mayGoAlone false if single replicas are to stay */

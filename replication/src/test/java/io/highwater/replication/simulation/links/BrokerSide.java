@@ -1,6 +1,7 @@
 package io.highwater.replication.simulation.links;
 
 import io.highwater.replication.Membership;
+import io.highwater.replication.health.HealthLoop;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -18,9 +19,10 @@ final class BrokerSide implements Membership {
     final Directories directories;
     final ControllerLine proposals;
     final ServedFetches fetches;
-    final Watch watch;
+    final Detectors watch;
 
     private final Node node;
+    private final HealthLoop health;
     private final Map<Integer, Fetcher> fetchers = new TreeMap<>();
     private final Deque<Runnable> blocked = new ArrayDeque<>();
     private Scenario.Second diskFault = Scenario.Second.NONE;
@@ -32,7 +34,8 @@ final class BrokerSide implements Membership {
         this.directories = new Directories(node);
         this.proposals = new ControllerLine(node);
         this.fetches = new ServedFetches(node, this);
-        this.watch = new Watch(node, this);
+        this.watch = new Detectors(node, this);
+        this.health = new HealthLoop(node.id, World.SESSION_MS, watch, fetches.links, node.nowMs());
         for (int partition = 0; partition < metadata().partitions().size(); partition++) {
             if (metadata().state(partition).replicas().contains(node.id)) {
                 Replica former = before == null ? null : before.replica(partition);
@@ -65,7 +68,7 @@ final class BrokerSide implements Membership {
     }
 
     void onTick() {
-        watch.onTick();
+        health.onTick(node.world.isEarly, node.nowMs());
         session.onTick(watch.verdict());
         directories.onTick();
         proposals.onTick();
@@ -154,6 +157,11 @@ final class BrokerSide implements Membership {
     @Override
     public boolean isSilent(int brokerId) {
         return watch.verdict().silentFollowers().contains(brokerId) && fetches.links.isOverdue(brokerId, node.nowMs());
+    }
+
+    @Override
+    public boolean mayBeReplaced(long nowMs) {
+        return nowMs >= watch.leaseEndMs();
     }
 
     @Override

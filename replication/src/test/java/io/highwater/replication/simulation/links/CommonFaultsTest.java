@@ -65,6 +65,17 @@ class CommonFaultsTest {
         assertThat(lostWithAcksOne(scenario, true)).isLessThan(lostWithAcksOne(scenario, false) / 10);
     }
 
+    /** Its writer sends a record every 300 ms. */
+    @ParameterizedTest
+    @CsvSource({"12 32", "12 21", "12 21 23 32"})
+    void aLeaderThatIsDeposedForItsLinksLosesOnlyTheWritesOfTheFirstSeconds(String links) {
+        for (long lastsMs = 1_000; lastsMs <= 12_000; lastsMs += 1_000) {
+            assertThat(lostWithAcksOne(Scenario.of(true, links, Loss.CONNECTIONS, lastsMs), true))
+                    .as("%d ms", lastsMs)
+                    .isLessThanOrEqualTo(7);
+        }
+    }
+
     private static long lostWithAcksOne(Scenario scenario, boolean isEarly) {
         World world = new World(scenario, isEarly, false);
         List<Writer> writers = world.startWriters(1);

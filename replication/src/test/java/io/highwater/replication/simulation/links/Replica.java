@@ -164,7 +164,7 @@ final class Replica {
         }
         log.records.add(new Written(leader.leaderEpoch(), number));
         leader.onAppended(log.logEndOffset(), node.nowMs());
-        if (acks == 1) {
+        if (acks == 1 && !leader.holdsAcknowledgements(node.nowMs())) {
             reply.accept(true);
         } else {
             produces.add(new Parked(log.logEndOffset(), reply));

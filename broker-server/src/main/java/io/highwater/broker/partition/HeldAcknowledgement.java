@@ -1,0 +1,43 @@
+package io.highwater.broker.partition;
+
+import io.highwater.broker.time.Deadlines;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Watches a write with acks=1 that waits like one with acks=all, because its leader may have been replaced. Answers it
+ * before its commit if that doubt ends, or if the leader turns out to be cut off.
+ */
+final class HeldAcknowledgement extends Deadlines.Deadline {
+    /** As often as the broker's health is judged. */
+    private static final long LOOK_EVERY_MS = 100;
+
+    private final DelayedProduce write;
+    private final PartitionLock lock;
+    private final PartitionServices services;
+
+    HeldAcknowledgement(DelayedProduce write, PartitionLock lock, PartitionServices services) {
+        this.write = write;
+        this.lock = lock;
+        this.services = services;
+    }
+
+    void lookLater() {
+        services.deadlines().set(this, LOOK_EVERY_MS);
+    }
+
+    @Override
+    protected void onPassed() {
+        if (write.promise().future().isComplete()) {
+            return;
+        }
+        Errors error = lock.ask(role -> role.asLeader().admit(1));
+        if (error == Errors.NONE
+                && lock.ask(role ->
+                        role.asLeader().holdsAcknowledgements(services.clock().monotonicMs()))) {
+            lookLater();
+        } else if (lock.ask(role -> role.delayed().remove(write))) {
+            services.deadlines().cancel(write);
+            write.complete(error);
+        }
+    }
+}

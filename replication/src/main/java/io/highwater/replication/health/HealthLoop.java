@@ -1,0 +1,85 @@
+package io.highwater.replication.health;
+
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Gives the reports of a broker's detectors to {@link BrokerHealth}, and has the broker do what that decides. The broker
+ * and the simulation both run it. For one thread.
+ */
+public final class HealthLoop {
+    /** Time between two looks at all partitions, and between two questions to a broker that waits to lead again. */
+    private static final long SLOW_TICK_MS = 1_000;
+
+    /** If the time between two ticks is longer, this process was paused. */
+    private static final long OWN_PAUSE_FROM_MS = 500;
+
+    private final int nodeId;
+    private final LocalBroker broker;
+    private final FollowerLinks links;
+    private final BrokerHealth health;
+    private final PeerQuestions questions;
+    private Set<Integer> followers = Set.of();
+    private Set<Integer> returning = Set.of();
+    private boolean hasUnreplicatedWrites;
+    private Set<Integer> silentFollowers = Set.of();
+    private long lastTickMs;
+    private long nextSlowTickMs;
+
+    public HealthLoop(int nodeId, long sessionTimeoutMs, LocalBroker broker, FollowerLinks links, long nowMs) {
+        this.nodeId = nodeId;
+        this.broker = broker;
+        this.links = links;
+        this.health = new BrokerHealth(nodeId, sessionTimeoutMs, nowMs);
+        this.questions = new PeerQuestions(broker);
+        this.lastTickMs = nowMs;
+        this.nextSlowTickMs = nowMs;
+    }
+
+    /** See {@link BrokerHealth#onTick}. */
+    public void onTick(boolean judgesLinks, long nowMs) {
+        long elapsedMs = nowMs - lastTickMs;
+        lastTickMs = nowMs;
+        if (elapsedMs >= OWN_PAUSE_FROM_MS) {
+            links.onOwnPause(elapsedMs);
+            health.onOwnPause(elapsedMs, nowMs);
+        }
+        boolean isSlowTick = nowMs >= nextSlowTickMs;
+        if (isSlowTick) {
+            nextSlowTickMs = nowMs + SLOW_TICK_MS;
+            lookAtPartitions();
+        }
+        Signs signs = signs(elapsedMs, nowMs);
+        boolean isUrgent = health.wantsAnswers(signs);
+        questions.ask(isUrgent ? broker.otherActiveBrokers() : returning, isUrgent ? 0 : SLOW_TICK_MS, health, nowMs);
+        Verdict verdict = health.onTick(signs, () -> broker.copies(signs.disk(), nowMs), judgesLinks, nowMs);
+        broker.perform(verdict, health.leaseEndMs(), nowMs);
+        if (isSlowTick || !verdict.silentFollowers().equals(silentFollowers)) {
+            silentFollowers = verdict.silentFollowers();
+            broker.tellLeaders(silentFollowers);
+        }
+    }
+
+    private void lookAtPartitions() {
+        LocalBroker.Overview overview = broker.overview();
+        followers = new HashSet<>(overview.followers());
+        followers.remove(nodeId);
+        returning = new HashSet<>(overview.returning());
+        returning.retainAll(broker.otherActiveBrokers());
+        hasUnreplicatedWrites = overview.hasUnreplicatedWrites();
+    }
+
+    private Signs signs(long elapsedMs, long nowMs) {
+        Set<Integer> unreachable = new HashSet<>(questions.unanswered());
+        unreachable.retainAll(returning);
+        unreachable.addAll(broker.unreachableLeaders());
+        return new Signs(
+                broker.disk(elapsedMs),
+                broker.isFull(),
+                links.look(followers, nowMs),
+                unreachable,
+                hasUnreplicatedWrites,
+                broker.controller(),
+                broker.reports());
+    }
+}

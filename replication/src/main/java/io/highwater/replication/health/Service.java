@@ -1,0 +1,19 @@
+package io.highwater.replication.health;
+
+/** How far a broker serves the partitions that others may have taken over. Those that only it has are always served. */
+public enum Service {
+    FULL,
+    /** It may have been replaced. A write with {@code acks=1} is answered when it is committed, or when this ends. */
+    HOLDS_ACKNOWLEDGEMENTS,
+    /** It is cut off, and refuses writes. */
+    READS_ONLY,
+    /** It also tells a consumer that has read all records to look for the leader. */
+    REDIRECTS_READERS,
+    /** It has nothing else, so it closes the connections of its clients. */
+    NONE;
+
+    /** Whether the broker has lost controller and followers. */
+    public boolean isCutOff() {
+        return compareTo(READS_ONLY) >= 0;
+    }
+}
