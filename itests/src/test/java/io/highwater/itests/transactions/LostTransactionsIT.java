@@ -1,10 +1,12 @@
 package io.highwater.itests.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.cli.CommandRun;
 import io.highwater.itests.rig.Clients;
+import io.highwater.storage.dir.PowerLossFile;
 import io.highwater.testkit.HighwaterTestCluster;
 import io.highwater.testkit.PartitionCondition;
 import io.highwater.testkit.TestBroker;
@@ -26,11 +28,13 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.internals.Topic;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -89,6 +93,43 @@ class LostTransactionsIT {
         assertEnds("surviving", 9, "first", "fragment", "after");
         assertEnds("restarted", 9, "first", "fragment", "after");
         assertEnds("abandoned", 2, "first", "fragment");
+    }
+
+    /** The coordinator runs all the time, and a topic has its only replica on another broker. */
+    @ParameterizedTest
+    @CsvSource({"true, 1000, true", "true, 1, false", "false, 1000, false"})
+    void aCommitIsRefusedOnlyIfAPartitionMayHaveLostItsRecords(
+            boolean rebooted, String flushMessages, boolean isRefused) throws Exception {
+        start(3);
+        int coordinator = Clients.admin(cluster)
+                .describeTransactions(List.of("surviving"))
+                .description("surviving")
+                .get()
+                .coordinatorId();
+        TestBroker other = cluster.broker(coordinator % 3 + 1);
+        cluster.createTopic("single", List.of(List.of(other.id())), Map.of("flush.messages", flushMessages));
+        IDS.forEach(id -> write(id, "open", 2));
+        KafkaProducer<String, String> producer = producers.get("surviving");
+        producer.send(new ProducerRecord<>("single", "open")).get();
+
+        other.kill();
+        if (rebooted) {
+            PowerLossFile.onStart(other.directory(), "another-boot", PowerLossFile.NEVER);
+        }
+        other.start();
+        other.stop(); // the loss is remembered
+        other.start();
+        IDS.forEach(id -> cluster.await(id, 0, PartitionCondition.fullyReplicated()));
+
+        producers.get("restarted").commitTransaction();
+        assertEnds("restarted", 2, "first", "open");
+        if (isRefused) {
+            assertThatThrownBy(producer::commitTransaction).isInstanceOf(ProducerFencedException.class);
+            assertEnds("surviving", 1, "first");
+        } else {
+            producer.commitTransaction();
+            assertEnds("surviving", 2, "first", "open");
+        }
     }
 
     @Test

@@ -2,7 +2,7 @@
  * Transactions between brokers. The leader of a partition asks the coordinator of a transaction whether the partition
  * is in it; the coordinator has the end of the transaction written to all its partitions. The rules of both are
  * elsewhere: {@code coordination.txn} decides for the coordinator, {@code storage.producer} for the leader. Decided
- * here is only what needs both: the leader aborts a transaction that no coordinator will end.
+ * here is only what needs both: the leader ends a transaction that no coordinator will end.
  */
 @NullMarked
 package io.highwater.broker.coordinator.txn;
