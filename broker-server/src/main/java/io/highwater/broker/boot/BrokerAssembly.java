@@ -127,6 +127,7 @@ final class BrokerAssembly {
     private final TransactionVerifier verifier;
     private final RemoteLogs remote;
     private final MarkerWriter markers;
+    private final ReportedPowerLosses powerLosses;
     private final ProducerIds producerIds;
     private final TransactionCoordination transactions;
     private final ImageDispatcher feed;
@@ -288,14 +289,15 @@ final class BrokerAssembly {
                 partitions, groups, new OrphanOutcomes(survey::outcomesOf, disk), atStart.getInt("request.timeout.ms"));
         producerIds = new ProducerIds(
                 controlPlane::allocateProducerIds, node.testHooks().producerIdOffset());
+        powerLosses = new ReportedPowerLosses(
+                controlPlane::image, partitions::flushesEachWrite, CoordinatorTime.INSTANCE::milliseconds);
         transactions = new TransactionCoordination(
                 atStart.raw(),
                 new LocalStateTopic(partitions, Topic.TRANSACTION_STATE_TOPIC_NAME, verifier),
                 new MarkerRouter(atStart.nodeId(), controlPlane::image, markers, outcomes),
                 producerIds::nextNow,
                 () -> controlPlane.image().finalizedFeature("transaction.version"),
-                new ReportedPowerLosses(
-                        controlPlane::image, partitions::flushesEachWrite, CoordinatorTime.INSTANCE::milliseconds));
+                powerLosses);
         coordinators.add(transactions);
         steps.done("transactions", transactions::close);
         sweepOrphans(survey, steps);
@@ -381,7 +383,7 @@ final class BrokerAssembly {
         long previousEpoch = partitions.use(directories);
         limits.start(partitions.loaded());
         // A new replica is throttled from its first fetch, so the moves come before the partitions.
-        List.of(moves, balancer, feed).forEach(node.controlPlane()::listen);
+        List.of(moves, balancer, powerLosses, feed).forEach(node.controlPlane()::listen);
         partitions.loaded().onSuccess(loaded -> balancer.start());
         return previousEpoch;
     }

@@ -24,8 +24,11 @@ final class OutcomeSearch {
     /** Those whose transaction may still come, by producer id. */
     private final Map<Long, List<Orphan>> sought = new HashMap<>();
 
-    /** Those with a record from before their previous marker: compaction has removed no later record of their id. */
-    private final Set<Orphan> withWholeHistory = new HashSet<>();
+    /** Those whose previous marker may be of the transaction that is prepared at this point of the log. */
+    private final Set<Orphan> atMarker = new HashSet<>();
+
+    /** Those whose previous marker lies before this point of the log. */
+    private final Set<Orphan> pastMarker = new HashSet<>();
 
     private final Map<Orphan, TransactionResult> outcomes = new HashMap<>();
     private long nextOffset;
@@ -80,25 +83,33 @@ final class OutcomeSearch {
             outcomes.put(orphan, outcome);
             return true;
         }
-        long markerMs = orphan.previousMarkerMs();
-        if (laterEpochs > 0 || markerMs == Orphan.UNKNOWN) {
-            return laterEpochs > 0;
-        }
-        if (state.status() == TransactionStatus.EMPTY || state.activeSinceMs() < markerMs) {
-            withWholeHistory.add(orphan);
-        }
-        // Under the older protocol, it is the first transaction with this partition that is decided after the marker.
-        if (outcome == null
-                || bumps
-                || laterEpochs < 0
-                || state.updatedAtMs() <= markerMs
-                || !state.partitions().contains(orphan.partition())) {
-            return false;
-        }
-        // One that began before the marker shows that the brokers' clocks differ too much to tell.
-        if (withWholeHistory.contains(orphan) && state.startedAtMs() >= markerMs) {
+        if (laterEpochs == 0
+                && orphan.previousMarkerMs() != Orphan.UNKNOWN
+                && isNextAfterMarker(orphan, state)
+                && outcome != null
+                && !bumps) {
             outcomes.put(orphan, outcome);
+            return true;
         }
-        return true;
+        return laterEpochs > 0;
+    }
+
+    /**
+     * Under the older protocol, the orphan is the next transaction in its partition after that of the previous marker.
+     * That marker was written between a decision and its completion, or before the epoch began. If it fits nowhere,
+     * compaction has removed its records or the brokers' clocks differ, and nothing is found.
+     */
+    private boolean isNextAfterMarker(Orphan orphan, TransactionState state) {
+        boolean isDecision = state.status().isPrepared() && state.partitions().contains(orphan.partition());
+        if (pastMarker.contains(orphan)) {
+            return isDecision;
+        }
+        if (isDecision && state.updatedAtMs() <= orphan.previousMarkerMs()) {
+            atMarker.add(orphan);
+        } else if ((atMarker.remove(orphan) || state.status() == TransactionStatus.EMPTY)
+                && state.updatedAtMs() >= orphan.previousMarkerMs()) {
+            pastMarker.add(orphan);
+        }
+        return false;
     }
 }

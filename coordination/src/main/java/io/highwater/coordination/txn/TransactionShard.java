@@ -89,7 +89,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     CoordinatorResult<ProducerAnswer, CoordinatorRecord> initProducer(
             String id, int timeoutMs, @Nullable Producer caller) {
         TransactionState state = transactions.get(id);
-        boolean isOutdated = isOutdated(state);
+        boolean predatesPowerLoss = predatesPowerLoss(state);
         if (state == null) {
             Producer first = new Producer(producerIds.getAsLong(), (short) 0);
             return append(id, TransactionState.created(first, timeoutMs, now()), ProducerAnswer.of(first));
@@ -111,10 +111,10 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         if (!current && !again) {
             return answer(ProducerAnswer.of(Errors.PRODUCER_FENCED));
         }
-        if (isOutdated) {
+        if (predatesPowerLoss) {
             doubted.add(id, present.id());
         }
-        Producer next = current || isOutdated ? successor(id, present) : present;
+        Producer next = current || predatesPowerLoss ? successor(id, present) : present;
         TransactionLogValue initialized = state.initialized(next, timeoutMs, now());
         if (caller != null) {
             renewals.add(id, caller, initialized);
@@ -138,22 +138,18 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
                 : present.next();
     }
 
-    /** Whether the id has got a new producer id because of a doubt, and this may be a former one. */
+    /** Whether this may be a producer id that the id had before a crash. A power loss can erase each record of one. */
     private boolean isReplaced(String id, @Nullable TransactionState state, Producer producer) {
         return state != null
                 && !hasHad(state, producer)
-                && (doubted.mayHaveHad(id, producer.id()) || (!storesDoubts() && powerLossMs(context.partition()) > 0));
-    }
-
-    private boolean storesDoubts() {
-        return clusterVersion.get().transactionLogValueVersion() > 0;
+                && (doubted.mayHaveHad(id, producer.id()) || powerLossMs(context.partition()) > 0);
     }
 
     /**
      * Whether a power loss may have taken later records of the id. Its producer may then be in a transaction whose
      * beginning is lost, and no request shows that. So it commits nothing until it has aborted, or has started again.
      */
-    private boolean isOutdated(@Nullable TransactionState state) {
+    private boolean predatesPowerLoss(@Nullable TransactionState state) {
         long lossMs = powerLossMs(context.partition());
         return state != null && state.activeSinceMs() < lossMs;
     }
@@ -179,7 +175,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         if (state == null || error != Errors.NONE) {
             return answer(error);
         }
-        if (isOutdated(state)) {
+        if (predatesPowerLoss(state)) {
             LOG.info(
                     "The producer of {} must abort once: a power loss may have taken the start of its transaction", id);
             // For each protocol, the error after which its clients abort and go on.
@@ -252,7 +248,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     }
 
     private boolean mayLackRecords(TransactionState state, Producer producer) {
-        return isOutdated(state)
+        return predatesPowerLoss(state)
                 || (state.status() == TransactionStatus.ONGOING
                         && producer.equals(state.producer())
                         && state.partitions().stream()
@@ -273,7 +269,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
                     Map.of(id, state.prepared(result, present, null, (short) 0, now())),
                     ProducerAnswer.of(Errors.NONE));
         }
-        if (isOutdated(state)) {
+        if (predatesPowerLoss(state)) {
             return answer(ProducerAnswer.of(Errors.NONE)); // an abort; the partitions' leaders end what it has written
         }
         Errors error = state.status().answerTo(result);
@@ -315,7 +311,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
             return answer(ProducerAnswer.of(mayBeLost ? Errors.PRODUCER_FENCED : Errors.INVALID_TXN_STATE));
         }
         TransactionLogValue prepared = state.prepared(result, present.next(), idAfter(present), clientVersion, now());
-        if (isOutdated(state)) { // an abort, after which the producer begins afresh
+        if (predatesPowerLoss(state)) { // an abort, after which the producer begins afresh
             doubted.add(id, present.id());
             prepared.setNextProducerId(producerIds.getAsLong()).setTransactionStartTimestampMs(now());
         }
@@ -346,7 +342,8 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     /** Timers are not in the log: each leader sets them anew. */
     @Override
     public void onLoaded(CoordinatorMetadataImage image) {
-        if (storesDoubts()
+        boolean storesDoubts = clusterVersion.get().transactionLogValueVersion() > 0;
+        if (storesDoubts
                 && logsInDoubt.partitions().contains(context.partition().partition())) {
             transactions.forEach((id, state) -> doubted.add(id, state.producer().id()));
             later("store doubts", 0, this::storeDoubts);
@@ -455,7 +452,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
             String id = ids.getOrDefault(orphan.producerId(), "");
             TransactionState state = transactions.get(id);
             Producer producer = new Producer(orphan.producerId(), orphan.producerEpoch());
-            if (state != null && state.mayWrite(producer) == Errors.NONE && !isOutdated(state)) {
+            if (state != null && state.mayWrite(producer) == Errors.NONE && !predatesPowerLoss(state)) {
                 aborts.put(id, aborted(state));
             }
         }

@@ -50,6 +50,23 @@ class OutcomeSearchTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {-5, 5})
+    void aMarkerWhoseTimeFitsNoTransactionTellsNothing(int skewMs) {
+        Coordinating coordinator = new Coordinating();
+        Orphan third = run(coordinator, 0b11_01_11_11, OLD).get(2).orphan;
+        OutcomeSearch search = new OutcomeSearch(List.of(
+                new Orphan(ORDERS, third.producerId(), third.producerEpoch(), third.previousMarkerMs() + skewMs)));
+
+        for (int offset = 0; offset < coordinator.log.end(); offset++) {
+            search.onRecord(
+                    coordinator.log.entry(offset).key(),
+                    coordinator.log.entry(offset).value());
+        }
+
+        assertThat(search.outcomes()).isEmpty();
+    }
+
     private static List<Ended> run(Coordinating coordinator, int history, short client) {
         List<Ended> inPartition = new ArrayList<>();
         Producer producer = coordinator.init(null).producer();
@@ -66,6 +83,7 @@ class OutcomeSearchTest {
             }
             Producer next = coordinator.end(producer, outcome, client).producer();
             producer = client == NEW ? next : producer;
+            coordinator.time.advance(i == 2 ? 0 : 10);
         }
         coordinator.init(null);
         return inPartition;

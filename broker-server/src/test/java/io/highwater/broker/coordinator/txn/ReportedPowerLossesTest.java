@@ -3,11 +3,15 @@ package io.highwater.broker.coordinator.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.ImageChange;
+import io.highwater.controlplane.PartitionChange;
 import io.highwater.controlplane.PartitionView;
 import java.lang.reflect.Proxy;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -44,6 +48,18 @@ class ReportedPowerLossesTest {
                 .isEqualTo(lossMs);
         assertThat(new ReportedPowerLosses(() -> image, topic -> true, () -> nowMs).lastMs(ORDERS))
                 .isZero();
+    }
+
+    @Test
+    void aLossStillCountsWhenOtherReplicasHaveCopiedTheCutLog() {
+        ClusterImage alone = image("123", "1", "1");
+        ReportedPowerLosses losses =
+                new ReportedPowerLosses(() -> image("123", "123", "1"), topic -> false, () -> nowMs);
+        PartitionChange elected = new PartitionChange(null, Objects.requireNonNull(alone.partition("orders", 0)));
+
+        losses.onChange(new ImageChange(alone, alone, List.of(), List.of(elected), Set.of(), Set.of(), false, false));
+
+        assertThat(losses.lastMs(ORDERS)).isEqualTo(100);
     }
 
     @Test
