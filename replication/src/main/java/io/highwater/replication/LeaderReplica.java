@@ -276,12 +276,12 @@ public final class LeaderReplica {
      * leader that was replaced commits nothing. Below the minimum there is no commit, and no early successor either.
      */
     public boolean holdsAcknowledgements(long nowMs) {
-        return membership.mayBeReplaced(nowMs) && inSyncReplicas.size() >= Math.max(2, minInSyncReplicas());
+        return membership.mayBeReplaced(nowMs) && !isUnderMin() && hasPossibleSuccessor();
     }
 
     /** Below the minimum, replicas that have left the ISR have all committed records, and can be elected. */
     private boolean hasPossibleSuccessor() {
-        return inSyncReplicas.size() > 1 || isUnderMin();
+        return maximalInSyncReplicas.size() > 1 || isUnderMin();
     }
 
     /**

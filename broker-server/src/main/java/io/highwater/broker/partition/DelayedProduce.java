@@ -4,7 +4,7 @@ import io.highwater.broker.metrics.Metrics;
 import io.vertx.core.Promise;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A write with acks=all that is in the leader's log, and waits until it is committed. */
+/** A write with acks=all, or with a {@link HeldAcknowledgement}, that is in the leader's log, and waits until it is committed. */
 final class DelayedProduce extends AwaitedOffset {
     private final PartitionLock lock;
     private final AppendOutcome outcome;

@@ -30,14 +30,14 @@ final class HeldAcknowledgement extends Deadlines.Deadline {
         if (write.promise().future().isComplete()) {
             return;
         }
-        Errors error = lock.ask(role -> role.asLeader().admit(1));
-        if (error == Errors.NONE
-                && lock.ask(role ->
-                        role.asLeader().holdsAcknowledgements(services.clock().monotonicMs()))) {
+        // Without the partition's lock, which an append to a hung disk may hold.
+        boolean mayBeReplaced =
+                services.membership().mayBeReplaced(services.clock().monotonicMs());
+        if (mayBeReplaced && !services.membership().isCutOff()) {
             lookLater();
         } else if (lock.ask(role -> role.delayed().remove(write))) {
             services.deadlines().cancel(write);
-            write.complete(error);
+            write.complete(mayBeReplaced ? Errors.NOT_LEADER_OR_FOLLOWER : Errors.NONE);
         }
     }
 }

@@ -341,7 +341,9 @@ public final class LeaderSide {
             mustFlush = result.mustFlush();
             appendedRecords = result.duplicate() ? 0 : result.lastOffset() - result.firstOffset() + 1;
             Completions left = role.asLeader().onAppended(mustFlush, nowMs);
-            boolean isHeld = acks == ACKS_LEADER && role.asLeader().holdsAcknowledgements(nowMs);
+            // The time is read again, because the append itself may have stood still.
+            boolean isHeld = acks == ACKS_LEADER
+                    && role.asLeader().holdsAcknowledgements(services.clock().monotonicMs());
             if (isHeld
                     || (acks == ACKS_ALL && expectedEpoch == ANY_EPOCH)) { // a coordinator learns of the commit itself
                 committed = whenCommitted(role, outcome, isHeld, timeoutMs, nowMs);

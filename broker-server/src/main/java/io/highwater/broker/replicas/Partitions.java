@@ -301,6 +301,11 @@ public final class Partitions implements ImageListener, AutoCloseable {
         return settings != null && settings.flush().messages() == 1;
     }
 
+    /** See {@link io.highwater.replication.Membership#isCutOff}. Hot. */
+    public boolean isCutOff() {
+        return shared.partitions().membership().isCutOff();
+    }
+
     /** All hosted partitions, a weakly consistent view. */
     public Collection<Partition> hosted() {
         return map.all();

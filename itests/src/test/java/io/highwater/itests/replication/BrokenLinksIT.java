@@ -112,6 +112,8 @@ class BrokenLinksIT {
         assertThat(fetchError(first, "scratch", 0)).isEqualTo(Errors.NONE);
         assertThat(fetchError(first, 0)).isEqualTo(Errors.NONE);
         assertThat(fetchError(first, 1)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+        write(first, "b"); // its producer finds the new leader
+        assertThat(Clients.readValues(cluster.broker(other).address(), TOPIC)).containsExactly("a", "b");
     }
 
     /** An application that stores its offsets itself names no leader epoch. */

@@ -35,7 +35,7 @@ public final class BrokerHealth {
     /** When each follower last got a large response without complaining. */
     private final Map<Integer, Long> receivingAtMs = new HashMap<>();
 
-    private Service service = Service.FULL;
+    private ServiceLevel service = ServiceLevel.FULL;
     private long leaseEndMs = Long.MAX_VALUE;
 
     public BrokerHealth(int nodeId, long sessionTimeoutMs, long nowMs) {
@@ -85,22 +85,25 @@ public final class BrokerHealth {
     public Verdict onTick(Signs signs, Supplier<List<Copy>> copies, boolean judgesLinks, long nowMs) {
         // A bad disk can block the event loops that serve the followers.
         boolean isDiskWell = signs.disk() == State.WELL;
-        Set<Integer> receiving = receivingFollowers(signs, nowMs);
-        Set<Integer> silent = isDiskWell ? silentFollowers(signs, receiving) : Set.of();
+        Set<Integer> receiving = receivingFollowers(signs);
+        receiving.forEach(id -> receivingAtMs.put(id, nowMs));
+        receivingAtMs.values().removeIf(atMs -> nowMs - atMs >= COMPLAINT_MS);
+        Set<Integer> silent = isDiskWell ? silentFollowers(signs, receivingAtMs.keySet()) : Set.of();
         Set<Integer> judged = judgesLinks ? silent : Set.of();
         Case now = caseOf(signs, judged, copies, nowMs);
         handover.onTick(now, isDiskWell, copies, nowMs);
         // Only once others lead: before, clients would come back here, and a new controller would have to be found
         // first.
         boolean isOut = handover.isOut(signs.controller(), nowMs);
-        Service before = service;
-        service =
-                judgesLinks ? doubt.onTick(signs, receiving, handover.isAway() && !isOut, copies, nowMs) : Service.FULL;
-        leaseEndMs = service == Service.FULL ? nowMs + LONG_PAUSE_MS : Long.MIN_VALUE;
+        ServiceLevel before = service;
+        service = judgesLinks
+                ? doubt.onTick(signs, receiving, handover.isAway() && !isOut, copies, nowMs)
+                : ServiceLevel.FULL;
+        leaseEndMs = service == ServiceLevel.FULL ? nowMs + LONG_PAUSE_MS : Long.MIN_VALUE;
         leaseEndMs = judgesLinks ? leaseEndMs : Long.MAX_VALUE;
         // Waiting requests end with their connections. Only a hung disk keeps the door closed: followers may come back.
-        boolean closesListeners =
-                (service == Service.NONE && before != Service.NONE) || (isOut && now.trouble() == Trouble.DISK_HANGS);
+        boolean closesListeners = (service == ServiceLevel.NONE && before != ServiceLevel.NONE)
+                || (isOut && now.trouble() == Trouble.DISK_HANGS);
         boolean resigns = isOut
                 && now.trouble().isStalledDisk()
                 && signs.controller().isThisNode()
@@ -127,14 +130,10 @@ public final class BrokerHealth {
     }
 
     /** Only the follower sees whether the bytes of a response arrive. It complains if they stop, or the controller fences it. */
-    private Set<Integer> receivingFollowers(Signs signs, long nowMs) {
-        for (int id : signs.followers(Link::hasLargeResponse)) {
-            if (!signs.reports().complains(id, nodeId)) {
-                receivingAtMs.put(id, nowMs);
-            }
-        }
-        receivingAtMs.values().removeIf(atMs -> nowMs - atMs >= COMPLAINT_MS);
-        return receivingAtMs.keySet();
+    private Set<Integer> receivingFollowers(Signs signs) {
+        return signs.followers(Link::hasLargeResponse).stream()
+                .filter(id -> !signs.reports().complains(id, nodeId))
+                .collect(Collectors.toSet());
     }
 
     /** Followers that are cut off together fall silent up to a fetch apart. The first must not go while the next counts. */

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Whether others can have replaced this broker as leader, and which {@link Service} follows. A part of {@link BrokerHealth}. */
+/** Whether others can have replaced this broker as leader, and which {@link ServiceLevel} follows. A part of {@link BrokerHealth}. */
 final class LeadershipDoubt {
     /**
      * If no other broker answers, clients are sent away for so long. By then those that can reach a new leader have found
@@ -14,24 +14,31 @@ final class LeadershipDoubt {
      */
     static final long SEND_AWAY_MS = 60_000;
 
-    /** When the links are back, the metadata that name a successor may need so long to arrive and take effect. */
-    static final long NEWS_MS = 1_000;
+    /** A broker that stays without contact must count as cut off before it stops holding acknowledgements back. */
+    static final long HOLD_BEYOND_SESSION_MS = 1_000;
 
     private final long sessionTimeoutMs;
     private final PeerHealth answers;
     private boolean isCutOff;
     private long notCutOffAtMs;
     private long hadControllerAtMs;
-    private long undoubtedAtMs;
+    private Sign lastSign = Sign.NONE;
     private long holdsUntilMs = Long.MIN_VALUE;
     private long wakesUntilMs = Long.MIN_VALUE;
+
+    /** The first signs of what makes this broker hand over, or makes the controller fence it. */
+    private enum Sign {
+        NONE,
+        HANDS_OVER,
+        MISSES_FOLLOWERS,
+        MISSES_CONTROLLER_AND_FOLLOWER
+    }
 
     LeadershipDoubt(long sessionTimeoutMs, PeerHealth answers, long nowMs) {
         this.sessionTimeoutMs = sessionTimeoutMs;
         this.answers = answers;
         this.notCutOffAtMs = nowMs;
         this.hadControllerAtMs = nowMs;
-        this.undoubtedAtMs = nowMs;
     }
 
     /**
@@ -46,39 +53,44 @@ final class LeadershipDoubt {
      * @param receiving the followers to which a large response is flowing
      * @param isHandingOver whether it has asked the controller to let others lead
      */
-    Service onTick(
+    ServiceLevel onTick(
             Signs signs, Set<Integer> receiving, boolean isHandingOver, Supplier<List<Copy>> copies, long nowMs) {
         boolean isWaking = nowMs < wakesUntilMs;
         hadControllerAtMs = signs.hasController() ? nowMs : hadControllerAtMs;
         isCutOff = (isCutOff || !isWaking) && isCutOff(signs, copies, nowMs);
         notCutOffAtMs = isCutOff ? notCutOffAtMs : nowMs;
-        if (!isHandingOver && !mayBeDeposedForLinks(signs, receiving, nowMs)) {
-            undoubtedAtMs = nowMs;
-        } else if (isCutOff || nowMs - undoubtedAtMs <= sessionTimeoutMs) {
-            holdsUntilMs = nowMs + NEWS_MS;
+        Sign sign = isHandingOver ? Sign.HANDS_OVER : signOfLinks(signs, receiving, nowMs);
+        // The hold outlasts its sign, since news of a successor can come late. A leader that stays commits meanwhile.
+        if (isCutOff || (sign != Sign.NONE && sign != lastSign)) {
+            holdsUntilMs = nowMs + sessionTimeoutMs + HOLD_BEYOND_SESSION_MS;
         }
+        lastSign = sign;
         if (!isCutOff) {
             boolean holds =
                     (isWaking || nowMs < holdsUntilMs) && !signs.followers().isEmpty();
-            return holds ? Service.HOLDS_ACKNOWLEDGEMENTS : Service.FULL;
+            return holds ? ServiceLevel.HOLDS_ACKNOWLEDGEMENTS : ServiceLevel.FULL;
         }
         // One silent follower is more often a partner that hangs, and then there is no broker to go to.
         boolean othersServe =
                 hasMovedOn(signs, nowMs) || (expected(signs).size() > 1 && nowMs - notCutOffAtMs < SEND_AWAY_MS);
         if (!othersServe) {
-            return Service.READS_ONLY;
+            return ServiceLevel.READS_ONLY;
         }
-        return copies.get().stream().anyMatch(Copy::isOnlyCandidate) ? Service.REDIRECTS_READERS : Service.NONE;
+        return copies.get().stream().anyMatch(Copy::isOnlyCandidate)
+                ? ServiceLevel.REDIRECTS_READERS
+                : ServiceLevel.NONE;
     }
 
-    /** The first signs of what makes this broker hand over, or makes the controller fence it. Dead followers are none. */
-    private boolean mayBeDeposedForLinks(Signs signs, Set<Integer> receiving, long nowMs) {
+    /** Followers that have died are no sign. */
+    private Sign signOfLinks(Signs signs, Set<Integer> receiving, long nowMs) {
         Set<Integer> late =
                 signs.followers(link -> link.isExpected() && link.progress() != Progress.FETCHES && !link.hasLeft());
         if (signs.hasController()) {
-            return late.stream().filter(id -> !receiving.contains(id)).count() > 1;
+            return late.stream().filter(id -> !receiving.contains(id)).count() > 1 ? Sign.MISSES_FOLLOWERS : Sign.NONE;
         }
-        return !signs.controller().needsThisNode() && (!late.isEmpty() || hasMovedOn(signs, nowMs));
+        return !signs.controller().needsThisNode() && (!late.isEmpty() || hasMovedOn(signs, nowMs))
+                ? Sign.MISSES_CONTROLLER_AND_FOLLOWER
+                : Sign.NONE;
     }
 
     /**

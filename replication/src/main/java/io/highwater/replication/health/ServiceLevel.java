@@ -1,7 +1,7 @@
 package io.highwater.replication.health;
 
 /** How far a broker serves the partitions that others may have taken over. Those that only it has are always served. */
-public enum Service {
+public enum ServiceLevel {
     FULL,
     /** It may have been replaced. A write with {@code acks=1} is answered when it is committed, or when this ends. */
     HOLDS_ACKNOWLEDGEMENTS,

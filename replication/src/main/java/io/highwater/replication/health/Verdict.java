@@ -26,7 +26,7 @@ public record Verdict(
         @Nullable String neededBy,
         long returnAfterMs,
         Set<Integer> silentFollowers,
-        Service service,
+        ServiceLevel service,
         boolean closesListeners,
         boolean resigns,
         HealthReport report) {
@@ -39,7 +39,7 @@ public record Verdict(
             null,
             0,
             Set.of(),
-            Service.FULL,
+            ServiceLevel.FULL,
             false,
             false,
             HealthReport.NO_TROUBLE);
@@ -51,7 +51,7 @@ public record Verdict(
 
     /** Whether its clients are to look for another broker. */
     public boolean sendsClientsAway() {
-        return service == Service.NONE;
+        return service == ServiceLevel.NONE;
     }
 
     /** Whether anything is given up. */

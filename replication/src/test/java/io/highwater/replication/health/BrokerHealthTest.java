@@ -12,6 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the simulation of broken links does not reach. Broker 1 leads, and 2 and 3 are in sync. */
 class BrokerHealthTest {
@@ -75,7 +76,7 @@ class BrokerHealthTest {
         "2, true, 0, 1, FULL"
     })
     void clientsAreSentAwayOnlyIfOthersCanServeAllOfThem(
-            int followers, boolean isVoterOfTwo, int scratchReplicas, int minInSync, Service service) {
+            int followers, boolean isVoterOfTwo, int scratchReplicas, int minInSync, ServiceLevel service) {
         isNeededVoter = isVoterOfTwo;
         if (scratchReplicas > 0) {
             copies.add(new Copy("scratch-0", Copy.Role.LEADER, List.of(), minInSync, scratchReplicas, true, true));
@@ -85,7 +86,9 @@ class BrokerHealthTest {
         for (int tick = 0; tick < 200; tick++) {
             Verdict verdict = after(100, SILENT, third, false, Reports.NONE);
             assertThat(verdict.service())
-                    .isIn(service, service == Service.FULL || tick > 90 ? service : Service.HOLDS_ACKNOWLEDGEMENTS);
+                    .isIn(
+                            service,
+                            service == ServiceLevel.FULL || tick > 90 ? service : ServiceLevel.HOLDS_ACKNOWLEDGEMENTS);
         }
     }
 
@@ -114,13 +117,22 @@ class BrokerHealthTest {
 
     @Test
     void silentFollowersHoldAcknowledgementsBackOnlyIfBothAreAndForABoundedTime() {
-        assertThat(after(5_000, SILENT, FETCHES, true, Reports.NONE).service()).isEqualTo(Service.FULL);
-        assertThat(after(5_000, LEFT, LEFT, false, Reports.NONE).service()).isEqualTo(Service.FULL);
+        assertThat(after(5_000, SILENT, FETCHES, true, Reports.NONE).service()).isEqualTo(ServiceLevel.FULL);
+        assertThat(after(5_000, LEFT, LEFT, false, Reports.NONE).service()).isEqualTo(ServiceLevel.FULL);
         assertThat(after(9_000, SILENT, SILENT, true, Reports.NONE).service())
-                .isEqualTo(Service.HOLDS_ACKNOWLEDGEMENTS);
-        assertThat(after(LeadershipDoubt.NEWS_MS, SILENT, SILENT, true, Reports.NONE)
+                .isEqualTo(ServiceLevel.HOLDS_ACKNOWLEDGEMENTS);
+        assertThat(after(LeadershipDoubt.HOLD_BEYOND_SESSION_MS + 100, SILENT, SILENT, true, Reports.NONE)
                         .service())
-                .isEqualTo(Service.FULL);
+                .isEqualTo(ServiceLevel.FULL);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {100, 5_000, 30_000})
+    void aControllerThatIsBackDoesNotEndTheHoldBecauseItMayHaveNews(long awayMs) {
+        after(awayMs, SILENT, SILENT, false, Reports.NONE);
+
+        assertThat(after(4_000, FETCHES, FETCHES, true, Reports.NONE).service())
+                .isEqualTo(ServiceLevel.HOLDS_ACKNOWLEDGEMENTS);
     }
 
     @Test
@@ -131,7 +143,7 @@ class BrokerHealthTest {
         Verdict onFullLink = after(20_000, receiving, receiving, true, Reports.NONE);
 
         assertThat(onFullLink.silentFollowers()).isEmpty();
-        assertThat(onFullLink.service()).isEqualTo(Service.FULL);
+        assertThat(onFullLink.service()).isEqualTo(ServiceLevel.FULL);
         assertThat(after(1_000, receiving, receiving, true, complains).silentFollowers())
                 .isEmpty();
         assertThat(after(1_000, receiving, receiving, true, complains).silentFollowers())

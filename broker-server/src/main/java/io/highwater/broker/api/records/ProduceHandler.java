@@ -2,6 +2,7 @@ package io.highwater.broker.api.records;
 
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.UnanswerableException;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.partition.AppendOutcome;
 import io.highwater.broker.partition.Partition;
@@ -13,15 +14,18 @@ import io.highwater.storage.validation.ValidationBudget;
 import io.vertx.core.Future;
 import java.util.Iterator;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.ProduceResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +82,21 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
 
     @Override
     public Future<@Nullable ApiMessage> handle(ApiRequest request, ProduceRequestData body) {
+        Future<@Nullable ApiMessage> response = append(request, body);
+        return partitions.isCutOff() ? response.compose(ProduceHandler::disconnectIfAllRefused) : response;
+    }
+
+    /** The client would ask this broker for the leaders, whose metadata are old. Without its connection, it asks another. */
+    private static Future<@Nullable ApiMessage> disconnectIfAllRefused(@Nullable ApiMessage response) {
+        boolean isAllRefused = response instanceof ProduceResponseData data
+                && new ProduceResponse(data).errorCounts().keySet().equals(Set.of(Errors.NOT_LEADER_OR_FOLLOWER));
+        return isAllRefused
+                ? Future.failedFuture(new UnanswerableException(
+                        Errors.BROKER_NOT_AVAILABLE, "this broker is cut off, and others may lead these partitions"))
+                : Future.succeededFuture(response);
+    }
+
+    private Future<@Nullable ApiMessage> append(ApiRequest request, ProduceRequestData body) {
         ProduceTurn turn = new ProduceTurn(request, body, image);
         Appends appends = new Appends(request, body, turn);
         if (ProducedBatch.isTransactional(body)) {

@@ -12,7 +12,7 @@ import io.highwater.controlplane.QuorumState;
 import io.highwater.replication.Membership;
 import io.highwater.replication.health.BrokerHistory;
 import io.highwater.replication.health.FollowerLinks;
-import io.highwater.replication.health.Service;
+import io.highwater.replication.health.ServiceLevel;
 import io.highwater.replication.health.Verdict;
 import java.util.List;
 import java.util.Set;
@@ -156,7 +156,7 @@ public final class OwnHealth implements Membership {
 
     @Override
     public boolean redirectsReaders() {
-        return latest.verdict().service() == Service.REDIRECTS_READERS;
+        return latest.verdict().service() == ServiceLevel.REDIRECTS_READERS;
     }
 
     @Override
