@@ -119,6 +119,7 @@ final class LogLoading {
             }
         }
         new DuplicateReplicas(nodeId, image).settle(found);
+        new LeftoverDirectories(nodeId, image, found).settle();
         return found;
     }
 
@@ -158,10 +159,10 @@ final class LogLoading {
                         logProgress(one.partition());
                         return partition;
                     }));
+                // LeftoverDirectories has looked into these, and into the future ones.
                 case DELETED -> store.deleteLater(one.path(), AT_ONCE_MS);
                 case STRAY -> LOG.info("{} is kept, but not used: it is not in the metadata", one.path());
                 case FUTURE -> {
-                    // An incomplete copy for a move. The original is still complete.
                     LOG.info("{} is the beginning of a move that was not finished; it is deleted", one.path());
                     store.deleteLater(one.path(), AT_ONCE_MS);
                 }

@@ -344,7 +344,8 @@ final class ReplicaMoves {
         return true;
     }
 
+    /** Deletes the copy, unless the original may be lost. */
     private void discard(Move move) {
-        store.deleteLater(move.copyPath(), 0);
+        store.discardCopy(move.partition(), move.to(), move.copyPath());
     }
 }

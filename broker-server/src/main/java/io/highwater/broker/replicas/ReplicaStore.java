@@ -44,6 +44,7 @@ final class ReplicaStore {
     private static final int FILES_OF_DIRECTORY = 2;
 
     private final PartitionMap map;
+    private final AppliedImage applied;
     private final DataDirectories directories;
     private final ReplicaPlacement placement;
     private final CurrentSettings settings;
@@ -60,6 +61,7 @@ final class ReplicaStore {
 
     ReplicaStore(ReplicaServices shared) {
         this.map = shared.map();
+        this.applied = shared.image();
         this.directories = shared.directories();
         this.placement = shared.placement();
         this.settings = shared.settings();
@@ -350,6 +352,23 @@ final class ReplicaStore {
      */
     void deleteLater(Path path, long delayMs) {
         services.disk().deleteAfter(delayMs, FILES_OF_DIRECTORY, "deletion of " + path, () -> FileTree.delete(path));
+    }
+
+    /** Deletes the copy of a move that was given up. It stays if a wanted replica has lost its log. Any thread. */
+    void discardCopy(Partition original, DataDirectory to, Path copy) {
+        TopicPartition name = original.topicPartition();
+        services.disk().deleteAfter(0, FILES_OF_DIRECTORY, "deletion of " + copy, () -> {
+            boolean hasLog = directories.all().stream()
+                    .anyMatch(each ->
+                            each.isOnline() && Files.isDirectory(each.files().pathOf(name)));
+            if (!hasLog
+                    && applied.isWanted(new TopicIdPartition(original.topicId(), name))
+                    && LeftoverDirectories.hasRecords(copy)) {
+                LeftoverDirectories.keep(to, copy, name);
+            } else {
+                FileTree.delete(copy);
+            }
+        });
     }
 
     /** Removes the replica from this broker's partitions and from its directory's list. Its files stay. Any thread. */

@@ -434,6 +434,26 @@ class ReplicaMovesTest {
     }
 
     @Test
+    void aMoveWhoseOriginalVanishesKeepsWhatItHasCopied() throws Exception {
+        try (TestNode node = new TestNode(dir("a"), dir("b"))) {
+            node.configure("orders", Map.of("internal.segment.bytes", "4096"));
+            node.create("orders", 1, node.partitions.directories().get(0).id());
+            fill(node, 40);
+            values(node); // so that the segments are open, and can still be copied
+            Files.move(dir("a"), dir("unmounted"));
+
+            node.partitions.move(ORDERS, dir("b"));
+
+            await().until(() -> names("b").stream().noneMatch(name -> name.endsWith("-future")));
+            assertThat(names("b"))
+                    .filteredOn(name -> name.endsWith("-stray"))
+                    .singleElement()
+                    .satisfies(name -> assertThat(SegmentFiles.file(dir("b").resolve(name), 0, SegmentFiles.LOG))
+                            .isNotEmptyFile());
+        }
+    }
+
+    @Test
     void theRestOfAnUnfinishedMoveIsNoReplica() throws Exception {
         Map<String, TopicView> topics;
         try (TestNode node = new TestNode(dir("a"), dir("b"))) {

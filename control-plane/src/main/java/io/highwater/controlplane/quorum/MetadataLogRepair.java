@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -145,7 +144,11 @@ public final class MetadataLogRepair {
                     .toList();
         }
         for (Path file : files) {
-            Files.move(file, aside.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+            Path kept = aside.resolve(file.getFileName());
+            for (int number = 2; Files.exists(kept); number++) { // an earlier repair's file may have more records
+                kept = aside.resolve(file.getFileName() + "." + number);
+            }
+            Files.move(file, kept);
         }
         Utils.flushDir(aside);
         Utils.flushDir(directory);

@@ -219,6 +219,20 @@ class MetadataLogRepairTest {
     }
 
     @Test
+    void aSecondRepairKeepsWhatTheFirstHasPutAside() throws IOException {
+        Path aside = Files.createDirectory(directory.resolve(MetadataLogRepair.ASIDE));
+        Path segment = files(".log").get(0);
+        byte[] records = Files.readAllBytes(segment);
+        Path earlier = Files.writeString(aside.resolve(segment.getFileName()), "earlier");
+        Files.write(files(".log").get(1), new byte[0]);
+
+        withLog(Optional.of(new Leader(2, END.epoch(), 10)), opened -> {});
+
+        assertThat(earlier).hasContent("earlier");
+        assertThat(aside.resolve(segment.getFileName() + ".2")).hasBinaryContent(records);
+    }
+
+    @Test
     void aControllerThatCopiesItsLogAgainVotesAsBeforeAndDoesNotLead() throws IOException {
         Files.write(files(".log").get(1), new byte[0]);
 

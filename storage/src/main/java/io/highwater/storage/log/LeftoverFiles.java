@@ -1,6 +1,8 @@
 package io.highwater.storage.log;
 
 import io.highwater.storage.damage.SegmentSizes;
+import io.highwater.storage.damage.WholeSegment;
+import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.segment.BatchHeader;
 import io.highwater.storage.segment.SegmentFiles;
 import io.highwater.storage.system.FileRules;
@@ -23,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Cleans up what an interrupted deletion, compaction or split of a segment has left in a partition's directory. Deletes
  * {@code .deleted} files, {@code .cleaned} files (not complete), and {@code .swap} files at or above the lowest
  * {@code .cleaned} one, which belong to the same unfinished split. Every other {@code .swap} file is complete and
- * replaces the segments that it covers.
+ * replaces the segments that it covers. At a start, {@link LeftoverRecords} first looks at each file that goes.
  */
 final class LeftoverFiles {
     private static final Logger log = LoggerFactory.getLogger(LeftoverFiles.class);
@@ -33,18 +35,45 @@ final class LeftoverFiles {
 
     private LeftoverFiles() {}
 
-    /** Returns the names of the files that stay. */
-    static Set<String> cleanUp(Path directory) throws IOException {
-        return cleanUp(directory, names(directory));
+    /** May move a file away before it is deleted. */
+    private interface Look {
+        void beforeDeletion(String name) throws IOException;
     }
 
-    /** The same, for a caller that has listed the directory. */
-    static Set<String> cleanUp(Path directory, Set<String> names) throws IOException {
+    /** For files that this process has just written. Returns the names of those that stay. */
+    static Set<String> cleanUp(Path directory) throws IOException {
+        finish(directory, names(directory), name -> {});
+        return names(directory);
+    }
+
+    /** The same at a start, when their names prove nothing. */
+    static Set<String> cleanUp(LogOpenOptions options, LeaderEpochHistory epochs, Set<String> names)
+            throws IOException {
         if (names.stream().noneMatch(LeftoverFiles::isLeftover)) {
             return names;
         }
-        finish(directory, names);
+        Path directory = options.directory();
+        giveUpDamagedSwap(directory, names);
+        finish(directory, names(directory), new LeftoverRecords(options, epochs, names)::beforeDeletion);
         return names(directory);
+    }
+
+    /** The old segments go in ascending order, so they are all there if the first one is. */
+    private static void giveUpDamagedSwap(Path directory, Set<String> names) throws IOException {
+        List<String> swaps = names.stream()
+                .filter(name ->
+                        name.endsWith(SegmentFiles.LOG + SegmentFiles.SWAP) && SegmentFiles.baseOffset(name) >= 0)
+                .filter(name -> SegmentFiles.baseOffset(name) < lowestCleaned(names))
+                .toList();
+        for (String swap : swaps) {
+            String first = SegmentFiles.name(SegmentFiles.baseOffset(swaps.get(0)), SegmentFiles.LOG);
+            if (names.contains(first)
+                    && !WholeSegment.isWhole(directory.resolve(swap), SegmentFiles.baseOffset(swap))) {
+                log.warn("{}: {} is damaged, so the segments that it was to replace stay", directory, swap);
+                FileRules.rename(directory.resolve(swaps.get(0)), directory.resolve(first + SegmentFiles.CLEANED));
+                return;
+            }
+        }
     }
 
     private static boolean isLeftover(String name) {
@@ -57,19 +86,22 @@ final class LeftoverFiles {
                 && !name.equals(SegmentSizes.FILE_NAME);
     }
 
-    private static void finish(Path directory, Set<String> names) throws IOException {
-        long lowestCleaned = Long.MAX_VALUE;
-        for (String name : names) {
-            if (name.endsWith(SegmentFiles.CLEANED)) {
-                lowestCleaned = Math.min(lowestCleaned, SegmentFiles.baseOffset(name));
-            }
-        }
+    private static long lowestCleaned(Set<String> names) {
+        return names.stream()
+                .filter(name -> name.endsWith(SegmentFiles.CLEANED))
+                .mapToLong(SegmentFiles::baseOffset)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    private static void finish(Path directory, Set<String> names, Look look) throws IOException {
+        long lowestCleaned = lowestCleaned(names);
         long swapFrom = Long.MAX_VALUE;
         long swapTo = Long.MIN_VALUE;
         for (String name : names) {
             boolean unfinishedSwap = name.endsWith(SegmentFiles.SWAP) && SegmentFiles.baseOffset(name) >= lowestCleaned;
             if (isDeleted(name) || unfinishedSwap) {
-                delete(directory, name);
+                delete(directory, name, look);
             } else if (name.endsWith(SegmentFiles.LOG + SegmentFiles.SWAP)) {
                 swapFrom = Math.min(swapFrom, SegmentFiles.baseOffset(name));
                 swapTo = Math.max(swapTo, endOffset(directory.resolve(name), SegmentFiles.baseOffset(name)));
@@ -77,10 +109,10 @@ final class LeftoverFiles {
         }
         for (String name : names) {
             if (name.endsWith(SegmentFiles.CLEANED)) {
-                delete(directory, name); // last: they show which of the others are unfinished
+                delete(directory, name, look); // last: they show which of the others are unfinished
             }
         }
-        deleteReplaced(directory, swapFrom, swapTo);
+        deleteReplaced(directory, swapFrom, swapTo, look);
         for (String name : names(directory)) {
             if (name.endsWith(SegmentFiles.SWAP)) {
                 log.info(
@@ -88,6 +120,9 @@ final class LeftoverFiles {
                         directory,
                         name);
                 String finished = name.substring(0, name.length() - SegmentFiles.SWAP.length());
+                if (Files.exists(directory.resolve(finished))) {
+                    look.beforeDeletion(finished);
+                }
                 FileRules.rename(directory.resolve(name), directory.resolve(finished));
             }
         }
@@ -112,17 +147,17 @@ final class LeftoverFiles {
         }
     }
 
-    private static void deleteReplaced(Path directory, long from, long to) throws IOException {
+    private static void deleteReplaced(Path directory, long from, long to, Look look) throws IOException {
         for (String name : names(directory)) {
             long base = SegmentFiles.baseOffset(name);
             if (base >= from && base < to && !name.endsWith(SegmentFiles.SWAP)) {
-                delete(directory, name);
+                delete(directory, name, look);
             }
         }
     }
 
     /** The offset behind the last batch of a file, found by reading the batch headers. */
-    private static long endOffset(Path file, long baseOffset) throws IOException {
+    static long endOffset(Path file, long baseOffset) throws IOException {
         long end = baseOffset;
         ByteBuffer header = ByteBuffer.allocate(BatchHeader.SIZE);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
@@ -140,8 +175,10 @@ final class LeftoverFiles {
         return end;
     }
 
-    private static void delete(Path directory, String name) throws IOException {
-        log.info("{}: deleting {}, which an interrupted deletion, compaction or split has left", directory, name);
-        Files.deleteIfExists(directory.resolve(name));
+    private static void delete(Path directory, String name, Look look) throws IOException {
+        look.beforeDeletion(name);
+        if (Files.deleteIfExists(directory.resolve(name))) {
+            log.info("{}: deleting {}, which an interrupted deletion, compaction or split has left", directory, name);
+        }
     }
 }

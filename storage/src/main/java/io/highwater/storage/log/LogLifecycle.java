@@ -20,9 +20,9 @@ final class LogLifecycle {
             Files.createDirectories(directory);
         }
         Set<String> withLeftovers = LeftoverFiles.names(directory);
-        Set<String> names = LeftoverFiles.cleanUp(directory, withLeftovers);
         LogFiles files = new LogFiles(stored.topicPartition(), directory, tasks, stored.openSegments());
         LeaderEpochHistory epochs = LeaderEpochRepair.open(stored.topicPartition(), directory);
+        Set<String> names = LeftoverFiles.cleanUp(stored, epochs, withLeftovers);
         ProducerStates producers = ProducerStates.open(directory, names, stored.producerExpirationMs());
         DamageAtStart damage = new DamageAtStart(stored, epochs, withLeftovers);
         LogOpenOptions options = damage.confirmedOptions();
