@@ -1,12 +1,13 @@
 package io.highwater.broker.backup;
 
-import io.highwater.broker.backup.store.BackupId;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.replicas.Partitions;
+import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.coordination.history.Phrases;
 import io.highwater.coordination.txn.TransactionCoordination;
+import java.io.IOException;
 import java.util.List;
 
 /** The parts of a broker that a backup uses. */
@@ -16,6 +17,7 @@ public record BackupServices(
         ControlPlane controlPlane,
         Partitions partitions,
         TransactionCoordination transactions) {
+    private static final long CATCH_UP_MS = 10_000;
 
     /** One while the cluster's restore is not finished. Its disks would fill otherwise, and nothing would say why. */
     public List<Condition> conditions() {
@@ -34,7 +36,12 @@ public record BackupServices(
         return config.current().nodeId();
     }
 
-    String tag() {
-        return BackupId.tagOf(clusterId);
+    /** Blocks. Older metadata would not seem to continue the last backup. */
+    ClusterImage currentImage() throws TryAgainException {
+        try {
+            return controlPlane.awaitCurrentImage(CATCH_UP_MS);
+        } catch (IOException e) {
+            throw new TryAgainException("its metadata may be old: " + e.getMessage());
+        }
     }
 }

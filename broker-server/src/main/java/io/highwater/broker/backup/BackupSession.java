@@ -190,7 +190,7 @@ final class BackupSession {
                 uploadedBytes);
         SnapshotBatches batches = new SnapshotBatches(pace);
         Map<String, List<LogIndex.Piece>> reusable =
-                new ReusablePieces(store, batches, pace).find(services.tag(), logs);
+                new ReusablePieces(store, batches, pace).find(idOf(step).tag(), logs);
         Extent index;
         try (ObjectWriter objects = new ObjectWriter(store, prefix(step) + "." + services.nodeId(), pace)) {
             index = new LogUpload(objects, batches, pace).run(logs, reusable);
@@ -216,7 +216,7 @@ final class BackupSession {
 
     private BackupId idOf(BackupStep step) throws IOException {
         BackupId id = BackupId.parse(String.valueOf(step.results().id()));
-        if (id == null || !id.tag().equals(services.tag())) {
+        if (id == null || BackupId.tagsOf(services.clusterId()).noneMatch(id.tag()::equals)) {
             throw new IOException("this is no backup of its cluster, " + services.clusterId());
         }
         return id;

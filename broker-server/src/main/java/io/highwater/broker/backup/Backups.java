@@ -2,12 +2,14 @@ package io.highwater.broker.backup;
 
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.RequestRouter;
+import io.highwater.broker.backup.store.BackupHistories;
 import io.highwater.broker.backup.store.BackupId;
 import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.cluster.balance.state.MoveJson;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.thread.Threads;
 import io.highwater.broker.time.Clock;
+import io.highwater.controlplane.MetadataIdentity;
 import io.highwater.controlplane.access.AccessRule;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -63,6 +65,9 @@ public final class Backups {
 
     private volatile long newestMs = NEVER;
 
+    /** The backups among which {@link #newestMs} was found. For the thread of {@link #ages}. */
+    private List<BackupId> compared = List.of();
+
     /** As it was last logged. For the thread of {@link #ages}. */
     private String whyAgeIsUnknown = "";
 
@@ -88,7 +93,7 @@ public final class Backups {
     /** Adds the age of the newest backup, if there is a store. */
     public void addTo(Metrics metrics) {
         if (store != null) {
-            var unused = ages.scheduleWithFixedDelay(this::findNewest, 0, LOOK_AT_STORE_MINUTES, TimeUnit.MINUTES);
+            services.partitions().loaded().onSuccess(loaded -> watchAge());
             metrics.add(out -> out.gauge(
                             "highwater_backup_age_seconds",
                             "Time since the newest complete backup of this cluster was taken; +Inf if there is none.")
@@ -176,6 +181,13 @@ public final class Backups {
         return new DescribeConfigsResponseData().setResults(List.of(result));
     }
 
+    /** Only the metadata tell which backups are this cluster's, so this begins when the broker has them. */
+    private synchronized void watchAge() {
+        if (!worker.isShutdown()) {
+            var unused = ages.scheduleWithFixedDelay(this::findNewest, 0, LOOK_AT_STORE_MINUTES, TimeUnit.MINUTES);
+        }
+    }
+
     private double ageSeconds() {
         long newest = newestMs;
         return newest == NEVER ? Double.POSITIVE_INFINITY : Math.max(0, Clock.SYSTEM.wallMs() - newest) / 1000.0;
@@ -185,8 +197,14 @@ public final class Backups {
     private void findNewest() {
         try {
             BackupStore present = Objects.requireNonNull(store);
-            BackupId newest = present.newest(services.tag());
-            newestMs = newest == null ? NEVER : present.manifest(newest).timeMs();
+            BackupHistories histories = new BackupHistories(present);
+            List<BackupId> candidates = histories.newestOf(services.clusterId());
+            if (!candidates.equals(compared)) {
+                BackupId newest =
+                        histories.continuedBy(services.clusterId(), MetadataIdentity.of(services.currentImage()));
+                newestMs = newest == null ? NEVER : present.manifest(newest).timeMs();
+                compared = newest == null ? List.of() : candidates;
+            }
             whyAgeIsUnknown = "";
         } catch (IOException | RuntimeException e) {
             String reason = BackupSession.reasonOf(e);

@@ -4,6 +4,8 @@ import io.highwater.broker.backup.BackupStep.Answer;
 import io.highwater.broker.backup.BackupStep.Results;
 import io.highwater.broker.backup.store.BackupCatalog;
 import io.highwater.broker.backup.store.BackupExpiry;
+import io.highwater.broker.backup.store.BackupHistories;
+import io.highwater.broker.backup.store.BackupHistory;
 import io.highwater.broker.backup.store.BackupId;
 import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.Extent;
@@ -14,6 +16,7 @@ import io.highwater.broker.backup.store.ProtectiveSettings;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.MetadataIdentity;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TieredIndex;
 import io.highwater.controlplane.TopicView;
@@ -30,7 +33,6 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /** What one broker does for all: it names a backup, stores the metadata, and writes the manifest. For the worker. */
 record FirstBrokerSteps(BackupServices services, BackupStore store, List<Integer> brokers) {
-    private static final long CATCH_UP_MS = 10_000;
 
     /** A backup has the remote records themselves, and so needs no index of tiered storage. */
     static boolean isInCatalog(String topic) {
@@ -40,21 +42,20 @@ record FirstBrokerSteps(BackupServices services, BackupStore store, List<Integer
     /** Chooses the id. Fails if the backup could not succeed now, so that no commit waits in vain. */
     Answer open() throws IOException {
         store.create();
-        BackupId newest = store.newest(services.tag());
-        var unused = topicsOf(services.controlPlane().image());
+        BackupHistories histories = new BackupHistories(store);
+        ClusterImage image = services.currentImage();
+        var unused = topicsOf(image);
+        BackupId newest = histories.continuedBy(services.clusterId(), MetadataIdentity.of(image));
         long now = TimeUnit.MILLISECONDS.toSeconds(Clock.SYSTEM.wallMs());
-        BackupId id = new BackupId(newest == null ? now : Math.max(now, newest.epochSecond() + 1), services.tag());
+        BackupId id = newest == null
+                ? new BackupId(now, histories.freeTag(services.clusterId()))
+                : new BackupId(Math.max(now, newest.epochSecond() + 1), newest.tag());
         return Answer.done(new Results(id.toString(), null, null, List.of(), 0));
     }
 
     /** Stores Kafka's records and the catalog. */
     Answer putMetadata(String prefix, long timeMs) throws IOException {
-        ClusterImage image;
-        try {
-            image = services.controlPlane().awaitCurrentImage(CATCH_UP_MS);
-        } catch (IOException e) {
-            throw new TryAgainException("its metadata may be old: " + e.getMessage());
-        }
+        ClusterImage image = services.currentImage();
         BrokerConfig config = services.config().current();
         BackupCatalog catalog = new BackupCatalog(
                 timeMs, image.offset(), config.tieredStore(), ProtectiveSettings.of(config), topicsOf(image));
@@ -69,10 +70,7 @@ record FirstBrokerSteps(BackupServices services, BackupStore store, List<Integer
         if (metadata == null || storedCatalog == null || all.indexes().size() != brokers.size()) {
             throw new IOException("the backup " + id + " lacks its metadata, or the index of a broker");
         }
-        BackupId newest = store.newest(services.tag());
-        if (newest != null && newest.compareTo(id) >= 0) {
-            throw new TryAgainException("the store has got the backup " + newest + " meanwhile");
-        }
+        BackupId history = historyOf(id, store.readIdentity(metadata, storedCatalog));
         BackupCatalog catalog = store.readJson(storedCatalog, BackupCatalog.class);
         List<BackupCatalog.Topic> topics =
                 catalog.topics().stream().filter(topic -> !topic.isInternal()).toList();
@@ -82,24 +80,41 @@ record FirstBrokerSteps(BackupServices services, BackupStore store, List<Integer
                 Manifest.VERSION,
                 id.toString(),
                 services.clusterId(),
+                history.toString(),
                 catalog.timeMs(),
                 List.copyOf(allBrokers),
                 topics.size(),
                 topics.stream().mapToInt(topic -> topic.partitions().size()).sum(),
-                storedBytes(all.indexes()),
+                storedBytes(id.tag(), all.indexes()),
                 all.uploadedBytes(),
                 metadata,
                 storedCatalog,
                 all.indexes());
         store.putManifest(manifest);
         Backups.LOG.info("The backup {} is complete", id);
-        List<String> warnings = new ArrayList<>(expire(progress));
+        List<String> warnings = new ArrayList<>(expire(id, progress));
         services.conditions().forEach(condition -> warnings.add(condition.text() + ". " + condition.remedy()));
         return new Answer(true, Results.uploaded(0), 0, manifest, warnings);
     }
 
-    private long storedBytes(List<Extent> indexes) throws IOException {
-        ObjectNames present = store.objects(services.tag(), id -> true);
+    /** Looks again, because another cluster with the same id may have taken the tag since {@link #open}. */
+    private BackupId historyOf(BackupId id, MetadataIdentity identity) throws IOException {
+        BackupHistories histories = new BackupHistories(store);
+        BackupId newest = histories.newestOf(services.clusterId()).stream()
+                .filter(each -> each.tag().equals(id.tag()))
+                .findFirst()
+                .orElse(null);
+        if (newest == null) {
+            return id;
+        }
+        if (newest.compareTo(id) >= 0 || !newest.equals(histories.continuedBy(services.clusterId(), identity))) {
+            throw new TryAgainException("the store has got the backup " + newest + " meanwhile");
+        }
+        return histories.of(newest).name();
+    }
+
+    private long storedBytes(String tag, List<Extent> indexes) throws IOException {
+        ObjectNames present = store.objects(tag, id -> true);
         AtomicLong bytes = new AtomicLong();
         for (Extent index : indexes) {
             store.readIndex(index, log -> {
@@ -115,16 +130,26 @@ record FirstBrokerSteps(BackupServices services, BackupStore store, List<Integer
         return bytes.get();
     }
 
-    /** Returns a warning if it has failed. */
-    private List<String> expire(BackupExpiry.Progress progress) {
+    /** Returns a warning if it has failed, or has left backups with this cluster's id alone. */
+    private List<String> expire(BackupId newest, BackupExpiry.Progress progress) {
         int keep = services.config().current().getInt("highwater.backup.keep");
         try {
+            BackupHistories histories = new BackupHistories(store);
+            BackupHistory own = histories.of(newest);
             if (keep > 0) {
-                BackupExpiry.run(store, services.tag(), keep, false, progress)
+                BackupExpiry.run(store, own, keep, false, progress)
                         .expired()
                         .forEach(id -> Backups.LOG.info("The backup {} has expired", id));
             }
-            return List.of();
+            BackupId foreign = histories.newestOutside(own, services.clusterId());
+            if (foreign == null) {
+                return List.of();
+            }
+            String warning = "this cluster does not continue the backup " + foreign
+                    + ", which has its id, and so expires nothing of that history. If the cluster has lost its data,"
+                    + " restore from there; highwater backup list shows all histories";
+            Backups.LOG.warn("The store has another history: {}", warning);
+            return List.of(warning);
         } catch (IOException e) {
             Backups.LOG.warn("Old backups were not expired: {}", e.getMessage());
             return List.of("old backups were not expired: " + e.getMessage());

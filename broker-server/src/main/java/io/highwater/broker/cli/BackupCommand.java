@@ -3,6 +3,8 @@ package io.highwater.broker.cli;
 import io.highwater.broker.backup.restore.NodeRestore;
 import io.highwater.broker.backup.store.BackupCheck;
 import io.highwater.broker.backup.store.BackupExpiry;
+import io.highwater.broker.backup.store.BackupHistories;
+import io.highwater.broker.backup.store.BackupHistory;
 import io.highwater.broker.backup.store.BackupId;
 import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.Manifest;
@@ -18,6 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +43,7 @@ record BackupCommand(BackupConsole console) implements Command {
                 return switch (operands.get(0)) {
                     case "list" -> list(store);
                     case "verify" -> verify(store, choose(store, named));
-                    default -> expire(store, choose(store, named).tag(), arguments);
+                    default -> expire(store, new BackupHistories(store).of(choose(store, named)), arguments);
                 };
             }
         } catch (IOException | StartRefusedException | ConfigException e) {
@@ -54,9 +59,10 @@ record BackupCommand(BackupConsole console) implements Command {
         return store;
     }
 
-    /** The backup that the user names, or else the newest, if it is clear of which cluster. */
+    /** The backup that the user names, or else the newest, if it is clear of which history. */
     static BackupId choose(BackupStore store, @Nullable String named) throws IOException {
-        NavigableSet<BackupId> all = store.backups();
+        BackupHistories histories = new BackupHistories(store);
+        NavigableSet<BackupId> all = histories.backups();
         if (named != null) {
             BackupId id = Objects.requireNonNull(BackupId.parse(named));
             if (!all.contains(id)) {
@@ -67,9 +73,9 @@ record BackupCommand(BackupConsole console) implements Command {
         if (all.isEmpty()) {
             throw new IOException("there is no complete backup in " + store.manifestsLocation());
         }
-        if (all.stream().map(BackupId::tag).distinct().count() > 1) {
+        if (histories.of(all.last()).backups().size() < all.size()) {
             throw new IOException(
-                    "the store has backups of several clusters: name one that highwater backup list shows");
+                    "the store has backups of several clusters or histories: name one that highwater backup list shows");
         }
         return all.last();
     }
@@ -88,11 +94,21 @@ record BackupCommand(BackupConsole console) implements Command {
         List<Map<String, Object>> backups = new ArrayList<>();
         List<String> lines = new ArrayList<>();
         int exitCode = 0;
-        for (BackupId id : store.backups()) {
+        BackupHistories histories = new BackupHistories(store);
+        Map<String, Set<String>> namesByCluster = new TreeMap<>();
+        for (BackupId id : histories.backups()) {
             try {
                 Manifest manifest = store.manifest(id);
-                backups.add(BackupConsole.fieldsOf(manifest));
-                lines.add(id + "  " + BackupConsole.describe(manifest));
+                String history = manifest.history() != null
+                        ? manifest.history()
+                        : histories.of(id).name().toString();
+                Map<String, Object> fields = BackupConsole.fieldsOf(manifest);
+                fields.put("history", history);
+                backups.add(fields);
+                lines.add(id + "  " + BackupConsole.describe(manifest) + ", history " + history);
+                namesByCluster
+                        .computeIfAbsent(manifest.clusterId(), unused -> new TreeSet<>())
+                        .add(history);
             } catch (IOException e) {
                 backups.add(Map.of("id", id.toString(), "error", Reason.of(e)));
                 lines.add(id + "  cannot be used: " + Reason.of(e));
@@ -100,6 +116,13 @@ record BackupCommand(BackupConsole console) implements Command {
             }
             console.progress("backups read: " + backups.size());
         }
+        namesByCluster.forEach((cluster, names) -> {
+            if (names.size() > 1) {
+                console.note(
+                        "Cluster " + cluster + " has " + names.size()
+                                + " histories, as after a new installation with the same id. The newest may lack the records of the others.");
+            }
+        });
         console.result(
                 Map.of("backups", backups),
                 lines.isEmpty() ? List.of("There is no complete backup in " + store.manifestsLocation() + ".") : lines);
@@ -120,10 +143,10 @@ record BackupCommand(BackupConsole console) implements Command {
         return result.faults().isEmpty() ? 0 : 1;
     }
 
-    private int expire(BackupStore store, String tag, Arguments arguments) throws IOException {
+    private int expire(BackupStore store, BackupHistory history, Arguments arguments) throws IOException {
         int keep = Integer.parseInt(Objects.requireNonNull(arguments.value(Option.KEEP)));
         boolean isDryRun = arguments.has(Option.DRY_RUN);
-        BackupExpiry.Result result = BackupExpiry.run(store, tag, keep, isDryRun, console::progress);
+        BackupExpiry.Result result = BackupExpiry.run(store, history, keep, isDryRun, console::progress);
         List<String> lines = new ArrayList<>(result.expired());
         lines.add("%s %d backups and %d objects."
                 .formatted(

@@ -72,7 +72,7 @@ record RestoreCommand(BackupConsole console) implements Command {
         NodeSettings node = Node.settings(config);
         NodeRestore restore = new NodeRestore(store, manifest, cluster, config, node, console::note);
         RestoreReport report = new RestoreReport(console, manifest, catalog, cluster, config);
-        report.plan(request, restore);
+        report.plan(request, restore, store);
         restore.check(arguments.voters());
         if (!arguments.has(Option.DRY_RUN)) {
             RootWarning.of(arguments.file(), node.allDirectories()).ifPresent(console::note);

@@ -123,7 +123,8 @@ public final class RestoredNode {
         return id != null && id.equals(clusterIdOf(other));
     }
 
-    private static @Nullable String clusterIdOf(Path directory) throws IOException {
+    /** Null if the directory is not formatted. */
+    public static @Nullable String clusterIdOf(Path directory) throws IOException {
         Path file = directory.resolve(MetaPropertiesEnsemble.META_PROPERTIES_NAME);
         return Files.exists(file)
                 ? PropertiesUtils.readPropertiesFile(file.toString()).getProperty("cluster.id")

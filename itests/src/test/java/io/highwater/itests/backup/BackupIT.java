@@ -249,6 +249,22 @@ class BackupIT extends WithBackupStore {
         }
     }
 
+    @Test
+    void theAgeIsNotThatOfAPredecessorWithTheSameId() throws Exception {
+        HighwaterTestCluster.Builder builder = cluster(1)
+                .config("highwater.cluster.id", "T25lSWRGb3JFdmVyeWJvZA")
+                .config("highwater.http.port", "0");
+        try (HighwaterTestCluster predecessor = builder.start()) {
+            backUp(predecessor);
+        }
+        try (HighwaterTestCluster cluster = builder.start()) {
+            fill(cluster, "orders", 1);
+            assertThat(metric(cluster, "highwater_backup_age_seconds")).isEqualTo("+Inf");
+            assertThat(tryBackup(cluster.bootstrapServers()).err()).contains("does not continue");
+            await().until(() -> !metric(cluster, "highwater_backup_age_seconds").equals("+Inf"));
+        }
+    }
+
     private static String metric(HighwaterTestCluster cluster, String name) throws IOException {
         URI page = URI.create("http://127.0.0.1:" + cluster.broker(1).httpPort() + "/metrics");
         try (InputStream text = page.toURL().openStream()) {

@@ -16,13 +16,24 @@ import org.jspecify.annotations.Nullable;
  *     have it
  */
 public record CleanShutdown(long brokerEpoch) {
-    static final String FILE_NAME = ".kafka_cleanshutdown";
+    /** In a log directory. */
+    public static final String FILE_NAME = ".kafka_cleanshutdown";
 
     private static final long UNKNOWN = -1;
     private static final Pattern BROKER_EPOCH = Pattern.compile("\"brokerEpoch\"\\s*:\\s*(-?\\d{1,18})\\b");
 
     /** Reads and deletes the file; null if there is none. */
     static @Nullable CleanShutdown take(Path directory) throws IOException {
+        CleanShutdown found = read(directory);
+        if (found != null) {
+            Files.delete(directory.resolve(FILE_NAME));
+            DurableFiles.syncDirectory(directory);
+        }
+        return found;
+    }
+
+    /** Reads the file; null if there is none. */
+    public static @Nullable CleanShutdown read(Path directory) throws IOException {
         Path file = directory.resolve(FILE_NAME);
         String text;
         try {
@@ -30,8 +41,6 @@ public record CleanShutdown(long brokerEpoch) {
         } catch (NoSuchFileException e) {
             return null;
         }
-        Files.delete(file);
-        DurableFiles.syncDirectory(directory);
         Matcher epoch = BROKER_EPOCH.matcher(text);
         return new CleanShutdown(epoch.find() ? Long.parseLong(epoch.group(1)) : UNKNOWN);
     }

@@ -1,7 +1,6 @@
 package io.highwater.broker.backup.restore;
 
 import io.highwater.broker.backup.store.AlteredObjectException;
-import io.highwater.broker.backup.store.BackupId;
 import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.Extent;
 import io.highwater.broker.backup.store.LogIndex;
@@ -118,7 +117,7 @@ public final class NodeRestore {
         checkDirectories();
         RestoredNode.checkVoters(node, voters);
         checkRoom();
-        ObjectNames present = store.objects(BackupId.tagOf(manifest.clusterId()), id -> true);
+        ObjectNames present = store.objects(manifest.parsedId().tag(), id -> true);
         for (Replica replica : replicas) {
             for (LogIndex.Piece piece : replica.stored.pieces()) {
                 if (!present.contains(piece.bytes().object())) {
@@ -171,6 +170,13 @@ public final class NodeRestore {
             if (RestoredNode.isUsed(directory) && !RestoredNode.isUnfinished(directory, node)) {
                 throw new IOException(directory + " is formatted or holds data. A restore needs empty directories, and"
                         + " deletes nothing: move its content elsewhere, or name other log.dirs");
+            }
+            Path trace = NodeTraces.find(directory, manifest.clusterId());
+            if (trace != null && RestoredNode.isUsed(directory)) {
+                throw new IOException(directory + " counts as an unfinished restore, but " + trace
+                        + " shows that a node has run on these files, so they are not deleted. Move them elsewhere;"
+                        + " or, if they are a node's whole data, remove each folder " + RestoredNode.UNFINISHED
+                        + " and start it");
             }
         }
     }

@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Deletes a cluster's old backups, and then the older objects that the others do not need. It can be repeated, and can
+ * Deletes a history's old backups, and then the older objects that the others do not need. It can be repeated, and can
  * run beside a backup. Both follow from one rule: a backup uses objects of the complete one before it, and objects with
  * later ids than that one, and no others.
  */
@@ -29,16 +29,15 @@ public final class BackupExpiry {
     }
 
     /** Keeps the newest backups, at least one. Deletes nothing unless it can read the first and the last of these. */
-    public static Result run(BackupStore store, String tag, int keep, boolean isDryRun, Progress progress)
+    public static Result run(BackupStore store, BackupHistory history, int keep, boolean isDryRun, Progress progress)
             throws IOException {
-        List<BackupId> all =
-                store.backups().stream().filter(id -> id.tag().equals(tag)).toList();
-        if (all.isEmpty()) {
-            return new Result(List.of(), 0);
-        }
+        List<BackupId> all = history.backups();
+        String tag = history.newest().tag();
+        BackupId foreign = history.before();
         List<BackupId> expired = all.subList(0, Math.max(0, all.size() - Math.max(1, keep)));
         BackupId firstKept = all.get(expired.size());
-        Predicate<BackupId> isOlder = id -> id.tag().equals(tag) && id.compareTo(firstKept) < 0;
+        Predicate<BackupId> isOlder = id ->
+                id.tag().equals(tag) && id.compareTo(firstKept) < 0 && (foreign == null || id.compareTo(foreign) > 0);
         ObjectNames unused = store.objects(tag, isOlder);
         store.unfinishedUploads().stream()
                 .filter(name -> Optional.ofNullable(BackupId.ofObject(name))
@@ -46,7 +45,10 @@ public final class BackupExpiry {
                         .isPresent())
                 .forEach(name -> unused.set(name, true));
         for (BackupId id : new TreeSet<>(List.of(firstKept, all.get(all.size() - 1)))) {
-            for (Extent index : store.manifest(id).indexes()) {
+            Manifest kept = store.manifest(id);
+            var unusedIdentity =
+                    store.readIdentity(kept.metadata(), kept.catalog()); // without it, its history is a guess
+            for (Extent index : kept.indexes()) {
                 store.readIndex(
                         index,
                         log -> log.pieces()

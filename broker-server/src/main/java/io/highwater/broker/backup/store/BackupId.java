@@ -9,21 +9,31 @@ import java.util.Locale;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of a backup, such as {@code 20261229T231500Z-1a2b3c4d}. Ids of one cluster sort as their backups were made.
+ * The name of a backup, such as {@code 20261229T231500Z-1a2b3c4d}. Ids with one tag sort as their backups were made.
  *
- * @param tag stands for the cluster, so that several can share a store
+ * @param tag stands for a cluster id and one of its histories, so that several can share a store
  */
 public record BackupId(long epochSecond, String tag) implements Comparable<BackupId> {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final Pattern TEXT = Pattern.compile("(\\d{8}T\\d{6}Z)-([0-9a-f]{8})");
 
-    /** The tag of a cluster. */
-    public static String tagOf(String clusterId) {
-        return UUID.nameUUIDFromBytes(clusterId.getBytes(StandardCharsets.UTF_8))
+    /** How many tags a cluster id has, and so how many of its histories a store can hold. */
+    static final int MAX_TAGS = 1_000;
+
+    /** The tags of a cluster id, in the order in which new histories take them. Release 0.5 knows only the first. */
+    public static Stream<String> tagsOf(String clusterId) {
+        return IntStream.range(0, MAX_TAGS)
+                .mapToObj(number -> hash(number == 0 ? clusterId : clusterId + "#" + number));
+    }
+
+    private static String hash(String text) {
+        return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8))
                 .toString()
                 .substring(0, 8);
     }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.highwater.broker.backup.store.StoreCalls.Call;
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.controlplane.MetadataIdentity;
 import io.highwater.tiering.store.ObjectStore;
 import io.highwater.tiering.store.ObjectStores;
 import java.io.BufferedInputStream;
@@ -121,7 +122,7 @@ public final class BackupStore implements AutoCloseable {
         return ids;
     }
 
-    /** The newest complete backup of a cluster; null if it has none. */
+    /** The newest complete backup with a tag; null if there is none. */
     public @Nullable BackupId newest(String tag) throws IOException {
         return backups().descendingSet().stream()
                 .filter(id -> id.tag().equals(tag))
@@ -129,7 +130,7 @@ public final class BackupStore implements AutoCloseable {
                 .orElse(null);
     }
 
-    /** The names of a cluster's objects, without the manifests. */
+    /** The names of a tag's objects, without the manifests. */
     public ObjectNames objects(String tag, Predicate<BackupId> ofBackups) throws IOException {
         ObjectNames names = new ObjectNames();
         list(folderOf(tag), name -> {
@@ -226,6 +227,14 @@ public final class BackupStore implements AutoCloseable {
     public InputStream readCompressed(Extent extent) throws IOException {
         byte[] bytes = read(extent, ByteBuffer.allocate(0)).array();
         return new BufferedInputStream(new GZIPInputStream(new ByteArrayInputStream(bytes)));
+    }
+
+    /** Of the cluster that has stored these two objects. */
+    public MetadataIdentity readIdentity(Extent metadata, Extent catalog) throws IOException {
+        try (InputStream records = readCompressed(metadata)) {
+            return MetadataIdentity.read(
+                    records, readJson(catalog, BackupCatalog.class).metadataOffset());
+        }
     }
 
     /** The bytes, in the buffer if they fit. */

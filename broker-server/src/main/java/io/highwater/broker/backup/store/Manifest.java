@@ -1,10 +1,13 @@
 package io.highwater.broker.backup.store;
 
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The object that makes a backup complete. It is written last, and deleted first.
  *
+ * @param history the id of the first backup of its {@link BackupHistory}; null from release 0.5
  * @param timeMs of the cut
  * @param brokers those that have replicas, or took part
  * @param bytes of all its batches
@@ -17,6 +20,7 @@ public record Manifest(
         int version,
         String id,
         String clusterId,
+        @Nullable String history,
         long timeMs,
         List<Integer> brokers,
         int topics,
@@ -28,4 +32,9 @@ public record Manifest(
         List<Extent> indexes) {
     /** Of the format of all objects of a backup. */
     public static final int VERSION = 1;
+
+    /** Its id, which {@link BackupStore#manifest} has checked. */
+    public BackupId parsedId() {
+        return Objects.requireNonNull(BackupId.parse(id));
+    }
 }

@@ -33,6 +33,9 @@ public final class BackupConsole {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("id", backup.id());
         fields.put("clusterId", backup.clusterId());
+        if (backup.history() != null) {
+            fields.put("history", backup.history());
+        }
         fields.put("time", timeOf(backup));
         fields.put("brokers", backup.brokers());
         fields.put("topics", backup.topics());

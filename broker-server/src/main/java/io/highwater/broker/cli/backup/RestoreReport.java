@@ -3,11 +3,15 @@ package io.highwater.broker.cli.backup;
 import io.highwater.broker.backup.restore.NodeRestore;
 import io.highwater.broker.backup.restore.RestorePlan;
 import io.highwater.broker.backup.store.BackupCatalog;
+import io.highwater.broker.backup.store.BackupHistories;
+import io.highwater.broker.backup.store.BackupId;
+import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.Manifest;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.format.RestoredCluster;
 import io.highwater.coordination.history.Phrases;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,13 +26,19 @@ public record RestoreReport(
         BackupConsole console, Manifest manifest, BackupCatalog catalog, RestoredCluster cluster, BrokerConfig config) {
     private static final int MAX_LISTED_TOPICS = 50;
 
+    private static final String STATE_OUTSIDE =
+            "State outside the cluster is newer than the backup, and gives wrong results without an error. Before the"
+                    + " clients start, delete the state.dir of each Kafka Streams instance; start Flink from a checkpoint"
+                    + " or savepoint from before the backup, or without state; and reset offsets that sinks store themselves.";
+
     /** Before anything is written. */
-    public void plan(RestorePlan.Request request, NodeRestore node) {
+    public void plan(RestorePlan.Request request, NodeRestore node, BackupStore store) {
         List<String> topics = cluster.topics().stream()
                 .map(RestoredCluster.Topic::name)
                 .filter(name -> !Topic.isInternal(name))
                 .toList();
         List<String> notes = notes();
+        notes.addAll(doubtsAboutChoice(store));
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("backup", BackupConsole.fieldsOf(manifest));
         fields.put("clusterId", cluster.clusterId());
@@ -73,10 +83,30 @@ public record RestoreReport(
                     + (request.clusterId() == null ? "" : " -t " + request.clusterId()));
         }
         lines.addAll(missingSettings());
+        lines.add(STATE_OUTSIDE);
         lines.add("Start all nodes, look at the topics, and restart the clients.");
         lines.add("Retention and tiering are off. If this cluster is to stay, switch them on: highwater restore "
                 + manifest.id() + " --finish -c FILE --bootstrap-server HOST:PORT");
         console.result(Map.of("id", manifest.id(), "clusterId", cluster.clusterId(), "nodeId", config.nodeId()), lines);
+    }
+
+    /** Another backup that cannot be read must not stop this restore. */
+    private List<String> doubtsAboutChoice(BackupStore store) {
+        List<String> notes = new ArrayList<>();
+        if (manifest.topics() == 0) {
+            notes.add("This backup has no topics; highwater backup list shows whether another one has.");
+        }
+        try {
+            BackupHistories histories = new BackupHistories(store);
+            BackupId other = histories.newestOutside(histories.of(manifest.parsedId()), manifest.clusterId());
+            if (other != null) {
+                notes.add("The store has another history with the same cluster id, which ends with the backup " + other
+                        + ". Check with highwater backup list that you restore the right one.");
+            }
+        } catch (IOException e) {
+            notes.add("Cannot tell whether the store has another history with the same cluster id: " + e.getMessage());
+        }
+        return notes;
     }
 
     private List<String> notes() {
@@ -84,6 +114,7 @@ public record RestoreReport(
         notes.add(
                 "Later records are missing, and their offsets will be used again. Open and prepared transactions are"
                         + " aborted. ACLs and users that were deleted since exist again. Per-broker dynamic configs are not restored.");
+        notes.add(STATE_OUTSIDE);
         if (cluster.brokers().size() < manifest.brokers().size()) {
             notes.add("A cluster-wide min.insync.replicas, which most clusters have, comes back and overrides the file."
                     + " Lower it with kafka-configs if there are too few brokers for it.");

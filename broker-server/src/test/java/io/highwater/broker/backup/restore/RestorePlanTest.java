@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class RestorePlanTest {
     private static final Extent FILE = new Extent("", 0, 0, 0);
     private static final Manifest MANIFEST = new Manifest(
-            1, "20260101T000000Z-00000000", "original", 0, List.of(1, 2, 3), 1, 60, 0, 0, FILE, FILE, List.of());
+            1, "20260101T000000Z-00000000", "original", null, 0, List.of(1, 2, 3), 1, 60, 0, 0, FILE, FILE, List.of());
 
     @Test
     void placesReplicasEvenlyOnAnyBrokers() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.broker.config.BrokerConfig;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -23,12 +24,28 @@ class BackupStoreTest {
         try (BackupStore store = open(Map.of(BackupStore.SETTING, "file:" + root))) {
             for (int version : List.of(Manifest.VERSION, Manifest.VERSION + 1)) {
                 String id = new BackupId(version, "00000000").toString();
-                store.putManifest(new Manifest(version, id, "c", 0, List.of(), 0, 0, 0, 0, FILE, FILE, List.of()));
+                store.putManifest(
+                        new Manifest(version, id, "c", null, 0, List.of(), 0, 0, 0, 0, FILE, FILE, List.of()));
             }
 
-            assertThatThrownBy(() -> BackupExpiry.run(store, "00000000", 1, false, line -> {}))
+            assertThatThrownBy(() -> BackupExpiry.run(
+                            store, new BackupHistories(store).of(store.backups().first()), 1, false, line -> {}))
                     .hasMessageContaining("has format version 2, and this release reads up to 1");
             assertThat(store.backups()).hasSize(2);
+        }
+    }
+
+    @Test
+    void aClusterIdWithoutAFreeTagIsRefused() throws IOException {
+        try (BackupStore store = open(Map.of(BackupStore.SETTING, "file:" + root))) {
+            store.create();
+            Path manifests = Files.createDirectories(root.resolve("backups"));
+            for (String tag : BackupId.tagsOf("c").toList()) {
+                Files.createFile(manifests.resolve(new BackupId(0, tag).toString()));
+            }
+
+            assertThatThrownBy(() -> new BackupHistories(store).freeTag("c"))
+                    .hasMessageContaining("has 1000 histories");
         }
     }
 
