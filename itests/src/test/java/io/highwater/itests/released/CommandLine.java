@@ -2,6 +2,7 @@ package io.highwater.itests.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -46,6 +47,17 @@ final class CommandLine {
         List<String> arguments = new ArrayList<>(List.of(words));
         arguments.addAll(List.of("--bootstrap-server", address));
         return output(build.main(arguments));
+    }
+
+    /** The members of all lines that a command prints with {@code --json}. It must succeed. */
+    JsonObject json(String... words) {
+        List<String> arguments = new ArrayList<>(List.of(words));
+        arguments.add("--json");
+        String output = output(build.main(arguments));
+        JsonObject all = new JsonObject();
+        output.lines().filter(line -> line.startsWith("{")).forEach(line -> all.mergeIn(new JsonObject(line)));
+        assertThat(all.fieldNames()).as(output).isNotEmpty().doesNotContain("error");
+        return all;
     }
 
     private void addCommands() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,6 +25,17 @@ record Release(String name) {
                     .map(folder -> new Release(folder.getFileName().toString()))
                     .toList();
         }
+    }
+
+    /** Those from 0.5 on, which also have transactional ids in doubt. */
+    static List<Release> withBackups() throws IOException {
+        List<Release> found = new ArrayList<>();
+        for (Release release : all()) {
+            if (StoredBackups.isOffered(release.commands())) {
+                found.add(release);
+            }
+        }
+        return found;
     }
 
     Path file(String file) {

@@ -44,6 +44,15 @@ class ReleaseRecorder {
         SettingsFiles.record(Build.at(home), new Release(home.getFileName().toString()), directory);
     }
 
+    @Test
+    void recordBackupsAndIdsInDoubt() throws Exception {
+        Build build = Build.at(home());
+        Release release = new Release(home().getFileName().toString());
+        Path folder = Files.createDirectories(release.file(""));
+        Files.write(release.file("backup-fields.txt"), shortened(StoredBackups.record(build, folder, directory)));
+        IdsInDoubt.record(build, release, directory.resolve("doubted"));
+    }
+
     private static Path home() throws IOException {
         return Path.of(Objects.requireNonNull(
                         System.getProperty("highwater.release"), "-Dhighwater.release must name a built checkout"))

@@ -6,6 +6,7 @@ import io.highwater.broker.inspection.LeaderState;
 import io.highwater.broker.observe.http.Json;
 import io.highwater.broker.observe.why.WhyReport;
 import io.highwater.console.view.PartitionReport;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -41,6 +42,14 @@ class ReleasedSurfaceIT {
         promised.remove("field /api/why .gaps[] String"); // see below
 
         assertNoneIsGone(promised, RunningSurface.of(Build.current(), directory, true, true, true));
+    }
+
+    @Test
+    void theFieldsAndMetricsOfBackupsRemain(@TempDir Path archives) throws Exception {
+        Set<String> offered = StoredBackups.record(Build.current(), archives, directory);
+        for (Release release : Release.withBackups()) {
+            assertNoneIsGone(Set.copyOf(Files.readAllLines(release.file("backup-fields.txt"))), offered);
+        }
     }
 
     /** A running cluster shows these only for a moment. */
