@@ -17,6 +17,7 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.coordinator.group.GroupConfig;
 import org.apache.kafka.storage.internals.log.LogConfig;
+import org.apache.kafka.streams.StreamsConfig;
 import org.junit.jupiter.api.Test;
 
 /** Whatever a page names must exist. */
@@ -52,6 +53,7 @@ class ManualNamesTest {
         known.addAll(GroupConfig.configNames());
         known.addAll(ProducerConfig.configNames());
         known.addAll(ConsumerConfig.configNames());
+        known.add(StreamsConfig.STATE_DIR_CONFIG);
         known.addAll(OTHER_NAMES);
 
         for (ManualPage page : ManualPage.all()) {
