@@ -27,7 +27,7 @@ public record RestoreReport(
     private static final int MAX_LISTED_TOPICS = 50;
 
     private static final String STATE_OUTSIDE =
-            "State outside the cluster is newer than the backup, and gives wrong results without an error. Before the"
+            "State outside the cluster is newer than the backup, and can give wrong results without an error. Before the"
                     + " clients start, delete the state.dir of each Kafka Streams instance; start Flink from a checkpoint"
                     + " or savepoint from before the backup, or without state; and reset offsets that sinks store themselves.";
 
