@@ -1,7 +1,10 @@
 package io.highwater.itests.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.NodeProcess;
 import io.highwater.itests.rig.ProcessCluster;
 import io.highwater.itests.rig.Program;
@@ -12,9 +15,16 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A broker that knows nothing of backups ends one with that reason, and commits and compaction go on. */
+/**
+ * A broker that knows nothing of backups ends one with that reason, and commits and compaction go on. One of a release
+ * from 0.5 on takes part.
+ */
 class BackupOfMixedClusterIT {
+    private static final Path RELEASE = Path.of(System.getProperty("highwater.upgrade.from", ""));
+
     @TempDir
     Path directory;
 
@@ -27,13 +37,57 @@ class BackupOfMixedClusterIT {
     @Test
     @Tag("upgrade")
     void aBrokerOfAnOlderReleaseEndsTheBackup() throws Exception {
-        Path jars = Path.of(System.getProperty("highwater.upgrade.from", ""), "console/target/dist/lib");
+        assumeFalse(releaseMakesBackups(), "only releases before 0.5 end it");
+        assertEndsTheBackup(Program.HIGHWATER, releaseClassPath());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    @Tag("upgrade")
+    void aHistoryGoesOnThroughARollingUpgrade(int upgradedFirst) throws Exception {
+        assumeTrue(releaseMakesBackups(), "releases before 0.5 make no backups");
+        BackupCommands commands =
+                new BackupCommands(Map.of("highwater.backup.store", "file:" + directory.resolve("backups")));
+        try (ProcessCluster cluster = ProcessCluster.in(directory)
+                .nodes(List.of(Program.HIGHWATER, Program.HIGHWATER), 1)
+                .settings(
+                        "highwater.cluster.id=" + ProcessCluster.CLUSTER_ID,
+                        "highwater.backup.keep=1",
+                        "num.partitions=2")
+                .build()) {
+            for (NodeProcess node : cluster.nodes()) {
+                node.addSettings(commands.store());
+                node.install(Program.HIGHWATER, releaseClassPath());
+            }
+            cluster.start();
+            Clients.writeNumbered(cluster.servers(), "orders", 0, 10, Map.of());
+            BackupCommands.backUp(cluster.servers());
+
+            for (NodeProcess node : List.of(cluster.node(upgradedFirst), cluster.node(3 - upgradedFirst))) {
+                node.stop();
+                node.install(Program.HIGHWATER);
+                node.start();
+                node.awaitServing();
+                String id = BackupCommands.backUp(cluster.servers());
+
+                assertThat(commands.ids()).containsExactly(id);
+                commands.verify(id);
+            }
+        }
+    }
+
+    private static boolean releaseMakesBackups() {
+        return Files.isDirectory(RELEASE.resolve("broker-server/src/main/java/io/highwater/broker/backup"));
+    }
+
+    private static String releaseClassPath() {
+        Path jars = RELEASE.resolve("console/target/dist/lib");
         assertThat(jars)
                 .as("-Dhighwater.upgrade.from must be the absolute path of a built checkout")
                 .isAbsolute()
                 .isDirectory();
 
-        assertEndsTheBackup(Program.HIGHWATER, jars + "/*");
+        return jars + "/*";
     }
 
     private void assertEndsTheBackup(Program program, String classPath) throws Exception {
