@@ -58,7 +58,7 @@ public final class BackupHistories {
     /** The newest backup of the history that a cluster continues; null if it has none. */
     public @Nullable BackupId continuedBy(String clusterId, MetadataIdentity cluster) throws IOException {
         for (BackupId newest : newestOf(clusterId)) {
-            Readable last = readableFrom(newest);
+            ReadableBackup last = readableFrom(newest);
             if (last != null && cluster.continues(last.identity)) {
                 return newest;
             }
@@ -96,7 +96,7 @@ public final class BackupHistories {
 
     /** A manifest of release 0.5 names no history, so its metadata are compared with those before them. */
     private BackupId nameOf(BackupId newest) throws IOException {
-        Readable first = readableFrom(newest);
+        ReadableBackup first = readableFrom(newest);
         if (first == null) {
             return newest;
         }
@@ -106,7 +106,7 @@ public final class BackupHistories {
             if (named != null && named.compareTo(id) <= 0) {
                 return named;
             }
-            Readable earlier = readableFrom(withTagOf(id).lower(id));
+            ReadableBackup earlier = readableFrom(withTagOf(id).lower(id));
             if (earlier == null || !first.identity.continues(earlier.identity)) {
                 return id;
             }
@@ -114,17 +114,17 @@ public final class BackupHistories {
         }
     }
 
-    private record Readable(Manifest manifest, MetadataIdentity identity) {}
+    private record ReadableBackup(Manifest manifest, MetadataIdentity identity) {}
 
     /**
      * This backup, or the last one before it whose metadata are whole. Nobody can restore the others, so they count as
      * part of the history before them. A store that does not answer proves nothing, and fails the call.
      */
-    private @Nullable Readable readableFrom(@Nullable BackupId newest) throws IOException {
+    private @Nullable ReadableBackup readableFrom(@Nullable BackupId newest) throws IOException {
         for (BackupId id = newest; id != null; id = withTagOf(id).lower(id)) {
             try {
                 Manifest manifest = store.manifest(id);
-                return new Readable(manifest, store.readIdentity(manifest.metadata(), manifest.catalog()));
+                return new ReadableBackup(manifest, store.readIdentity(manifest.metadata(), manifest.catalog()));
             } catch (AlteredObjectException | MissingObjectException e) {
                 // The commands that need this backup name the object.
             }
