@@ -50,6 +50,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     private final Renewals renewals;
     private final DoubtedIds doubted = new DoubtedIds();
     private final DoubtedLogs logsInDoubt;
+    private final PowerLossRules powerLoss;
 
     /**
      * No ids yet.
@@ -70,6 +71,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         this.producerIds = producerIds;
         this.markers = markers;
         this.logsInDoubt = logsInDoubt;
+        this.powerLoss = new PowerLossRules(logsInDoubt.powerLosses(), context.partition());
         this.transactions = new TimelineHashMap<>(context.snapshots(), 0);
         this.renewals = new Renewals(context.snapshots());
     }
@@ -89,7 +91,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     CoordinatorResult<ProducerAnswer, CoordinatorRecord> initProducer(
             String id, int timeoutMs, @Nullable Producer caller) {
         TransactionState state = transactions.get(id);
-        boolean predatesPowerLoss = predatesPowerLoss(state);
+        boolean mayBeOutdated = powerLoss.mayBeOutdated(state);
         if (state == null) {
             Producer first = new Producer(producerIds.getAsLong(), (short) 0);
             return append(id, TransactionState.created(first, timeoutMs, now()), ProducerAnswer.of(first));
@@ -111,10 +113,10 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         if (!current && !again) {
             return answer(ProducerAnswer.of(Errors.PRODUCER_FENCED));
         }
-        if (predatesPowerLoss) {
+        if (mayBeOutdated) {
             doubted.add(id, present.id());
         }
-        Producer next = current || predatesPowerLoss ? successor(id, present) : present;
+        Producer next = current || mayBeOutdated ? successor(id, present) : present;
         TransactionLogValue initialized = state.initialized(next, timeoutMs, now());
         if (caller != null) {
             renewals.add(id, caller, initialized);
@@ -142,20 +144,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     private boolean isReplaced(String id, @Nullable TransactionState state, Producer producer) {
         return state != null
                 && !hasHad(state, producer)
-                && (doubted.mayHaveHad(id, producer.id()) || powerLossMs(context.partition()) > 0);
-    }
-
-    /**
-     * Whether a power loss may have taken later records of the id. Its producer may then be in a transaction whose
-     * beginning is lost, and no request shows that. So it commits nothing until it has aborted, or has started again.
-     */
-    private boolean predatesPowerLoss(@Nullable TransactionState state) {
-        long lossMs = powerLossMs(context.partition());
-        return state != null && state.activeSinceMs() < lossMs;
-    }
-
-    private long powerLossMs(TopicPartition partition) {
-        return logsInDoubt.powerLosses().lastMs(partition);
+                && (doubted.mayHaveHad(id, producer.id()) || powerLoss.hasHappened());
     }
 
     // -- AddPartitionsToTxn, AddOffsetsToTxn
@@ -175,7 +164,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         if (state == null || error != Errors.NONE) {
             return answer(error);
         }
-        if (predatesPowerLoss(state)) {
+        if (powerLoss.mayBeOutdated(state)) {
             LOG.info(
                     "The producer of {} must abort once: a power loss may have taken the start of its transaction", id);
             // For each protocol, the error after which its clients abort and go on.
@@ -235,7 +224,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         if (isReplaced(id, state, producer)) {
             return answer(ProducerAnswer.of(Errors.PRODUCER_FENCED));
         }
-        if (result == TransactionResult.COMMIT && hasHad(state, producer) && mayLackRecords(state, producer)) {
+        if (result == TransactionResult.COMMIT && hasHad(state, producer) && powerLoss.refusesCommit(state, producer)) {
             LOG.warn("Refusing the commit of {}: a power loss may have taken a part of its transaction", id);
             ProducerAnswer fenced = ProducerAnswer.of(Errors.PRODUCER_FENCED); // as after a timeout
             return state.status() == TransactionStatus.ONGOING
@@ -245,14 +234,6 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         return clientVersion >= TransactionState.BUMPS_EPOCH
                 ? endAndBump(id, state, producer, result, clientVersion)
                 : endInEpoch(id, state, producer, result);
-    }
-
-    private boolean mayLackRecords(TransactionState state, Producer producer) {
-        return predatesPowerLoss(state)
-                || (state.status() == TransactionStatus.ONGOING
-                        && producer.equals(state.producer())
-                        && state.partitions().stream()
-                                .anyMatch(partition -> state.startedAtMs() < powerLossMs(partition)));
     }
 
     private CoordinatorResult<ProducerAnswer, CoordinatorRecord> endInEpoch(
@@ -269,7 +250,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
                     Map.of(id, state.prepared(result, present, null, (short) 0, now())),
                     ProducerAnswer.of(Errors.NONE));
         }
-        if (predatesPowerLoss(state)) {
+        if (powerLoss.mayBeOutdated(state)) {
             return answer(ProducerAnswer.of(Errors.NONE)); // an abort; the partitions' leaders end what it has written
         }
         Errors error = state.status().answerTo(result);
@@ -311,7 +292,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
             return answer(ProducerAnswer.of(mayBeLost ? Errors.PRODUCER_FENCED : Errors.INVALID_TXN_STATE));
         }
         TransactionLogValue prepared = state.prepared(result, present.next(), idAfter(present), clientVersion, now());
-        if (predatesPowerLoss(state)) { // an abort, after which the producer begins afresh
+        if (powerLoss.mayBeOutdated(state)) { // an abort, after which the producer begins afresh
             doubted.add(id, present.id());
             prepared.setNextProducerId(producerIds.getAsLong()).setTransactionStartTimestampMs(now());
         }
@@ -452,7 +433,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
             String id = ids.getOrDefault(orphan.producerId(), "");
             TransactionState state = transactions.get(id);
             Producer producer = new Producer(orphan.producerId(), orphan.producerEpoch());
-            if (state != null && state.mayWrite(producer) == Errors.NONE && !predatesPowerLoss(state)) {
+            if (state != null && state.mayWrite(producer) == Errors.NONE && !powerLoss.mayBeOutdated(state)) {
                 aborts.put(id, aborted(state));
             }
         }
