@@ -39,6 +39,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.controller.BrokerSessions;
 import org.apache.kafka.controller.QuorumController;
@@ -91,8 +92,13 @@ public final class ControllerNode {
                 .flatMap(Optional::stream)
                 .<AutoCloseable>map(policy -> policy)
                 .toList();
-        this.controller =
-                build(settings, identity, config, quorum, feed, security, faults, measured, createTopic, alterConfig);
+        // An active controller looks at the sessions eight times within their timeout.
+        PauseNoticingTime time = new PauseNoticingTime(SteadyTime.INSTANCE, config.sessionTimeoutNs() / 4);
+        this.controller = build(
+                settings, identity, config, quorum, feed, security, faults, measured, createTopic, alterConfig, time);
+        time.onPause(pauseNs -> image.get()
+                .brokers()
+                .forEach(broker -> BrokerSessions.extend(controller, broker.id(), broker.brokerEpoch(), pauseNs)));
         this.sessionTimeoutNs = config.sessionTimeoutNs();
         ControllerMetadataMetrics seen = new ControllerMetadataMetrics(Optional.of(metrics));
         faults.onSurvived(seen::incrementMetadataErrorCount);
@@ -123,11 +129,12 @@ public final class ControllerNode {
             Faults faults,
             QuorumControllerMetrics metrics,
             Optional<CreateTopicPolicy> createTopicPolicy,
-            Optional<AlterConfigPolicy> alterConfigPolicy) {
+            Optional<AlterConfigPolicy> alterConfigPolicy,
+            Time time) {
         DelegationTokenManagerConfigs tokens = config.delegationTokens();
         try {
             return new QuorumController.Builder(settings.nodeId(), identity.clusterId())
-                    .setTime(SteadyTime.INSTANCE)
+                    .setTime(time)
                     .setMetrics(metrics)
                     .setThreadNamePrefix("highwater-" + settings.nodeId() + "-controller-")
                     .setConfigSchema(schema(settings))

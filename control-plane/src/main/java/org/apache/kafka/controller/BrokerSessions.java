@@ -1,9 +1,11 @@
 package org.apache.kafka.controller;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Ends the session of a broker whose process is known to be gone. The library's controller knows time only: it refuses
  * a new registration until {@code broker.session.timeout.ms} has passed since the last heartbeat. It has no public way
- * to end a session, so this class lives in its package (ADR 12).
+ * to end or extend a session, so this class lives in its package (ADR 12).
  */
 public final class BrokerSessions {
     private BrokerSessions() {}
@@ -16,16 +18,29 @@ public final class BrokerSessions {
      * @param timeoutNs {@code broker.session.timeout.ms}, as the controller has it
      */
     public static void end(QuorumController controller, int brokerId, long brokerEpoch, long timeoutNs) {
-        BrokerHeartbeatManager brokers;
-        try {
-            brokers = controller.clusterControl().heartbeatManager();
-        } catch (RuntimeException notActive) {
-            return; // only the active controller knows sessions, and it can resign at any moment
-        }
-        BrokerHeartbeatTracker lastHeartbeats = brokers.tracker();
+        BrokerHeartbeatTracker lastHeartbeats = lastHeartbeats(controller);
         BrokerIdAndEpoch registration = new BrokerIdAndEpoch(brokerId, brokerEpoch);
-        if (lastHeartbeats.hasValidSession(registration)) {
+        if (lastHeartbeats != null && lastHeartbeats.hasValidSession(registration)) {
             lastHeartbeats.updateContactTime(registration, lastHeartbeats.time().nanoseconds() - timeoutNs - 1);
+        }
+    }
+
+    /** Extends one session, if there is such a one, by a time in which the controller stood still. Any thread. */
+    public static void extend(QuorumController controller, int brokerId, long brokerEpoch, long pauseNs) {
+        BrokerHeartbeatTracker lastHeartbeats = lastHeartbeats(controller);
+        BrokerIdAndEpoch registration = new BrokerIdAndEpoch(brokerId, brokerEpoch);
+        if (lastHeartbeats != null) {
+            lastHeartbeats
+                    .contactTime(registration)
+                    .ifPresent(atNs -> lastHeartbeats.updateContactTime(registration, atNs + pauseNs));
+        }
+    }
+
+    private static @Nullable BrokerHeartbeatTracker lastHeartbeats(QuorumController controller) {
+        try {
+            return controller.clusterControl().heartbeatManager().tracker();
+        } catch (RuntimeException notActive) {
+            return null; // only the active controller knows sessions, and it can resign at any moment
         }
     }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.NodeProcess;
+import io.highwater.itests.rig.ProcessCluster;
+import io.highwater.itests.rig.Program;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -12,7 +14,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -27,12 +31,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The process of a leader stands still, and goes on. No session ends, so only an early step can replace it. */
+/** The process of a leader stands still, and goes on. */
 @Tag("long")
 class PausedLeaderIT {
     private static final String TOPIC = "orders";
     private static final RequestHeader PRODUCE = new RequestHeader(ApiKeys.PRODUCE, (short) 7, "test", 1);
 
+    /** No session ends, so only an early step can replace it. */
     @Test
     void aReplacedLeaderDoesNotAcknowledgeWhatHasWaitedInItsSockets(@TempDir Path directory) throws Exception {
         try (SoakCluster cluster = SoakCluster.direct(directory, "broker.session.timeout.ms=3600000")) {
@@ -59,6 +64,31 @@ class PausedLeaderIT {
 
                 assertThat(response(socket).errorCounts()).containsOnlyKeys(Errors.NOT_LEADER_OR_FOLLOWER);
             }
+        }
+    }
+
+    /** The other broker counts as cut off only after its session has run out. */
+    @Test
+    void theOnlyControllerFencesNobodyForItsOwnPause(@TempDir Path directory) throws Exception {
+        try (ProcessCluster cluster = ProcessCluster.in(directory)
+                .nodes(List.of(Program.HIGHWATER, Program.HIGHWATER), 1)
+                .build()) {
+            cluster.start();
+            cluster.admin()
+                    .createTopics(List.of(new NewTopic(TOPIC, Map.of(0, List.of(2, 1)))))
+                    .all()
+                    .get();
+            Clients.write(cluster.servers(), List.of(new ProducerRecord<>(TOPIC, "before")), Map.of());
+
+            cluster.node(1).pause();
+            Conditions.await("broker 2 is cut off")
+                    .until(() -> cluster.node(2).console().contains("this broker refuses writes, except"));
+            cluster.node(1).resume();
+            Clients.write(cluster.servers(), List.of(new ProducerRecord<>(TOPIC, "after")), Map.of());
+
+            assertThat(Clients.readAll(cluster.servers(), TOPIC))
+                    .extracting(ConsumerRecord::leaderEpoch)
+                    .containsExactly(Optional.of(0), Optional.of(0));
         }
     }
 
