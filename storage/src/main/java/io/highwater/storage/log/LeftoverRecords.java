@@ -5,6 +5,7 @@ import io.highwater.storage.segment.SegmentFiles;
 import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -22,16 +23,17 @@ final class LeftoverRecords {
     private final LogOpenOptions options;
     private final Set<String> names;
     private final long logStartOffset;
+    private final boolean hasEpochs;
     private final NavigableSet<Long> bases = new TreeSet<>();
 
     /** @param names of the directory's files, with leftovers */
     LeftoverRecords(LogOpenOptions options, LeaderEpochHistory epochs, Set<String> names) {
         this.options = options;
         this.names = names;
+        this.hasEpochs = !epochs.entries().isEmpty();
         // The checkpoint has only a start that lies inside a segment.
         this.logStartOffset = Math.max(
-                options.logStartOffset(),
-                epochs.entries().isEmpty() ? 0 : epochs.entries().get(0).startOffset());
+                options.logStartOffset(), hasEpochs ? epochs.entries().get(0).startOffset() : 0);
         names.stream()
                 .filter(name -> name.endsWith(SegmentFiles.LOG))
                 .map(SegmentFiles::baseOffset)
@@ -41,6 +43,17 @@ final class LeftoverRecords {
 
     void beforeDeletion(String name) throws IOException {
         Path file = options.directory().resolve(name);
+        try {
+            lookAt(file, name);
+        } catch (NoSuchFileException e) {
+            // A running broker opens a log again, while the delayed deletions of the closed one go on.
+            if (Files.exists(file)) {
+                keepAside(file); // the segment to compare it with has gone
+            }
+        }
+    }
+
+    private void lookAt(Path file, String name) throws IOException {
         long base = SegmentFiles.baseOffset(name);
         if (base < 0 || !name.contains(SegmentFiles.LOG) || Files.size(file) == 0) {
             return;
@@ -52,7 +65,7 @@ final class LeftoverRecords {
     }
 
     /** Whether other files confirm that retention, tiering or a compaction has removed the segment. */
-    private boolean wasGivenUp(String name, long base) {
+    private boolean wasGivenUp(String name, long base) throws IOException {
         Long next = bases.higher(base);
         if (next == null) {
             return false;
@@ -63,7 +76,14 @@ final class LeftoverRecords {
                 && names.stream().noneMatch(other -> other.endsWith(SegmentFiles.SWAP));
         boolean isTiered = base < bases.first() && options.settings().tiering().enabled();
         return next <= logStartOffset
-                || (name.endsWith(SegmentFiles.DELETED) && !hasLeftItsIndex && (isCompacted || isTiered));
+                || (name.endsWith(SegmentFiles.DELETED)
+                        && !hasLeftItsIndex
+                        && (isCompacted || isTiered || isEmptied()));
+    }
+
+    /** A log that has given up all its records has no epoch that could tell its start. */
+    private boolean isEmptied() throws IOException {
+        return !hasEpochs && bases.size() == 1 && !has(bases.first());
     }
 
     /** Whether live segments have its first and its last offset. */

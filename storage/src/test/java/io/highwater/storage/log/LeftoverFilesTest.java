@@ -110,6 +110,37 @@ class LeftoverFilesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aRestartSoonAfterRetentionKeepsNothing(int expired) throws IOException {
+        LogFixture fixture = threeSegments("p").with("retention.ms", 1);
+        try (PartitionLog log = fixture.open(0, 3, true)) {
+            log.prepareRetention(LogFixture.NOW + 10);
+            log.retain(LogFixture.NOW + 10, expired);
+            fixture.runSoonTasks();
+        }
+        assertThat(file(fixture, expired - 1, ".deleted")).exists();
+
+        fixture.open(0, 3, true).close();
+
+        assertThat(keptAside("p")).isEmpty();
+    }
+
+    @Test
+    void aLogOpensAgainWhileItsDelayedDeletionsRun() throws IOException {
+        LogFixture fixture = threeSegments("p");
+        Files.move(file(fixture, 0, ""), file(fixture, 0, ".deleted"));
+        Files.move(file(fixture, 1, ""), file(fixture, 1, ".deleted"));
+        fixture.aside = (cause, content) -> {
+            Files.deleteIfExists(file(fixture, 1, ".deleted")); // after the listing
+            return null;
+        };
+
+        try (PartitionLog log = fixture.open(0, 3, true)) {
+            assertThat(log.logEndOffset()).isEqualTo(3);
+        }
+    }
+
     private LogFixture threeSegments(String name) throws IOException {
         Path home = Files.createDirectory(temporary.resolve(name));
         LogFixture fixture = new LogFixture(home.resolve("orders-0"));
