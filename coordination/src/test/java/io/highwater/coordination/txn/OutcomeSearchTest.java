@@ -27,7 +27,7 @@ class OutcomeSearchTest {
     @ParameterizedTest
     @ValueSource(shorts = {OLD, NEW})
     void itFindsEachRecordedOutcomeAndNeverThatOfAnotherTransaction(short client) {
-        for (int history = 0; history < 1 << 2 * TRANSACTIONS; history++) {
+        for (int history = 0; history < 1 << (2 * TRANSACTIONS); history++) {
             Coordinating coordinator = new Coordinating();
             List<Ended> transactions = run(coordinator, history, client);
             for (int start = 0; start < coordinator.log.end(); start++) {
@@ -72,8 +72,8 @@ class OutcomeSearchTest {
         Producer producer = coordinator.init(null).producer();
         long markerMs = 0;
         for (int i = 0; i < TRANSACTIONS; i++) {
-            boolean writesThere = ((history >> 2 * i) & 1) == 1;
-            TransactionResult outcome = ((history >> 2 * i) & 2) == 2 ? COMMIT : ABORT;
+            boolean writesThere = ((history >> (2 * i)) & 1) == 1;
+            TransactionResult outcome = ((history >> (2 * i)) & 2) == 2 ? COMMIT : ABORT;
             coordinator.add(producer, client, writesThere ? ORDERS : PAYMENTS);
             coordinator.time.advance(1);
             if (writesThere) {

@@ -50,7 +50,7 @@ public interface LocalBroker {
     /** Asks another broker whether it is well. The result tells the answer so far, and never waits. */
     Supplier<Answer> ask(int brokerId);
 
-    /** @param leaseEndMs see {@link BrokerHealth#leaseEndMs} */
+    /** Publishes a verdict with its {@link BrokerHealth#leaseEndMs}, and does what it says. */
     void perform(Verdict verdict, long leaseEndMs, long nowMs);
 
     /** Tells all its leaders that these followers are silent. */
