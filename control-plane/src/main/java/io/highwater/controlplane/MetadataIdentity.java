@@ -3,14 +3,12 @@ package io.highwater.controlplane;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
+import org.apache.kafka.common.metadata.TopicRecord;
 
 /**
  * What shows whether one state of the metadata has grown out of another. A cluster id does not: people choose it, and
@@ -18,16 +16,9 @@ import org.apache.kafka.common.metadata.RegisterBrokerRecord;
  *
  * @param offset of the last record
  * @param directories of all brokers
- * @param leaderEpochs of each topic's first partition, by the topic's id
+ * @param topics their ids
  */
-public record MetadataIdentity(
-        long offset, Set<Registration> registrations, Set<Uuid> directories, Map<Uuid, Integer> leaderEpochs) {
-    /**
-     * A restore adds this to each leader epoch. The original may have had more elections after the backup, and its
-     * clients ignore older epochs.
-     */
-    public static final int SKIPPED_LEADER_EPOCHS = 1_000;
-
+public record MetadataIdentity(long offset, Set<Registration> registrations, Set<Uuid> directories, Set<Uuid> topics) {
     /** A broker's process, and the offset of its record. A restore registers brokers with the id of zeros. */
     public record Registration(Uuid incarnationId, long offset) {}
 
@@ -36,12 +27,7 @@ public record MetadataIdentity(
         MetadataIdentity found = emptyAt(image.offset());
         image.brokers()
                 .forEach(broker -> found.add(broker.incarnationId(), broker.brokerEpoch(), broker.directories()));
-        for (TopicView topic : image.topics()) {
-            PartitionView first = image.partition(topic.id(), 0);
-            if (first != null) {
-                found.leaderEpochs.put(topic.id(), first.leaderEpoch());
-            }
-        }
+        image.topics().forEach(topic -> found.topics.add(topic.id()));
         return found;
     }
 
@@ -51,8 +37,8 @@ public record MetadataIdentity(
         ImageRecords.read(records, record -> {
             if (record.message() instanceof RegisterBrokerRecord broker) {
                 found.add(broker.incarnationId(), broker.brokerEpoch(), broker.logDirs());
-            } else if (record.message() instanceof PartitionRecord partition && partition.partitionId() == 0) {
-                found.leaderEpochs.put(partition.topicId(), partition.leaderEpoch());
+            } else if (record.message() instanceof TopicRecord topic) {
+                found.topics.add(topic.topicId());
             }
         });
         return found;
@@ -66,20 +52,15 @@ public record MetadataIdentity(
         if (offset < earlier.offset || !earlier.registrations.containsAll(fromThen)) {
             return false; // the two logs differ, as after a return to an older copy of the disks
         }
-        List<Integer> ofSharedTopics = leaderEpochs.entrySet().stream()
-                .filter(topic -> earlier.leaderEpochs.containsKey(topic.getKey()))
-                .map(Map.Entry::getValue)
-                .toList();
         boolean sharesProcess = !fromThen.isEmpty();
-        // Topics outlive a restore, and directories outlive the loss of the metadata log.
-        boolean sharesUnrestoredTopic = ofSharedTopics.stream().anyMatch(epoch -> epoch < SKIPPED_LEADER_EPOCHS);
-        boolean hasLostAllTopics = ofSharedTopics.isEmpty() && !earlier.leaderEpochs.isEmpty();
+        // Topics outlive a restore and the loss of all records. Directories outlive the loss of the metadata log.
+        boolean hasLostAllTopics = Collections.disjoint(topics, earlier.topics) && !earlier.topics.isEmpty();
         boolean sharesDirectory = !Collections.disjoint(directories, earlier.directories);
-        return sharesProcess || sharesUnrestoredTopic || (sharesDirectory && !hasLostAllTopics);
+        return sharesProcess || (sharesDirectory && !hasLostAllTopics);
     }
 
     private static MetadataIdentity emptyAt(long offset) {
-        return new MetadataIdentity(offset, new HashSet<>(), new HashSet<>(), new HashMap<>());
+        return new MetadataIdentity(offset, new HashSet<>(), new HashSet<>(), new HashSet<>());
     }
 
     private void add(Uuid incarnationId, long brokerEpoch, List<Uuid> itsDirectories) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.controlplane.MetadataIdentity.Registration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
@@ -18,20 +17,18 @@ class MetadataIdentityTest {
     /** The earlier metadata end at offset 100. Each row also fails once the logs contradict each other. */
     @ParameterizedTest(name = "{0}")
     @CsvSource(textBlock = """
-        # what has happened,                           same process, directory, topic; its epoch; continues
-        nothing,                                       true,  true,  true,  0,    true
-        all topics deleted,                            true,  true,  false, 0,    true
-        a restart,                                     false, true,  true,  0,    true
-        a restart of a restored cluster,               false, true,  true,  1000, true
-        all disks replaced,                            false, false, true,  999,  true
-        another restore of the same backup,            false, false, true,  1000, false
-        the metadata lost,                             false, true,  false, 0,    false
-        an empty successor that has run for long,      false, false, false, 0,    false
+        # what has happened,                           same process, directory, topic; continues
+        nothing,                                       true,  true,  true,  true
+        all topics deleted,                            true,  true,  false, true
+        a restart,                                     false, true,  true,  true
+        all data disks lost; or a restore,             false, false, true,  false
+        the metadata lost,                             false, true,  false, false
+        an empty successor that has run for long,      false, false, false, false
         """)
     void continuityNeedsEvidenceAndNoContradiction(
-            String what, boolean process, boolean directory, boolean topic, int epoch, boolean continues) {
+            String what, boolean process, boolean directory, boolean topic, boolean continues) {
         Registration old = new Registration(OLD, 10);
-        MetadataIdentity earlier = new MetadataIdentity(100, Set.of(old), Set.of(OLD), Map.of(OLD, epoch));
+        MetadataIdentity earlier = new MetadataIdentity(100, Set.of(old), Set.of(OLD), Set.of(OLD));
         for (long offset : List.of(99L, 200L)) {
             for (long registeredAt : List.of(100L, 101L)) {
                 Registration other = new Registration(NEW, registeredAt);
@@ -39,7 +36,7 @@ class MetadataIdentityTest {
                         offset,
                         process ? Set.of(old, other) : Set.of(other),
                         Set.of(directory ? OLD : NEW),
-                        Map.of(topic ? OLD : NEW, epoch));
+                        Set.of(topic ? OLD : NEW));
 
                 assertThat(later.continues(earlier))
                         .as("%s: %s", what, later)
@@ -50,11 +47,11 @@ class MetadataIdentityTest {
 
     @Test
     void aClusterWithoutTopicsIsKnownByItsDirectories() {
-        MetadataIdentity earlier = new MetadataIdentity(1, Set.of(), Set.of(OLD), Map.of());
+        MetadataIdentity earlier = new MetadataIdentity(1, Set.of(), Set.of(OLD), Set.of());
 
-        assertThat(new MetadataIdentity(2, Set.of(), Set.of(OLD), Map.of()).continues(earlier))
+        assertThat(new MetadataIdentity(2, Set.of(), Set.of(OLD), Set.of()).continues(earlier))
                 .isTrue();
-        assertThat(new MetadataIdentity(2, Set.of(), Set.of(NEW), Map.of()).continues(earlier))
+        assertThat(new MetadataIdentity(2, Set.of(), Set.of(NEW), Set.of()).continues(earlier))
                 .isFalse();
     }
 }

@@ -3,7 +3,6 @@ package io.highwater.broker.backup.restore;
 import io.highwater.broker.backup.store.BackupCatalog;
 import io.highwater.broker.backup.store.BackupCatalog.Topic;
 import io.highwater.broker.backup.store.Manifest;
-import io.highwater.controlplane.MetadataIdentity;
 import io.highwater.controlplane.format.RestoredCluster;
 import io.highwater.coordination.history.Phrases;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 public final class RestorePlan {
     /** No limit of retention. */
     public static final String UNLIMITED = "-1";
+
+    /** The original may have had more elections after the backup, and its clients ignore older epochs. */
+    private static final int SKIPPED_LEADER_EPOCHS = 1_000;
 
     private static final Set<String> NAMING_BROKERS =
             Set.of("leader.replication.throttled.replicas", "follower.replication.throttled.replicas");
@@ -97,8 +99,8 @@ public final class RestorePlan {
         suspendedRetention(topic).forEach(name -> settings.put(name, UNLIMITED));
         List<RestoredCluster.Partition> partitions = new ArrayList<>();
         for (BackupCatalog.Partition old : topic.partitions()) {
-            partitions.add(new RestoredCluster.Partition(
-                    place(old.replicas()), old.leaderEpoch() + MetadataIdentity.SKIPPED_LEADER_EPOCHS));
+            partitions.add(
+                    new RestoredCluster.Partition(place(old.replicas()), old.leaderEpoch() + SKIPPED_LEADER_EPOCHS));
         }
         return new RestoredCluster.Topic(topic.name(), Uuid.fromString(topic.id()), settings, partitions);
     }
