@@ -2,7 +2,7 @@
 
 import sys
 
-from confluent_kafka import KafkaException, Producer
+from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 
 servers, transactional_id, topic, timeout = sys.argv[1:]
 seconds = float(timeout)
@@ -26,10 +26,16 @@ def send(partition, value):
         raise KafkaException(results)
 
 
+def send_offset():
+    group = Consumer({"group.id": transactional_id, "log_level": 0}).consumer_group_metadata()
+    producer.send_offsets_to_transaction([TopicPartition(topic, 0, 0)], group, seconds)
+
+
 commands = {
     "init": lambda: (producer.list_topics(topic, seconds), producer.init_transactions(seconds)),
     "begin": producer.begin_transaction,
     "send": send,
+    "offset": send_offset,
     "commit": lambda: producer.commit_transaction(seconds),
     "abort": lambda: producer.abort_transaction(seconds),
 }

@@ -1,6 +1,9 @@
 package io.highwater.coordination.txn;
 
+import java.util.Collection;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +12,24 @@ import org.jspecify.annotations.Nullable;
  * @param statePartition the shard's
  */
 record PowerLossRules(PowerLosses losses, TopicPartition statePartition) {
+    /** An error of TxnOffsetCommit that all clients and Kafka Streams recover from. Being fenced is fatal there. */
+    static final Errors OFFSETS_REFUSED = Errors.ILLEGAL_GENERATION;
+
+    /**
+     * What makes the client of an id that {@link #mayBeOutdated} abort, get a new producer id, and go on. After an error
+     * of AddOffsetsToTxn, librdkafka would abort without any request, so its offsets are refused one step later.
+     */
+    static Errors answerToAdd(Collection<TopicPartition> partitions, short clientVersion) {
+        if (clientVersion >= TransactionState.BUMPS_EPOCH) {
+            return areOffsets(partitions) ? OFFSETS_REFUSED : Errors.PRODUCER_FENCED;
+        }
+        return areOffsets(partitions) ? Errors.NONE : Errors.INVALID_PRODUCER_ID_MAPPING;
+    }
+
+    static boolean areOffsets(Collection<TopicPartition> partitions) {
+        return partitions.stream().allMatch(partition -> partition.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME));
+    }
+
     /** Whether the shard's log may ever have lost records. */
     boolean hasHappened() {
         return losses.lastMs(statePartition) > 0;

@@ -167,11 +167,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         if (powerLoss.mayBeOutdated(state)) {
             LOG.info(
                     "The producer of {} must abort once: a power loss may have taken the start of its transaction", id);
-            // For each protocol, the error after which its clients abort and go on.
-            return answer(
-                    clientVersion >= TransactionState.BUMPS_EPOCH
-                            ? Errors.PRODUCER_FENCED
-                            : Errors.INVALID_PRODUCER_ID_MAPPING);
+            return answer(PowerLossRules.answerToAdd(partitions, clientVersion));
         }
         // Each transaction of a new client has an epoch of its own. An old client may mean its next one, and ask a
         // broker that leads no more and does not know it: the log has to say whether this transaction is the present
@@ -188,6 +184,9 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     Map<TopicPartition, Errors> verify(String id, Producer producer, Collection<TopicPartition> partitions) {
         TransactionState state = transactions.get(id);
         Errors error = mayWrite(id, state, producer);
+        if (error == Errors.NONE && PowerLossRules.areOffsets(partitions) && powerLoss.mayBeOutdated(state)) {
+            error = PowerLossRules.OFFSETS_REFUSED;
+        }
         Map<TopicPartition, Errors> errors = new HashMap<>();
         for (TopicPartition partition : partitions) {
             boolean unknown =
@@ -251,7 +250,8 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
                     ProducerAnswer.of(Errors.NONE));
         }
         if (powerLoss.mayBeOutdated(state)) {
-            return answer(ProducerAnswer.of(Errors.NONE)); // an abort; the partitions' leaders end what it has written
+            // An abort. librdkafka completes it with InitProducerId, and the leaders end what it has written.
+            return answer(ProducerAnswer.of(Errors.INVALID_PRODUCER_ID_MAPPING));
         }
         Errors error = state.status().answerTo(result);
         if (error != Errors.NONE) {

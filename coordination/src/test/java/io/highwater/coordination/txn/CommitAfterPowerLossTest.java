@@ -80,7 +80,7 @@ class CommitAfterPowerLossTest {
         assertThat(coordinator.add(producer, client, ORDERS)).isNotEqualTo(Errors.NONE);
         ProducerAnswer aborted = coordinator.end(producer, ABORT, client);
 
-        assertThat(aborted.error()).isEqualTo(Errors.NONE);
+        assertThat(aborted.error()).isEqualTo(client == NEW ? Errors.NONE : Errors.INVALID_PRODUCER_ID_MAPPING);
         Producer next = (client == NEW ? aborted : coordinator.init(producer)).producer();
         coordinator.failOver();
         transact(next, COMMIT, client);

@@ -72,6 +72,7 @@ class PausedLeaderIT {
     void theOnlyControllerFencesNobodyForItsOwnPause(@TempDir Path directory) throws Exception {
         try (ProcessCluster cluster = ProcessCluster.in(directory)
                 .nodes(List.of(Program.HIGHWATER, Program.HIGHWATER), 1)
+                .settings("highwater.cluster.id=" + ProcessCluster.CLUSTER_ID)
                 .build()) {
             cluster.start();
             cluster.admin()

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class SurvivingProducers implements AutoCloseable {
     static final String TOPIC = "transfers";
 
+    /** Ends the name of a producer that begins its transactions with an offset of a group. */
+    private static final String OFFSET_FIRST = "offset-first";
+
     /** When a record is written. */
     enum Moment {
         BEFORE_THE_SYNC,
@@ -62,6 +65,7 @@ final class SurvivingProducers implements AutoCloseable {
         /** Commits, or does what an application does after a refusal. Then its next transaction must succeed. */
         void finish() {
             try {
+                sendOffsetIfFirst();
                 write(Moment.AFTER_THE_RESTART);
                 producer.commit();
             } catch (KafkaException refused) {
@@ -69,8 +73,15 @@ final class SurvivingProducers implements AutoCloseable {
                 abortOrRestart();
             }
             producer.begin();
+            sendOffsetIfFirst();
             IntStream.range(0, 2).forEach(partition -> producer.send(partition, name + "-next"));
             producer.commit();
+        }
+
+        private void sendOffsetIfFirst() {
+            if (name.endsWith(OFFSET_FIRST)) {
+                producer.sendOffset();
+            }
         }
 
         private void abortOrRestart() {
@@ -84,7 +95,7 @@ final class SurvivingProducers implements AutoCloseable {
         }
     }
 
-    /** For each client, one producer for each pair of moments. */
+    /** For each client, one producer for each pair of moments, and an idle one that will send an offset first. */
     SurvivingProducers(String servers, int cut) {
         this.servers = servers;
         Map<String, Function<String, TransactionalProducer>> clients = Map.of(
@@ -92,6 +103,9 @@ final class SurvivingProducers implements AutoCloseable {
                 "librdkafka", id -> new TransactionalProducer.Librdkafka(servers, id, TOPIC));
         List<CompletableFuture<Survivor>> starts = new ArrayList<>();
         clients.forEach((kind, client) -> {
+            List<Moment> idle = List.of(Moment.AFTER_THE_RESTART, Moment.AFTER_THE_RESTART);
+            starts.add(CompletableFuture.supplyAsync(
+                    () -> new Survivor(kind + "-" + cut + "-" + OFFSET_FIRST, idle, client), threads));
             for (Moment first : Moment.values()) {
                 for (Moment second : EnumSet.range(first, Moment.AFTER_THE_RESTART)) {
                     String name = "%s-%d-%s-%s".formatted(kind, cut, first, second);

@@ -5,15 +5,21 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 
 /** A stock client's producer. Each call waits for the brokers, and throws a {@link KafkaException} if they refuse. */
 interface TransactionalProducer extends AutoCloseable {
     void begin();
 
     void send(int partition, String value);
+
+    /** For a group with the name of the transactional id. */
+    void sendOffset();
 
     void commit();
 
@@ -25,12 +31,14 @@ interface TransactionalProducer extends AutoCloseable {
     /** Kafka's Java client, which has the newer transaction protocol. */
     final class Java implements TransactionalProducer {
         private final KafkaProducer<String, String> producer;
+        private final String id;
         private final String topic;
 
         Java(String servers, String id, String topic) {
             Map<String, String> settings = CutWorkload.clientSettings("transactional.id", id);
             settings.put("transaction.timeout.ms", "600000");
             settings.put("max.block.ms", Long.toString(Conditions.TIMEOUT.toMillis()));
+            this.id = id;
             this.topic = topic;
             this.producer = Clients.producer(servers, settings);
             producer.initTransactions();
@@ -45,6 +53,13 @@ interface TransactionalProducer extends AutoCloseable {
         public void send(int partition, String value) {
             var unused = producer.send(new ProducerRecord<>(topic, partition, "", value)); // a refusal fails the commit
             producer.flush();
+        }
+
+        @Override
+        @SuppressWarnings("removal") // a group without members has no metadata to ask for
+        public void sendOffset() {
+            producer.sendOffsetsToTransaction(
+                    Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(0)), new ConsumerGroupMetadata(id));
         }
 
         @Override
@@ -76,7 +91,7 @@ interface TransactionalProducer extends AutoCloseable {
                                 id,
                                 topic,
                                 Long.toString(Conditions.TIMEOUT.toSeconds()))
-                        .redirectErrorStream(true)
+                        .redirectError(ProcessBuilder.Redirect.INHERIT)
                         .start();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -103,6 +118,11 @@ interface TransactionalProducer extends AutoCloseable {
         @Override
         public void send(int partition, String value) {
             call("send " + partition + " " + value);
+        }
+
+        @Override
+        public void sendOffset() {
+            call("offset");
         }
 
         @Override
