@@ -43,6 +43,9 @@ class HttpCostIT {
     /** Far more than may work on one route. */
     private static final int CROWD = 150;
 
+    /** Also far more. Each answer of {@code why} is small, but looks at all offsets, which takes up to a second. */
+    private static final int CROWD_OF_WHY = 30;
+
     /** A crowd asks for no more than this. It is more than {@link #MOST_HELD_BYTES}. */
     private static final long UNREAD_BYTES = 150 * MIB;
 
@@ -111,7 +114,7 @@ class HttpCostIT {
             }
         }
         List<HttpAsk> asks = served.isEmpty() ? all.subList(0, 1) : served;
-        int size = served.isEmpty() ? CROWD / 10 : CROWD;
+        int size = served.isEmpty() ? CROWD / 10 : route.startsWith("GET /api/why") ? CROWD_OF_WHY : CROWD;
         leaveUnread(asks, user, (int) Math.min(size, UNREAD_BYTES / largestBytes));
         try (HttpCrowd hangsUp = new HttpCrowd(http)) {
             send(hangsUp, asks, user, size);
