@@ -95,6 +95,8 @@
       <id>long</id>
       <properties>
         <groups>long</groups>
+        <!-- For all classes of a module together. Those of itests need over half an hour on two slow cores. -->
+        <surefire.timeout>3600</surefire.timeout>
         <test.skipped.tag />
       </properties>
     </profile>
