@@ -150,9 +150,10 @@ final class PartitionMerge {
         if (seen.silentMs() >= Ages.SILENT_MS) {
             return "it has not asked its leader for records lately";
         }
-        return lagRecords > 0
-                ? "it lags by " + lagRecords + (lagRecords == 1 ? " record" : " records")
-                : "it has caught up and is to be taken in";
+        if (lagRecords > 0) {
+            return "it lags by " + lagRecords + (lagRecords == 1 ? " record" : " records");
+        }
+        return answer == null ? "its broker does not answer" : "it has caught up and is to be taken in";
     }
 
     private @Nullable String error() {

@@ -71,6 +71,14 @@ class PartitionMergeTest {
                 .isEqualTo("it was slow; now: the controller has fenced broker 3");
     }
 
+    /** The metadata are from before the brokers were asked, and may lack the fencing. */
+    @Test
+    void aBrokerThatHasJustDiedIsNotAboutToBeTakenIn() {
+        answer(1, leading(List.of(1, 2), new FollowerView(2, 0, 100, 0, 5), new FollowerView(3, 0, 100, 0, 300)));
+
+        assertThat(merged(false).replicas().get(2).reason()).isEqualTo("its broker does not answer");
+    }
+
     @Test
     void aReasonIsNotToldTwice() {
         answer(1, leading(List.of(1, 2), new FollowerView(2, 0, 100, 0, 5), new FollowerView(3, 7, 60, 4_000, 3_900)));
