@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param statePartition the shard's
  */
 record PowerLossRules(PowerLosses losses, TopicPartition statePartition) {
-    /** An error of TxnOffsetCommit that all clients and Kafka Streams recover from. Being fenced is fatal there. */
+    /** An error of TxnOffsetCommit that Java and librdkafka recover from. Being fenced is fatal there. */
     static final Errors OFFSETS_REFUSED = Errors.ILLEGAL_GENERATION;
 
     /**
