@@ -106,6 +106,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
             topics.create(declared.stream()
                     .filter(topic -> partitionCount(topic.name()) == 0)
                     .toList());
+            FirstStart.onServing();
             return this;
         } catch (RuntimeException | AssertionError e) {
             close();
@@ -133,6 +134,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
      * one 50. {@code controller.quorum.fetch.timeout.ms} is 4000, so that the controller stays the same on a busy machine.
      */
     public static Builder builder() {
+        FirstStart.prepare();
         return new Builder();
     }
 

@@ -12,6 +12,9 @@ final class RelocatedClasses {
     /** A name at the start of a word. Written so that relocation does not change it. */
     private static final Pattern KAFKA = Pattern.compile("(?<![\\w.])org[.]apache[.]kafka[.]");
 
+    /** Ours and the JDK's. */
+    private static final Pattern UNMOVED = Pattern.compile("(io[.]highwater|javax?|jdk|sun|com[.]sun)[.]");
+
     /** What stands before the names of Kafka's classes; empty without relocation. */
     private static final String PREFIX = prefix(Admin.class.getName());
 
@@ -24,6 +27,11 @@ final class RelocatedClasses {
 
     static String in(String value, String prefix) {
         return prefix.isEmpty() ? value : KAFKA.matcher(value).replaceAll(Matcher.quoteReplacement(prefix) + "$0");
+    }
+
+    /** The name that a package has here. */
+    static String ofPackage(String name) {
+        return UNMOVED.matcher(name).lookingAt() ? name : PREFIX + name;
     }
 
     private static String prefix(String className) {

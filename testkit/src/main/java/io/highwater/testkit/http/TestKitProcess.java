@@ -23,6 +23,7 @@ public final class TestKitProcess implements TestKitPlugin {
                 && !logs.getLogger("io.highwater").isInfoEnabled()) {
             Logging.hideWarningsOfTests(logs);
         }
+        System.getProperties().putIfAbsent("highwater.testkit.preload", "false"); // the launcher has a class archive
         HighwaterTestCluster.Builder builder = HighwaterTestCluster.builder()
                 .brokers(wanted.brokers())
                 .listenOn(wanted.host())

@@ -54,10 +54,6 @@ public final class BackupStore implements AutoCloseable {
     /** For a directory, which gives no error if its server is gone. A bucket has a limit of its own. */
     private static final Duration MAX_CALL = Duration.ofSeconds(60);
 
-    private static final JsonMapper JSON = JsonMapper.builder()
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .build();
-
     private final ObjectStore objects;
     private final StoreCalls calls;
 
@@ -73,6 +69,13 @@ public final class BackupStore implements AutoCloseable {
     public interface Content {
         /** Need not close the stream. */
         void writeTo(OutputStream out) throws IOException;
+    }
+
+    /** Apart, so that a broker without backups does not load Jackson at its start. */
+    private static final class Json {
+        static final JsonMapper MAPPER = JsonMapper.builder()
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .build();
     }
 
     private BackupStore(ObjectStore objects, int threads) {
@@ -164,7 +167,7 @@ public final class BackupStore implements AutoCloseable {
         if (version < 1 || !id.toString().equals(tree.path("id").asText())) {
             throw altered(key, "it is not the manifest of this backup");
         }
-        return JSON.treeToValue(tree, Manifest.class);
+        return Json.MAPPER.treeToValue(tree, Manifest.class);
     }
 
     /** Makes a backup complete. */
@@ -212,11 +215,11 @@ public final class BackupStore implements AutoCloseable {
     }
 
     private static void visit(byte[] index, LogVisitor visitor) throws IOException {
-        try (JsonParser parser = JSON.createParser(new GZIPInputStream(new ByteArrayInputStream(index)))) {
+        try (JsonParser parser = Json.MAPPER.createParser(new GZIPInputStream(new ByteArrayInputStream(index)))) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 if (token == JsonToken.START_ARRAY && "logs".equals(parser.currentName())) {
                     while (parser.nextToken() == JsonToken.START_OBJECT) {
-                        visitor.visit(JSON.readValue(parser, LogIndex.Log.class));
+                        visitor.visit(Json.MAPPER.readValue(parser, LogIndex.Log.class));
                     }
                 }
             }
@@ -315,8 +318,8 @@ public final class BackupStore implements AutoCloseable {
 
     private <T> T parse(String key, byte[] bytes, Class<T> type) throws IOException {
         try (InputStream text = new GZIPInputStream(new ByteArrayInputStream(bytes));
-                JsonParser parser = JSON.createParser(text)) {
-            T value = JSON.readValue(parser, type);
+                JsonParser parser = Json.MAPPER.createParser(text)) {
+            T value = Json.MAPPER.readValue(parser, type);
             if (value == null || parser.nextToken() != null) { // the checksum comes at the end
                 throw new IOException("it is not one value");
             }
@@ -332,7 +335,7 @@ public final class BackupStore implements AutoCloseable {
     }
 
     private static Content json(Object value) {
-        return out -> JSON.writeValue(out, value);
+        return out -> Json.MAPPER.writeValue(out, value);
     }
 
     private static byte[] compressed(Content content) throws IOException {
