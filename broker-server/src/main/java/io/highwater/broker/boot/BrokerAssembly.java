@@ -446,7 +446,8 @@ final class BrokerAssembly {
     }
 
     private void sweepOrphans(CoordinatorSurvey survey, StartSteps steps) {
-        OrphanSweeper sweeper = new OrphanSweeper(partitions::hosted, survey, markers);
+        OrphanSweeper sweeper = new OrphanSweeper(
+                partitions::hosted, () -> health.mayBeReplaced(Clock.SYSTEM.monotonicMs()), survey, markers);
         int everyMs = node.config().getInt("transaction.abort.timed.out.transaction.cleanup.interval.ms");
         Runnable end = disk.every(everyMs, everyMs, "look for transactions that no coordinator knows", sweeper::look);
         steps.done("the look for such transactions", end::run);

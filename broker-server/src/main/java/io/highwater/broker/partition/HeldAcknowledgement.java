@@ -5,7 +5,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Watches a write with acks=1 that waits like one with acks=all, because its leader may have been replaced. Answers it
- * before its commit if that doubt ends, or if the leader turns out to be cut off.
+ * before its commit if the reason to hold it ends, or if the leader turns out to be cut off.
  */
 final class HeldAcknowledgement extends Deadlines.Deadline {
     /** As often as the broker's health is judged. */
@@ -30,14 +30,14 @@ final class HeldAcknowledgement extends Deadlines.Deadline {
         if (write.promise().future().isComplete()) {
             return;
         }
-        // Without the partition's lock, which an append to a hung disk may hold.
-        boolean mayBeReplaced =
-                services.membership().mayBeReplaced(services.clock().monotonicMs());
-        if (mayBeReplaced && !services.membership().isCutOff()) {
+        // Does not wait for the partition's lock, which an append to a hung disk may hold.
+        long nowMs = services.clock().monotonicMs();
+        Boolean holds = lock.askUnless(() -> true, role -> role.asLeader().holdsAcknowledgements(nowMs));
+        if (holds == null || (holds && !services.membership().isCutOff())) {
             lookLater();
         } else if (lock.ask(role -> role.delayed().remove(write))) {
             services.deadlines().cancel(write);
-            write.complete(mayBeReplaced ? Errors.NOT_LEADER_OR_FOLLOWER : Errors.NONE);
+            write.complete(holds ? Errors.NOT_LEADER_OR_FOLLOWER : Errors.NONE);
         }
     }
 }

@@ -29,6 +29,7 @@ class HeldAcknowledgementTest implements Membership {
     @CsvSource({
         "commit, NONE",
         "certainty, NONE",
+        "shrink, NONE",
         "successor, NOT_LEADER_OR_FOLLOWER",
         "cut, NOT_LEADER_OR_FOLLOWER",
         "timeout, REQUEST_TIMED_OUT"
@@ -36,7 +37,7 @@ class HeldAcknowledgementTest implements Membership {
     void itWaitsUntilTheLeaderKnowsMore(String event, Errors answer, @TempDir Path directory) {
         try (PartitionRoom room = new PartitionRoom(directory)) {
             room.membership = this;
-            Partition partition = room.withFollower(Map.of());
+            Partition partition = room.withFollower(Map.of("min.insync.replicas", "2"));
             Future<AppendOutcome> response = produce(partition, (short) 1);
             room.clock.advance(1_000);
             assertThat(response.isComplete()).isFalse();
@@ -44,6 +45,7 @@ class HeldAcknowledgementTest implements Membership {
             switch (event) {
                 case "commit" ->
                     partition.fetch(PartitionRoom.replica(2, 1)).slice().release();
+                case "shrink" -> partition.lead(new Leadership(0, 1, List.of(1, 2), List.of(1)));
                 case "certainty" -> mayBeReplaced = false;
                 case "successor" -> partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
                 case "cut" -> isCutOff = true;

@@ -77,7 +77,8 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
     private final TransactionMarkers markers;
     private final LongSupplier producerIds;
     private final DoubtedLogs inDoubt;
-    private final PatternSearches searches = new PatternSearches();
+    private final SearchThread patterns = new SearchThread("transaction-coordinator-patterns");
+    private final SearchThread searches = new SearchThread("transaction-coordinator-outcomes");
     private final Supplier<TransactionVersion> clusterVersion;
 
     /** The latest one of each partition; empty if another broker leads it now. */
@@ -161,6 +162,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
 
     @Override
     public void close() {
+        patterns.close();
         searches.close();
         super.close();
     }
@@ -392,7 +394,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
     public CompletableFuture<ListTransactionsResponseData> list(ListTransactionsRequestData request) {
         long nowMs = CoordinatorTime.INSTANCE.milliseconds();
         CompletableFuture<ListTransactionsResponseData> listed = TransactionListing.hasPattern(request)
-                ? searches.run(() -> new TransactionListing(request, nowMs).answer(allIds().join()))
+                ? patterns.run(() -> new TransactionListing(request, nowMs).answer(allIds().join()))
                 : allIds().thenApply(new TransactionListing(request, nowMs)::answer);
         return listed.exceptionally(failure ->
                 new ListTransactionsResponseData().setErrorCode(errorOf(failure).code()));

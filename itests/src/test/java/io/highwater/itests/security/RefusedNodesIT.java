@@ -52,7 +52,7 @@ class RefusedNodesIT {
                                     heartbeat,
                                     AbstractResponse.class)
                             .errorCounts())
-                    .as("a broker is told to try again")
+                    .as("a broker gets a retriable error")
                     .containsOnlyKeys(Errors.NOT_CONTROLLER);
         }
     }

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
@@ -24,6 +25,7 @@ public final class OrphanSweeper {
     private static final Logger LOG = LoggerFactory.getLogger(OrphanSweeper.class);
 
     private final Supplier<Collection<Partition>> hosted;
+    private final BooleanSupplier mayBeReplaced;
     private final Survey coordinators;
     private final MarkerWriter markers;
 
@@ -52,9 +54,17 @@ public final class OrphanSweeper {
 
     private record Member(TopicPartition partition, long producerId) {}
 
-    /** @param hosted the replicas of this broker */
-    public OrphanSweeper(Supplier<Collection<Partition>> hosted, Survey coordinators, MarkerWriter markers) {
+    /**
+     * @param hosted the replicas of this broker
+     * @param mayBeReplaced whether others may lead them already, and have markers that these lack
+     */
+    public OrphanSweeper(
+            Supplier<Collection<Partition>> hosted,
+            BooleanSupplier mayBeReplaced,
+            Survey coordinators,
+            MarkerWriter markers) {
         this.hosted = hosted;
+        this.mayBeReplaced = mayBeReplaced;
         this.coordinators = coordinators;
         this.markers = markers;
     }
@@ -88,6 +98,8 @@ public final class OrphanSweeper {
         sweep = unknownAmong(old, false)
                 .compose(suspects -> unknownAmong(suspects, true))
                 .compose(orphans -> Future.join(orphans.stream()
+                        // The coordinator fences a producer for whose orphan it finds no outcome.
+                        .filter(orphan -> orphan.isUnchanged() && !mayBeReplaced.getAsBoolean())
                         .map(orphan -> markers.endOrphan(orphan.partition, orphan.producer))
                         .toList()))
                 .otherwise(failure -> {

@@ -124,10 +124,10 @@ class DescribeTransactionsHandlerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 4, 6, 12})
-    void aMalformedQueryIsRefused(int bytes) {
+    @CsvSource({"10000, 0", "10000, 4", "10000, 6", "10000, 12", "10001, 0", "10001, 3", "10001, 5", "10001, 27"})
+    void aMalformedQueryIsRefused(int tag, int bytes) {
         DescribeTransactionsRequestData body = new DescribeTransactionsRequestData();
-        body.unknownTaggedFields().add(new RawTaggedField(10_000, new byte[bytes]));
+        body.unknownTaggedFields().add(new RawTaggedField(tag, new byte[bytes]));
 
         assertThatThrownBy(() -> ask(body, Authorizer.ALLOWS_EVERYTHING)).isInstanceOf(InvalidRequestException.class);
     }

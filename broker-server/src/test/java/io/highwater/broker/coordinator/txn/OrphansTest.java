@@ -46,6 +46,7 @@ class OrphansTest {
     private final List<Boolean> surveys = new ArrayList<>();
     private final List<Orphan> asked = new ArrayList<>();
     private Future<Optional<TransactionResult>> recorded = Future.succeededFuture(Optional.empty());
+    private boolean mayBeReplaced;
     private TestNode node;
     private GroupCoordination groups;
     private MarkerWriter markers;
@@ -113,6 +114,21 @@ class OrphansTest {
         sweep.await();
 
         assertThat(log()).containsExactly("records 5", "COMMIT 5", "records 5");
+        assertThat(asked).as("the question would fence its producer").isEmpty();
+    }
+
+    @Test
+    void aLeaderThatMayBeReplacedWaitsBecauseItsSuccessorMayHaveTheMarker() {
+        OrphanSweeper sweeper = sweeper((ids, confirms) -> Future.succeededFuture(List.of()));
+        mayBeReplaced = true;
+        sweeper.look().await();
+        sweeper.look().await();
+        assertThat(asked).isEmpty();
+
+        mayBeReplaced = false;
+        sweeper.look().await();
+
+        assertThat(log()).containsExactly("records 5", "ABORT 6");
     }
 
     @ParameterizedTest
@@ -233,6 +249,7 @@ class OrphansTest {
     private OrphanSweeper sweeper(OrphanSweeper.Survey coordinators) {
         return new OrphanSweeper(
                 node.partitions::hosted,
+                () -> mayBeReplaced,
                 (ids, confirms) -> {
                     surveys.add(confirms);
                     return coordinators.openOf(ids, confirms);

@@ -10,19 +10,23 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The thread that compiles and matches the patterns of ListTransactions. Any client may send one, so a slow pattern must
- * delay neither an event loop nor a transaction. It also runs the rare {@link OutcomeSearch}. Any thread.
+ * A thread for searches that may be slow, and must delay neither an event loop nor a transaction: the patterns of
+ * ListTransactions, which any client may send, or an {@link OutcomeSearch}. It ends while idle. Any thread.
  */
-final class PatternSearches implements AutoCloseable {
+final class SearchThread implements AutoCloseable {
     private static final int MAX_WAITING = 100;
 
-    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
-            0,
-            1,
-            10,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MAX_WAITING),
-            task -> PatternThreads.create("transaction-coordinator-patterns", task));
+    private final ThreadPoolExecutor thread;
+
+    SearchThread(String name) {
+        thread = new ThreadPoolExecutor(
+                0,
+                1,
+                10,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(MAX_WAITING),
+                task -> PatternThreads.create(name, task));
+    }
 
     /** If too many wait, it fails with an error after which clients ask again. */
     <T> CompletableFuture<T> run(Supplier<T> search) {
