@@ -50,6 +50,10 @@
     <profile>
       <!-- The format, Error Prone and NullAway, which take several times as long as the compiler: `test-compile -Plint`. -->
       <id>lint</id>
+      <modules>
+        <module>testkit/published</module>
+        <module>testkit/spring</module>
+      </modules>
       <build>
         <!-- Apart from other builds, whose classes would count as up to date. -->
         <directory>${project.basedir}/target/linted</directory>
@@ -129,6 +133,7 @@
       <modules>
         <module>testkit/bom</module>
         <module>testkit/published</module>
+        <module>testkit/spring</module>
       </modules>
       <properties>
         <maven.install.skip>true</maven.install.skip>
@@ -296,6 +301,8 @@
     <caffeine.version>3.2.4</caffeine.version>
     <jose4j.version>0.9.7</jose4j.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
+    <!-- The test kit is compiled with it, and runs with Spring 5 to 7. -->
+    <spring.version>6.2.0</spring.version>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>

@@ -31,6 +31,18 @@
       <version>0.6.0</version>
       <scope>test</scope>
     </dependency>
+    <!-- Only for the package embedded, whose tests are written for Spring's embedded Kafka. -->
+    <dependency>
+      <groupId>org.springframework.kafka</groupId>
+      <artifactId>spring-kafka-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.highwater</groupId>
+      <artifactId>highwater-spring-kafka-test</artifactId>
+      <version>0.6.0</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Only for ContainerIT. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>

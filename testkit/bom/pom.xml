@@ -26,6 +26,11 @@
         <artifactId>highwater-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.highwater</groupId>
+        <artifactId>highwater-spring-kafka-test</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -16,8 +16,6 @@
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
     <maven.install.skip>false</maven.install.skip>
-    <!-- Compiled with the oldest version that is supported; runs with Spring 7 too. -->
-    <spring.version>6.2.0</spring.version>
     <shaded>io.highwater.testkit.shaded</shaded>
     <published.sources>${project.build.directory}/published-sources</published.sources>
   </properties>
@@ -115,8 +113,9 @@
             <configuration>
               <sourcepath>${published.sources}</sourcepath>
               <sourceFileExcludes>
-                <!-- Public for the project's own tests, and for Logback. -->
+                <!-- Public for the project's own tests, for Spring's brokers, and for Logback. -->
                 <exclude>**/FailOnStalls.java</exclude>
+                <exclude>**/SpringBrokerCalls.java</exclude>
                 <exclude>**/TestLogging.java</exclude>
               </sourceFileExcludes>
               <doclint>none</doclint>

@@ -30,9 +30,14 @@ final class AddressRules {
             throw new IllegalArgumentException(
                     "each of the " + brokers + " brokers needs a port of its own, but the ports are " + ports);
         }
-        if (!listeners.isEmpty()) {
-            throw new IllegalArgumentException("ports and the setting listeners do not go together");
+        if (!listeners.isEmpty() && !hasPort(listeners, fixed.get(0))) {
+            throw new IllegalArgumentException(
+                    "the ports " + ports + " and listeners=" + listeners + " do not go together");
         }
+    }
+
+    static boolean hasPort(String listeners, int port) {
+        return listeners.matches(".*:" + port + "\\s*(,.*)?");
     }
 
     /** @param host on which the brokers listen for clients */

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Starts a cluster for a test. On a class, all its tests share one cluster; on a method, only that test uses it. In a
- * Spring test, each application has its own cluster, also as a bean. Test methods, lifecycle methods and constructors
+ * Spring test, each application has its own cluster, also as a bean, and with {@code spring-kafka-test} as an
+ * {@code EmbeddedKafkaBroker}. Test methods, lifecycle methods and constructors
  * may take a {@link HighwaterTestCluster}; a {@code String} parameter with {@link BootstrapServers} gets its address list.
  *
  * <p>Each broker is also a controller. Brokers can be killed, paused and disconnected: see {@link HighwaterTestCluster}
@@ -33,7 +34,7 @@ public @interface HighwaterCluster {
     /** Number of brokers. */
     int brokers() default 1;
 
-    /** Settings of every broker, each as {@code name=value}. */
+    /** Settings of every broker, each as {@code name=value}. In a Spring test, they may have placeholders. */
     String[] config() default {};
 
     /**

@@ -2,7 +2,6 @@ package io.highwater.testkit;
 
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -130,7 +129,7 @@ final class HighwaterExtension
                 throw new IllegalArgumentException("bootstrapServersProperty only works on the class of a Spring test;"
                         + " other tests take a parameter with @BootstrapServers");
             }
-            cluster = AnnotatedCluster.builder(wanted, UnaryOperator.identity()).start();
+            cluster = AnnotatedCluster.builder(wanted).start();
         }
 
         @Override

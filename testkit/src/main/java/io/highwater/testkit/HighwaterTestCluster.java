@@ -73,6 +73,8 @@ public final class HighwaterTestCluster implements AutoCloseable {
     /** The first brokers are controllers; added ones are not. */
     private final int controllers;
 
+    private final int firstId;
+
     /** Counts restores too. */
     private final AtomicInteger resets = new AtomicInteger();
 
@@ -86,6 +88,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
         this.common = TestSettings.common(builder.brokers, !declared.isEmpty(), builder.settings);
         this.registry = builder.registry;
         this.controllers = builder.brokers;
+        this.firstId = builder.firstId;
         this.host = builder.host;
     }
 
@@ -102,7 +105,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
                 advertise(builder.advertised);
             }
             startAll();
-            broker(1).warnOfIgnoredSettings();
+            broker(firstId).warnOfIgnoredSettings();
             topics.create(declared.stream()
                     .filter(topic -> partitionCount(topic.name()) == 0)
                     .toList());
@@ -115,7 +118,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
     }
 
     private TestBroker newBroker(Map<String, String> settings, int port) {
-        int id = brokers.size() + 1;
+        int id = firstId + brokers.size();
         if (!settings.getOrDefault("node.id", Integer.toString(id)).trim().equals(Integer.toString(id))) {
             throw new IllegalArgumentException(
                     "the brokers have the ids 1, 2 and so on; leave the setting node.id out");
@@ -145,15 +148,15 @@ public final class HighwaterTestCluster implements AutoCloseable {
 
     /** The {@code security.protocol} that clients need. */
     String securityProtocol() {
-        return broker(1).listeners().securityProtocol();
+        return broker(firstId).listeners().securityProtocol();
     }
 
     /** The broker with that node id, from 1. */
     public TestBroker broker(int id) {
-        if (id < 1 || id > brokers.size()) {
+        if (id < firstId || id - firstId >= brokers.size()) {
             throw new IllegalArgumentException("no broker " + id + ": there are " + brokers.size());
         }
-        return brokers.get(id - 1);
+        return brokers.get(id - firstId);
     }
 
     /** All brokers, by node id. */
@@ -315,7 +318,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
                 brokers.stream().filter(TestBroker::isRunning).toList();
         own.close();
         BrokersInParallel.end(running, false);
-        brokers.forEach(broker -> broker.listeners().advertise(ofEach.get(broker.id() - 1)));
+        brokers.forEach(broker -> broker.listeners().advertise(ofEach.get(broker.id() - firstId)));
         BrokersInParallel.start(running);
         awaitAllKnown();
     }
@@ -399,7 +402,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
         overrides.forEach((name, value) -> settings.put(name, RelocatedClasses.in(value)));
         TestBroker broker = newBroker(settings, 0);
         try {
-            if (broker(1).listeners().isAdvertised()) {
+            if (broker(firstId).listeners().isAdvertised()) {
                 broker.listeners().advertise(broker.address()); // so it has the listener that the others use
             }
             broker.configure(TestSettings.ofAdded(broker, brokers.subList(0, controllers), clusterId));
@@ -574,13 +577,13 @@ public final class HighwaterTestCluster implements AutoCloseable {
      * @throws IllegalStateException if a log was truncated since the snapshot, so that the snapshot has changed too
      */
     public void restore(ClusterSnapshot snapshot) {
-        if (!snapshot.isOf(broker(1))) {
+        if (!snapshot.isOf(broker(firstId))) {
             throw new IllegalArgumentException("this is a snapshot of another cluster");
         }
         snapshot.refuseIfChanged();
         resets.incrementAndGet();
         connected.restore(ClusterInspection.logs(brokers), snapshot.logs(), () -> BrokersInParallel.end(brokers, true));
-        while (!snapshot.isOf(broker(brokers.size()))) {
+        while (!snapshot.isOf(brokers.get(brokers.size() - 1))) {
             TestBroker addedLater = brokers.remove(brokers.size() - 1);
             addedLater.wipe();
             addedLater.close();
@@ -631,6 +634,17 @@ public final class HighwaterTestCluster implements AutoCloseable {
         return ClusterInspection.partitionCount(brokers, topic);
     }
 
+    List<String> declaredNames() {
+        return declared.stream().map(NewTopic::name).toList();
+    }
+
+    /** Those of the first declared topic, or else {@code num.partitions}. */
+    int defaultPartitions() {
+        return declared.isEmpty()
+                ? TestSettings.defaultPartitions(common)
+                : declared.get(0).numPartitions();
+    }
+
     private String innerServers() {
         return brokers.stream().map(broker -> broker.listeners().innerAddress()).collect(Collectors.joining(","));
     }
@@ -675,6 +689,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
     /** The settings of a new cluster. */
     public static final class Builder {
         private int brokers = 1;
+        private int firstId = 1;
         private String host = TestListeners.LOOPBACK;
         private List<Integer> ports = List.of();
         private List<String> advertised = List.of();
@@ -738,6 +753,12 @@ public final class HighwaterTestCluster implements AutoCloseable {
         /** See {@link HighwaterTestCluster#advertise}. */
         public Builder advertise(List<String> addresses) {
             advertised = List.copyOf(addresses);
+            return this;
+        }
+
+        /** For Spring's brokers, whose ids begin at 0. The methods of this builder still count from 1. */
+        Builder firstId(int id) {
+            firstId = id;
             return this;
         }
 

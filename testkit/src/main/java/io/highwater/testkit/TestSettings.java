@@ -96,7 +96,9 @@ final class TestSettings {
         } else {
             settings.put("highwater.cluster.id", clusterId);
             // Broker 1 becomes a candidate first. With the same timeout, all could become candidates at the same time.
-            settings.put("controller.quorum.election.timeout.ms", broker.id() == 1 ? FIRST_ELECTION_MS : ELECTION_MS);
+            settings.put(
+                    "controller.quorum.election.timeout.ms",
+                    broker.equals(all.get(0)) ? FIRST_ELECTION_MS : ELECTION_MS);
             settings.put(
                     "controller.quorum.voters",
                     all.stream()

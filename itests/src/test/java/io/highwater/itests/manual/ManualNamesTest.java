@@ -103,7 +103,7 @@ class ManualNamesTest {
         assertThat(pages.stream()
                         .flatMap(page -> page
                                 .names(
-                                        "highwater(?:-testkit(?:</artifactId>\\s*<version>|:)|-chart-|[-_])(\\d+\\.\\d+\\.\\d+(?:-SNAPSHOT)?)")
+                                        "highwater(?:-(?:testkit|spring-kafka-test)(?:</artifactId>\\s*<version>|:)|-chart-|[-_])(\\d+\\.\\d+\\.\\d+(?:-SNAPSHOT)?)")
                                 .stream())
                         .distinct())
                 .containsExactlyElementsOf(version);

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -43,22 +42,25 @@ record SpringConnection(HighwaterCluster wanted) implements ContextCustomizer {
 
     /** The cluster that the application of this class will get. */
     static StartingCluster startEarly(Class<?> testClass, HighwaterCluster wanted) {
-        return EARLY.computeIfAbsent(
-                testClass, same -> new StartingCluster(AnnotatedCluster.builder(wanted, UnaryOperator.identity())));
+        return EARLY.computeIfAbsent(testClass, same -> new StartingCluster(AnnotatedCluster.builder(wanted)));
     }
 
     @Override
     public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration test) {
         StartingCluster cluster = Objects.requireNonNullElseGet(
                 EARLY.remove(test.getTestClass()),
-                () -> new StartingCluster(
-                        AnnotatedCluster.builder(wanted, context.getEnvironment()::resolveRequiredPlaceholders)));
+                () -> new StartingCluster(AnnotatedCluster.builder(
+                        wanted,
+                        context.getEnvironment()::resolveRequiredPlaceholders,
+                        context.getEnvironment()::resolvePlaceholders)));
         DefaultListableBeanFactory beans = (DefaultListableBeanFactory) context.getBeanFactory();
         // What is registered first is destroyed last, so all clients are closed before the cluster.
         beans.registerDisposableBean("highwaterCluster", cluster::close);
         RootBeanDefinition bean = new RootBeanDefinition(HighwaterTestCluster.class, cluster::get);
         bean.setDestroyMethodName("");
         beans.registerBeanDefinition(BEAN, bean);
+        // Later, when the application's own beans are known.
+        context.addBeanFactoryPostProcessor(same -> SpringBrokerBean.register(beans, cluster));
 
         Set<String> properties = new LinkedHashSet<>(PROPERTIES);
         if (!wanted.bootstrapServersProperty().isEmpty()) {

@@ -1,6 +1,5 @@
 package io.highwater.testkit;
 
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -30,10 +29,10 @@ final class SpringTests implements ContextCustomizerFactory {
         return null;
     }
 
-    /** A test may prepare the cluster before its application starts, unless the topics need that application's properties. */
+    /** A test may prepare the cluster before its application starts, unless it needs that application's properties. */
     private static HighwaterTestCluster clusterOf(ExtensionContext test, HighwaterCluster wanted) {
         Class<?> testClass = test.getRequiredTestClass();
-        if (Arrays.stream(wanted.topics()).noneMatch(topic -> topic.contains("${"))
+        if (!AnnotatedCluster.hasPlaceholders(wanted)
                 && !new TestContextManager(testClass).getTestContext().hasApplicationContext()) {
             return SpringConnection.startEarly(testClass, wanted).get();
         }

@@ -1,0 +1,140 @@
+package io.highwater.testkit;
+
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cglib.proxy.Enhancer;
+import org.springframework.cglib.proxy.Factory;
+import org.springframework.cglib.proxy.MethodInterceptor;
+import org.springframework.objenesis.ObjenesisStd;
+import org.springframework.test.util.ReflectionTestUtils;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Answers those methods of Spring's embedded broker that would use Kafka's server. Its other methods only use clients,
+ * and stay Spring's. Methods go by name, because their types differ between versions, and this jar renames Kafka's.
+ */
+final class ServedBroker {
+    static final String START = "afterPropertiesSet";
+    static final String END = "destroy";
+    static final String ADDRESSES = "getBrokersAsString";
+    static final Set<String> METHODS = Set.of(
+            START,
+            END,
+            ADDRESSES,
+            "getBrokerAddress",
+            "bounce",
+            "restart",
+            "getKafkaServer",
+            "getKafkaServers",
+            "getZookeeperConnectionString",
+            "getZookeeper",
+            "getZooKeeperClient",
+            "getZkClient",
+            "getCluster");
+
+    /** Older tests pass ZooKeeper's address on, and never connect to it. */
+    static final String NO_ZOOKEEPER = "highwater-has-no-zookeeper.invalid:2181";
+
+    private final SpringBroker spring;
+    private final HighwaterTestCluster cluster;
+
+    ServedBroker(SpringBroker spring, HighwaterTestCluster cluster) {
+        this.spring = spring;
+        this.cluster = cluster;
+        int[] ports = spring.ports();
+        Arrays.setAll(ports, index -> ports[index] == 0 ? portOf(broker(index).address()) : ports[index]);
+        spring.setStarted(true);
+    }
+
+    /** With ZooKeeper, Spring gives these also while the brokers do not run. */
+    static String addressesByPorts(SpringBroker spring) {
+        return Arrays.stream(spring.ports())
+                .mapToObj(port -> TestListeners.LOOPBACK + ":" + port)
+                .collect(Collectors.joining(","));
+    }
+
+    String addresses() {
+        return spring.usesZooKeeper() ? addressesByPorts(spring) : cluster.bootstrapServers();
+    }
+
+    void close() {
+        spring.setStarted(false);
+        cluster.close();
+    }
+
+    /** @param argument the method's only one, if it has any */
+    @Nullable
+    Object call(String method, @Nullable Object argument) {
+        switch (method) {
+            case START, END -> {} // Spring calls these for each bean, but the cluster has another owner
+            case "restart" -> broker(index(argument)).start();
+            case "bounce" ->
+                cluster.brokers().stream()
+                        .filter(broker -> portOf(broker.address()) == portOf(String.valueOf(argument)))
+                        .forEach(TestBroker::stop);
+            default -> {
+                return get(method, argument);
+            }
+        }
+        return null;
+    }
+
+    private Object get(String method, @Nullable Object argument) {
+        return switch (method) {
+            case ADDRESSES -> addresses();
+            case "getBrokerAddress" -> {
+                Object[] all = ReflectionTestUtils.invokeMethod(spring.instance(), "getBrokerAddresses");
+                yield Objects.requireNonNull(all)[index(argument)];
+            }
+            case "getKafkaServer" -> asKafkaServer(broker(index(argument)));
+            case "getKafkaServers" ->
+                cluster.brokers().stream().map(this::asKafkaServer).toList();
+            case "getZookeeperConnectionString" -> NO_ZOOKEEPER;
+            default -> throw onlyOfKafka(method);
+        };
+    }
+
+    /** One that can only be stopped and started, as tests of outages do. */
+    private Object asKafkaServer(TestBroker broker) {
+        Enhancer subclass = new Enhancer();
+        subclass.setSuperclass(ClassUtils.resolveClassName(
+                "kafka.server.KafkaServer", spring.springClass().getClassLoader()));
+        subclass.setCallbackType(MethodInterceptor.class);
+        Class<?> type = subclass.createClass();
+        Factory server = (Factory) new ObjenesisStd().newInstance(type);
+        server.setCallback(0, (MethodInterceptor) (self, method, arguments, inherited) -> {
+            switch (method.getName()) {
+                case "startup" -> broker.start();
+                case "shutdown" -> broker.stop();
+                case "awaitShutdown" -> {} // stop() has waited
+                case "equals", "hashCode", "toString" -> {
+                    return inherited.invokeSuper(self, arguments);
+                }
+                default -> throw onlyOfKafka("KafkaServer." + method.getName());
+            }
+            return null;
+        });
+        return server;
+    }
+
+    private TestBroker broker(int index) {
+        return cluster.brokers().get(index);
+    }
+
+    private static int index(@Nullable Object argument) {
+        return (int) Objects.requireNonNull(argument);
+    }
+
+    private static int portOf(String address) {
+        return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+    }
+
+    private static UnsupportedOperationException onlyOfKafka(String method) {
+        return new UnsupportedOperationException(method + "() needs Kafka's own server, but Highwater serves this test."
+                + " Use an Admin client, or run @EmbeddedKafka on Kafka with -D" + SpringBrokerCalls.ENABLED
+                + "=false");
+    }
+}

@@ -1,0 +1,101 @@
+package io.highwater.testkit;
+
+import java.lang.annotation.Annotation;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Starts and ends a cluster for each of Spring's embedded brokers. Not for tests: it is public for
+ * {@code highwater-spring-kafka-test}, which makes Spring's classes call it. Any thread.
+ */
+public final class SpringBrokerCalls {
+    /** The system property whose value {@code false} leaves Spring's brokers to Kafka. */
+    public static final String ENABLED = "highwater.spring.enabled";
+
+    private static final String BROKERS = "spring.embedded.kafka.brokers";
+    private static final Map<Object, ServedBroker> RUNNING = Collections.synchronizedMap(new IdentityHashMap<>());
+
+    private SpringBrokerCalls() {}
+
+    /** Whether the method of this name must be replaced by {@link #call}. */
+    public static boolean replaces(String method) {
+        return ServedBroker.METHODS.contains(method);
+    }
+
+    /** Carries out a method of Spring's broker, which has one argument at most. */
+    public static @Nullable Object call(Object broker, String method, @Nullable Object argument) {
+        SpringBroker spring = new SpringBroker(broker);
+        synchronized (broker) {
+            ServedBroker served = RUNNING.get(broker);
+            if (served == null) {
+                return callWithoutCluster(spring, method);
+            }
+            if (method.equals(ServedBroker.END)) {
+                end(spring, served);
+                return null;
+            }
+            return served.call(method, argument);
+        }
+    }
+
+    private static @Nullable Object callWithoutCluster(SpringBroker spring, String method) {
+        if (method.equals(ServedBroker.ADDRESSES) && spring.usesZooKeeper()) {
+            return ServedBroker.addressesByPorts(spring);
+        }
+        switch (method) {
+            case ServedBroker.START -> start(spring);
+            case ServedBroker.END, "getCluster" -> {}
+            default -> throw new IllegalStateException(method + "() needs an embedded broker that has been started");
+        }
+        return null;
+    }
+
+    private static void start(SpringBroker spring) {
+        SpringBrokerSettings settings = new SpringBrokerSettings(spring);
+        ServedBroker served = new ServedBroker(spring, settings.builder().start());
+        RUNNING.put(spring.instance(), served);
+        System.getProperties().putAll(systemProperties(spring, served));
+        // Not by a logger, whose level could hide it.
+        System.err.println("Highwater serves Spring's embedded Kafka at " + served.addresses()
+                + (spring.usesZooKeeper() ? ", without ZooKeeper" : "")
+                + (settings.unused().isEmpty() ? "" : "; it does not use " + String.join(", ", settings.unused())));
+    }
+
+    private static void end(SpringBroker spring, ServedBroker served) {
+        RUNNING.remove(spring.instance());
+        if (spring.usesZooKeeper()) { // in KRaft mode, Spring leaves them
+            systemProperties(spring, served).forEach(System.getProperties()::remove);
+        }
+        served.close();
+    }
+
+    private static Map<String, String> systemProperties(SpringBroker spring, ServedBroker served) {
+        Map<String, String> properties = new HashMap<>();
+        properties.put(
+                Objects.requireNonNullElse(
+                        spring.addressProperty(), System.getProperty(BROKERS + ".property", BROKERS)),
+                served.addresses());
+        if (alwaysSetsBrokers(spring)) {
+            properties.put(BROKERS, served.addresses());
+        }
+        if (spring.usesZooKeeper()) {
+            properties.put("spring.embedded.zookeeper.connect", ServedBroker.NO_ZOOKEEPER);
+        }
+        return properties;
+    }
+
+    /** Spring Kafka does that from 3.0.10 on, the version that gave this attribute a default. */
+    private static boolean alwaysSetsBrokers(SpringBroker spring) {
+        Class<? extends Annotation> annotation = ClassUtils.resolveClassName(
+                        SpringBroker.PACKAGE + "context.EmbeddedKafka",
+                        spring.springClass().getClassLoader())
+                .asSubclass(Annotation.class);
+        return !"".equals(AnnotationUtils.getDefaultValue(annotation, "bootstrapServersProperty"));
+    }
+}
